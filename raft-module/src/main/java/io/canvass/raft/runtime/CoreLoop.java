@@ -2,14 +2,12 @@ package io.canvass.raft.runtime;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
 
 import io.canvass.raft.core.Effect;
 import io.canvass.raft.core.Entry;
 import io.canvass.raft.core.HardState;
 import io.canvass.raft.core.Input;
 import io.canvass.raft.core.Lane;
-import io.canvass.raft.core.MemberChange;
 import io.canvass.raft.core.Message;
 import io.canvass.raft.core.Outcome;
 import io.canvass.raft.core.RaftConfig;
@@ -17,7 +15,6 @@ import io.canvass.raft.core.RaftCore;
 import io.canvass.raft.core.ResignReason;
 import io.canvass.raft.core.Role;
 import io.canvass.raft.core.RoleName;
-import io.canvass.raft.storage.RaftStore;
 import io.canvass.raft.transport.Transport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * batch and sends the messages that are ready. The next one follows the next event or deadline. A pass never blocks on a
  * disk or a peer. "The core thread" in this package is whichever thread runs the passes.
  */
-final class CoreLoop implements Runnable {
+final class CoreLoop {
     private static final boolean[] EITHER = {false, true};
     /** Maximum number of events per drain, which limits the latency that a burst adds. */
     private static final int MAX_DRAIN = 4096;
@@ -43,12 +40,8 @@ final class CoreLoop implements Runnable {
     private final Inbox inbox;
     private final LogWriter writer;
     private final Applier<?> applier;
-    private final RaftStore store;
-    private final Transport transport;
-    private final ExecutorService logReader;
-    private final ExecutorService compactor;
+    private final LogUpkeep upkeep;
     private final SnapshotTraffic snapshots;
-    private final @Nullable Compaction compaction;
     private final StatusBoard board;
     private final RaftListener listener;
     private final Host host;
@@ -59,7 +52,7 @@ final class CoreLoop implements Runnable {
     private final List<Effect.Persist> writes = new ArrayList<>();
     private final Outbox outbox;
     private final ClientRequests clients;
-    private final MemberRequests operators = new MemberRequests();
+    private final MemberRequests operators;
     private final Connections connections;
     private final RemovalNotifier membership;
     private final ElectionJournal journal;
@@ -82,11 +75,9 @@ final class CoreLoop implements Runnable {
             Inbox inbox,
             LogWriter writer,
             Applier<?> applier,
-            RaftStore store,
+            LogUpkeep upkeep,
             Transport transport,
             Connections connections,
-            ExecutorService logReader,
-            ExecutorService compactor,
             @Nullable Snapshots snapshots,
             StatusBoard board,
             RaftListener listener,
@@ -100,21 +91,15 @@ final class CoreLoop implements Runnable {
         this.writer = writer;
         this.applier = applier;
         this.clients = new ClientRequests(applier, listener, this::now, host);
-        this.store = store;
-        this.transport = transport;
+        this.upkeep = upkeep;
         this.outbox = new Outbox(transport, snapshots, listener);
         this.connections = connections;
+        this.operators = new MemberRequests(clients::nextRequestId, change -> connections.readableFormat(change, core.configuration(), config.raft()));
         this.membership = new RemovalNotifier(applier, board, listener);
         this.journal = new ElectionJournal(
                 config.raft().self().nodeId(), core.status().hardState(), 0, listener);
         this.commits = new CommitTimes(listener);
-        this.logReader = logReader;
-        this.compactor = compactor;
         this.snapshots = new SnapshotTraffic(core, inbox, writer, applier, snapshots);
-        this.compaction = config.log() == null
-                ? null
-                : new Compaction(
-                        config.log(), core.logBase(), core.status().end().index(), store.sizeBytes());
         this.board = board;
         this.listener = listener;
         this.originNanos = originNanos;
@@ -123,21 +108,8 @@ final class CoreLoop implements Runnable {
         this.diskStallNanos = config.diskStallLimit().toNanos();
     }
 
-    /** The core thread. It runs the passes itself only if the transport has no thread for them, or has been closed. */
-    @Override
-    public void run() {
-        transport.loop().ifPresent(loop -> new SharedLoop(loop, inbox, this::pass).run());
-        while (!ended) {
-            inbox.await(pass());
-        }
-        // Closing waits for the transport's threads, so it cannot be part of a pass.
-        if (halted) {
-            transport.close();
-        }
-    }
-
-    /** Returns how long the next pass may wait for an event, or {@link SharedLoop#ENDED}. */
-    private long pass() {
+    /** Returns how long the next pass may wait for an event, or {@link PassScheduler#ENDED}. */
+    long pass() {
         try {
             if (!started) {
                 start();
@@ -156,7 +128,7 @@ final class CoreLoop implements Runnable {
             halt("Internal invariant violated: " + e.getMessage());
         }
         long deadline = Math.min(nextDeadline, earlyPreVote.deadlineNanos());
-        return ended ? SharedLoop.ENDED : Math.min(MAX_WAIT_NANOS, deadline - now());
+        return ended ? PassScheduler.ENDED : Math.min(MAX_WAIT_NANOS, deadline - now());
     }
 
     private void start() {
@@ -217,7 +189,7 @@ final class CoreLoop implements Runnable {
                 snapshots.installed(installed.base());
                 step(new Input.SnapshotInstalled(now(), installed.base()));
             }
-            case Event.Flushed flushed -> onFlushed(flushed.index());
+            case Event.Flushed flushed -> upkeep.flushed(flushed.index(), now()).ifPresent(this::step);
             case Event.Proposed proposed -> clients.add(proposed);
             case Event.ReadAsked read -> clients.add(read);
             case Event.Durable durable -> {
@@ -237,9 +209,9 @@ final class CoreLoop implements Runnable {
                 step(new Input.PeerLost(now(), lost.peer(), lost.lane()));
             }
             case Event.PeerGone gone -> step(new Input.PeerGone(now(), gone.peer(), gone.seenAtNanos() - originNanos));
-            case Event.ChangeAsked asked -> change(asked);
-            case Event.CheckAsked asked -> check(asked);
-            case Event.TransferAsked asked -> transfer(asked);
+            case Event.ChangeAsked asked -> step(operators.begin(asked, now()));
+            case Event.CheckAsked asked -> step(operators.begin(asked, now()));
+            case Event.TransferAsked asked -> step(operators.begin(asked, now()));
             case Event.ResignAsked resign -> {
                 operators.await(resign, now() + raft.electionTimeoutNanos());
                 step(new Input.Resign(now(), resign.reason()));
@@ -269,34 +241,6 @@ final class CoreLoop implements Runnable {
         step(new Input.StorageFailed(now(), failure.reason()));
     }
 
-    // ---- members
-
-    private void change(Event.ChangeAsked asked) {
-        long id = clients.nextRequestId();
-        operators.await(id, asked);
-        step(changeOf(id, asked.change(), asked.force(), false));
-    }
-
-    private void check(Event.CheckAsked asked) {
-        long id = clients.nextRequestId();
-        operators.await(id, asked);
-        step(changeOf(id, asked.change(), asked.force(), true));
-    }
-
-    private Input changeOf(long id, MemberChange change, boolean force, boolean dryRun) {
-        int format = connections.readableFormat(change, core.configuration(), raft);
-        return new Input.ChangeMembers(now(), id, change, force, format, dryRun);
-    }
-
-    private void transfer(Event.TransferAsked asked) {
-        long id = clients.nextRequestId();
-        long now = now();
-        operators.await(id, asked, now + asked.timeoutNanos());
-        step(new Input.TransferTo(now, id, asked.target(), asked.timeoutNanos()));
-    }
-
-    // ---- snapshots and compaction
-
     private void onPart(Event.SnapshotPart event) {
         Transport.Inbound in = event.inbound();
         snapshots.stepPart(event.part(), () -> {
@@ -317,25 +261,6 @@ final class CoreLoop implements Runnable {
             outbox.add(new Effect.Send(in.from(), in.lane(), in.correlation(), answer, lastWrite));
         }
         in.release();
-    }
-
-    private void compactIfDue() {
-        if (compaction != null && compaction.isDue()) {
-            compactor.execute(() -> {
-                try {
-                    inbox.offer(new Event.Flushed(applier.flush()));
-                } catch (RuntimeException | Error e) {
-                    inbox.offer(new Event.ApplyFailed("Flushing the state to disk failed", e));
-                }
-            });
-        }
-    }
-
-    private void onFlushed(long index) {
-        if (compaction != null) {
-            compaction.flushed(index)
-                    .ifPresent(where -> step(new Input.Compact(now(), where.upTo(), where.must())));
-        }
     }
 
     private void step(Input input) {
@@ -378,12 +303,10 @@ final class CoreLoop implements Runnable {
             case Effect.Persist write -> {
                 writes.add(write);
                 lastWrite = write.token().sequence();
-                if (compaction != null) {
-                    compaction.wrote(write.log());
-                }
+                upkeep.wrote(write.log());
             }
             case Effect.Send send -> outbox.add(send);
-            case Effect.ReadLog read -> readLog(read);
+            case Effect.ReadLog read -> upkeep.read(read);
             case Effect.Apply apply -> {
                 apply(apply);
                 commits.committed(apply.to(), now());
@@ -420,22 +343,6 @@ final class CoreLoop implements Runnable {
     private void apply(Effect.Apply apply) {
         List<Entry> entries = applier.hasRoom() ? core.cachedEntries(apply.from(), apply.to()) : List.of();
         applier.submit(apply.from(), apply.to(), entries);
-    }
-
-    private void readLog(Effect.ReadLog read) {
-        logReader.execute(() -> {
-            try {
-                List<Entry> entries = store.read(read.from(), read.to(), read.maxBytes());
-                inbox.offer(new Event.EntriesRead(read.peer(), read.session(), entries));
-            } catch (RuntimeException e) {
-                Event.Failure failure = Event.Failure.of("Reading the log failed", e);
-                // A new leader may have truncated these entries. The core decides whether this is an error.
-                inbox.offer(
-                        failure.damaged()
-                                ? new Event.StoreFailed(failure)
-                                : new Event.EntriesMissing(read.peer(), read.session(), failure.reason()));
-            }
-        });
     }
 
     /** Starts the disk write and then sends messages, so that the disk and the network work in parallel. */
@@ -476,7 +383,7 @@ final class CoreLoop implements Runnable {
 
     private void watch() {
         long now = now();
-        compactIfDue();
+        upkeep.flushIfDue();
         boolean stalled = writer.stalledNanos() > diskStallNanos;
         if (stalled && !stallReported && core.role() instanceof Role.Leader) {
             LOG.warn("A write has been waiting for the disk for {} ms, so this node resigns as leader",
@@ -509,6 +416,11 @@ final class CoreLoop implements Runnable {
         } finally {
             end("The replica has stopped: " + reason);
         }
+    }
+
+    /** Call this after the loop has ended. */
+    boolean hasHalted() {
+        return halted;
     }
 
     /** Whether the loop has stopped reading the inbox. */

@@ -2,6 +2,8 @@ package io.canvass.raft.runtime;
 
 import java.security.SecureRandom;
 import java.util.SplittableRandom;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 
@@ -51,6 +53,11 @@ interface Host {
 
     /** Creates a daemon thread without starting it. */
     Thread newThread(String name, Runnable task);
+
+    /** Creates an executor with one thread, whose delays follow this host's clock. */
+    default ScheduledExecutorService newLoop(String name) {
+        return new ScheduledThreadPoolExecutor(1, task -> newThread(name, task));
+    }
 
     /** Like {@link LockSupport#parkNanos(long)}. May return early. */
     void parkNanos(long nanos);

@@ -11,13 +11,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Inbox {
     private final Queue<Event> events = new ConcurrentLinkedQueue<>();
-    private final Wakeup wakeup;
-    private volatile @Nullable Runnable signal;
+    private volatile Runnable signal = () -> {};
     private volatile @Nullable String whyEnded;
-
-    Inbox(Host host) {
-        this.wakeup = new Wakeup(host);
-    }
 
     /** Queues an event, or fails it if the core thread has stopped. */
     void offer(Event event) {
@@ -29,18 +24,15 @@ final class Inbox {
         events.add(event);
         // Check again: the core thread may have emptied the queue for the last time meanwhile.
         why = whyEnded;
-        Runnable elsewhere = signal;
         if (why != null) {
             refuseAll(why);
-        } else if (elsewhere != null) {
-            elsewhere.run();
         } else {
-            wakeup.signal();
+            signal.run();
         }
     }
 
-    /** Sets what runs after each event is queued. With null, an event ends {@link #await} again. */
-    void signalWith(@Nullable Runnable action) {
+    /** Sets what runs after each event is queued. */
+    void signalWith(Runnable action) {
         signal = action;
     }
 
@@ -55,11 +47,6 @@ final class Inbox {
     /** Takes linear time. Use it only for metrics. */
     int size() {
         return events.size();
-    }
-
-    /** Waits for an event or the timeout, and may return early. Only the core thread may call it. */
-    void await(long nanos) {
-        wakeup.await(() -> !events.isEmpty(), nanos);
     }
 
     /** Fails all queued and all later requests, once the loop has stopped. May be called from any thread. */

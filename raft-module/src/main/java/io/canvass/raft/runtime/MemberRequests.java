@@ -6,9 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import java.util.function.ToIntFunction;
 
 import io.canvass.raft.core.Effect;
 import io.canvass.raft.core.Effect.Result.TransferFailed.Why;
+import io.canvass.raft.core.Input;
 import io.canvass.raft.core.MemberChange;
 import io.canvass.raft.core.ReplicaKey;
 
@@ -52,17 +55,31 @@ final class MemberRequests {
 
     private final Map<Long, Waiting> waiting = new HashMap<>();
     private final List<HandOver> handOvers = new ArrayList<>();
+    private final LongSupplier requestIds;
+    private final ToIntFunction<MemberChange> formats;
 
-    void await(long requestId, Event.ChangeAsked asked) {
-        waiting.put(requestId, new Change(asked.outcome()));
+    /** @param formats see {@link Connections#readableFormat} */
+    MemberRequests(LongSupplier requestIds, ToIntFunction<MemberChange> formats) {
+        this.requestIds = requestIds;
+        this.formats = formats;
     }
 
-    void await(long requestId, Event.CheckAsked asked) {
-        waiting.put(requestId, new Check(asked.judged()));
+    Input begin(Event.ChangeAsked asked, long now) {
+        return new Input.ChangeMembers(now, track(new Change(asked.outcome())), asked.change(), asked.force(), formats.applyAsInt(asked.change()), false);
     }
 
-    void await(long requestId, Event.TransferAsked asked, long deadlineNanos) {
-        waiting.put(requestId, new Transfer(asked.handedOver(), deadlineNanos));
+    Input begin(Event.CheckAsked asked, long now) {
+        return new Input.ChangeMembers(now, track(new Check(asked.judged())), asked.change(), asked.force(), formats.applyAsInt(asked.change()), true);
+    }
+
+    Input begin(Event.TransferAsked asked, long now) {
+        return new Input.TransferTo(now, track(new Transfer(asked.handedOver(), now + asked.timeoutNanos())), asked.target(), asked.timeoutNanos());
+    }
+
+    private long track(Waiting request) {
+        long id = requestIds.getAsLong();
+        waiting.put(id, request);
+        return id;
     }
 
     void await(Event.ResignAsked asked, long deadlineNanos) {

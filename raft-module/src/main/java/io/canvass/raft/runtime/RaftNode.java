@@ -9,11 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
@@ -63,8 +59,7 @@ public final class RaftNode<R> implements AutoCloseable {
     private final RaftStore store;
     private final Transport transport;
     private final StateMachine<R> machine;
-    private final ExecutorService logReader;
-    private final ExecutorService compactor;
+    private final LogUpkeep upkeep;
     private final Connections connections;
     private final RaftCore core;
     private final @Nullable Snapshots snapshots;
@@ -86,7 +81,7 @@ public final class RaftNode<R> implements AutoCloseable {
         this.config = config;
         this.host = host;
         this.originNanos = host.nanoTime();
-        this.inbox = new Inbox(host);
+        this.inbox = new Inbox();
         this.store = store;
         this.transport = transport;
         this.machine = machine;
@@ -100,30 +95,14 @@ public final class RaftNode<R> implements AutoCloseable {
         this.applier = new Applier<>(machine, store, inbox, applied, listener, host);
         applier.queueAtMost(config.raft().maxUncommittedBytes() / 2);
         String name = config.raft().self().nodeId();
-        this.logReader = singleThread(task -> host.newThread("raft-log-reader-" + name, task));
-        this.compactor = singleThread(task -> host.newThread("raft-compactor-" + name, task));
+        this.upkeep = new LogUpkeep(core, store, applier, inbox, config, host);
         this.snapshots = config.log() == null
                 ? null
                 : new Snapshots(config.log(), config, transport, applier, inbox, this::now, listener, host);
         this.loop = new CoreLoop(
-                core,
-                steps,
-                inbox,
-                writer,
-                applier,
-                store,
-                transport,
-                connections,
-                logReader,
-                compactor,
-                snapshots,
-                board,
-                listener,
-                config,
-                host,
-                originNanos);
+                core, steps, inbox, writer, applier, upkeep, transport, connections, snapshots, board, listener, config, host, originNanos);
         this.threads = List.of(
-                host.newThread("raft-core-" + name, loop),
+                host.newThread("raft-supervisor-" + name, this::supervise),
                 host.newThread("raft-log-writer-" + name, writer),
                 host.newThread("raft-applier-" + name, applier));
         board.publish(core, now());
@@ -189,11 +168,18 @@ public final class RaftNode<R> implements AutoCloseable {
         threads.forEach(Thread::start);
     }
 
-    /**
-     * Avoids {@code Executors.newSingleThreadExecutor}, whose cleaner would keep an unclosed node from being collected.
-     */
-    private static ExecutorService singleThread(ThreadFactory threads) {
-        return new ThreadPoolExecutor(1, 1, 0, TimeUnit.NANOSECONDS, new LinkedBlockingQueue<>(), threads);
+    /** Has the core's passes run on the transport's thread. They get their own if there is none, or if it ends before the replica. */
+    private void supervise() {
+        transport.loop().ifPresent(shared -> new PassScheduler(shared, inbox, host, loop::pass).run());
+        if (!loop.hasEnded()) {
+            ScheduledExecutorService own = host.newLoop("raft-core-" + config.raft().self().nodeId());
+            new PassScheduler(own, inbox, host, loop::pass).run();
+            own.shutdownNow();
+        }
+        // Closing waits for the transport's threads, so it cannot be part of a pass.
+        if (loop.hasHalted()) {
+            transport.close();
+        }
     }
 
     private long now() {
@@ -457,10 +443,7 @@ public final class RaftNode<R> implements AutoCloseable {
         if (snapshots != null) {
             snapshots.close();
         }
-        logReader.shutdown();
-        compactor.shutdown();
-        ended &= awaitEnd(logReader);
-        ended &= awaitEnd(compactor);
+        ended &= upkeep.stop(CLOSE_TIMEOUT_MILLIS);
         if (ended) {
             machine.close();
             store.close();
@@ -476,14 +459,5 @@ public final class RaftNode<R> implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         return !thread.isAlive();
-    }
-
-    private static boolean awaitEnd(ExecutorService executor) {
-        try {
-            return executor.awaitTermination(CLOSE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
     }
 }

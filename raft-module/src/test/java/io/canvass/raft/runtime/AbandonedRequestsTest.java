@@ -36,7 +36,7 @@ class AbandonedRequestsTest {
 
     @Test
     void aRequestOfAnyThreadIsRefusedOnceTheLoopHasEnded() {
-        Inbox inbox = new Inbox(Host.SYSTEM);
+        Inbox inbox = new Inbox();
         inbox.refuseAll("The replica stops");
         CompletableFuture<LogBase> base = new CompletableFuture<>();
 

@@ -39,7 +39,7 @@ class ApplyBacklogTest {
     void adjacentRangesAreMergedAndReadInWholeChunks() throws Exception {
         RecordingMachine machine = new RecordingMachine();
         Applier<Integer> applier =
-                new Applier<>(machine, store, new Inbox(Host.SYSTEM), 0, RaftListener.NONE, Host.SYSTEM);
+                new Applier<>(machine, store, new Inbox(), 0, RaftListener.NONE, Host.SYSTEM);
         CompletableFuture<Long> last = new CompletableFuture<>();
         applier.awaitRead(ENTRIES, last);
         for (long index = 1; index <= ENTRIES; index++) {

@@ -64,7 +64,7 @@ class LargeResultsTest {
                 RaftStore.class.getClassLoader(), new Class<?>[] {RaftStore.class}, (store, method, arguments) -> {
                     throw new AssertionError("Entries in memory are not read from the store");
                 });
-        Inbox inbox = new Inbox(Host.SYSTEM);
+        Inbox inbox = new Inbox();
         Applier<String> applier = new Applier<>(machine, unread, inbox, 0, RaftListener.NONE, Host.SYSTEM);
         CompletableFuture<Applied<String>> second = new CompletableFuture<>();
         CompletableFuture<Applied<String>> fifth = new CompletableFuture<>();

@@ -1,10 +1,17 @@
 package io.canvass.raft.runtime;
 
+import java.util.concurrent.ScheduledExecutorService;
+
 import io.canvass.raft.storage.RaftStore;
 import io.canvass.raft.transport.Transport;
 
 /** Lets tests outside this package replace a node's clocks and threads and observe its core's steps. */
 public abstract class VirtualHost implements Host, CoreSteps {
+    @Override
+    public ScheduledExecutorService newLoop(String name) {
+        return new VirtualLoop(this, name, this::nanoTime);
+    }
+
     /** Like {@link RaftNode#start}, but on this host. */
     protected final <R> RaftNode<R> startNode(
             RaftNodeConfig config,

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 
@@ -19,6 +20,7 @@ import io.canvass.raft.runtime.RaftListener;
 import io.canvass.raft.runtime.RaftNode;
 import io.canvass.raft.runtime.RaftNodeConfig;
 import io.canvass.raft.runtime.VirtualHost;
+import io.canvass.raft.runtime.VirtualLoop;
 import io.canvass.raft.simulation.Turns;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +51,8 @@ final class ScriptedProcess extends VirtualHost implements RaftListener {
     private @Nullable RaftCore core;
     private @Nullable Thread loop;
     private long deadline = Outcome.NEVER;
+    /** The clock of the loop's timers, which moves only on command. */
+    private long loopNanos;
     private boolean rings;
     private boolean noticed;
     /** Volatile because the JDK's cleaner threads also read it. */
@@ -117,6 +121,7 @@ final class ScriptedProcess extends VirtualHost implements RaftListener {
 
     /** Fires the node's timer: wakes its loop and makes the deadline appear to have passed. */
     void ring() {
+        loopNanos += Duration.ofSeconds(1).toNanos();
         rings = true;
         noticed = false;
         LockSupport.unpark(loop);
@@ -150,6 +155,11 @@ final class ScriptedProcess extends VirtualHost implements RaftListener {
     }
 
     // ---- threads
+
+    @Override
+    public ScheduledExecutorService newLoop(String name) {
+        return new VirtualLoop(this, name, () -> loopNanos);
+    }
 
     @Override
     public Thread newThread(String name, Runnable task) {

@@ -1,6 +1,5 @@
 package io.canvass.raft.runtime;
 
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -8,14 +7,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
-import io.canvass.raft.transport.Transport;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Runs the passes of the {@link CoreLoop} on the {@linkplain Transport#loop transport's thread}. A message is then received,
- * handled and answered without waking another thread.
- */
-final class SharedLoop {
+/** Decides when the {@link CoreLoop} makes its next pass on a thread that may also serve sockets: after an event, or at a deadline. */
+final class PassScheduler {
     /** What a pass returns when it was the last. */
     static final long ENDED = Long.MIN_VALUE;
 
@@ -25,7 +20,9 @@ final class SharedLoop {
     private final ScheduledExecutorService loop;
     private final Inbox inbox;
     private final LongSupplier pass;
-    private final CountDownLatch ended = new CountDownLatch(1);
+    private final Host host;
+    private final Wakeup ending;
+    private volatile boolean ended;
     /** Whether a pass is queued, is running, or will be followed by {@link #rest}. */
     private final AtomicBoolean busy = new AtomicBoolean();
 
@@ -35,24 +32,22 @@ final class SharedLoop {
     private @Nullable Future<?> timer;
 
     /** @param pass handles the events in the inbox, and returns how long the next pass may wait for another one */
-    SharedLoop(ScheduledExecutorService loop, Inbox inbox, LongSupplier pass) {
+    PassScheduler(ScheduledExecutorService loop, Inbox inbox, Host host, LongSupplier pass) {
         this.loop = loop;
         this.inbox = inbox;
+        this.host = host;
+        this.ending = new Wakeup(host);
         this.pass = pass;
     }
 
-    /** Returns after the last pass, after one that throws, or when the transport's thread has ended. */
+    /** Returns after the last pass, after one that throws, or when the loop's thread has ended. */
     void run() {
         inbox.signalWith(this::wake);
         wake();
-        try {
-            while (!loop.isTerminated() && !ended.await(1, TimeUnit.SECONDS)) {
-                // An executor does not report that it has dropped its tasks.
-            }
-        } catch (InterruptedException e) {
-            throw new AssertionError("Nothing interrupts the core thread", e);
+        // An executor does not report that it has dropped its tasks.
+        while (!ended && !loop.isTerminated()) {
+            ending.await(() -> ended, TimeUnit.SECONDS.toNanos(1));
         }
-        inbox.signalWith(null);
     }
 
     private void wake() {
@@ -60,7 +55,7 @@ final class SharedLoop {
             try {
                 loop.execute(this::pass);
             } catch (RejectedExecutionException _) {
-                // The transport is closed. The core thread takes over.
+                // The loop is ending, so run() returns.
             }
         }
     }
@@ -71,9 +66,10 @@ final class SharedLoop {
             waitNanos = pass.getAsLong();
         } finally {
             if (waitNanos == ENDED) {
-                ended.countDown();
+                ended = true;
+                ending.signal();
             } else {
-                deadlineNanos = System.nanoTime() + waitNanos;
+                deadlineNanos = host.nanoTime() + waitNanos;
                 // The loop serves its sockets first, so that a stream of local requests cannot keep the peers' messages out.
                 Future<?> _ = loop.schedule(this::rest, 0, TimeUnit.NANOSECONDS);
             }
@@ -82,10 +78,10 @@ final class SharedLoop {
 
     private void rest() {
         busy.set(false);
-        long waitNanos = deadlineNanos - System.nanoTime();
+        long waitNanos = deadlineNanos - host.nanoTime();
         if (waitNanos <= 0 || !inbox.isEmpty()) {
             wake();
-        } else if (timer == null || deadlineNanos - timerNanos < 0 || timerNanos - System.nanoTime() < SOON_NANOS) {
+        } else if (timer == null || deadlineNanos - timerNanos < 0 || timerNanos - host.nanoTime() < SOON_NANOS) {
             // A distant timer that is too early stays, because a rare empty pass costs less than a new timer after every pass.
             if (timer != null) {
                 timer.cancel(false);

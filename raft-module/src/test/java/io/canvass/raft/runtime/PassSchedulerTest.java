@@ -16,12 +16,12 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-class SharedLoopTest {
+class PassSchedulerTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final long HOUR_NANOS = TimeUnit.HOURS.toNanos(1);
     private static final Event EVENT = new Event.Flushed(1);
 
-    private final Inbox inbox = new Inbox(Host.SYSTEM);
+    private final Inbox inbox = new Inbox();
     private final AtomicInteger socketTurns = new AtomicInteger();
     private final AtomicInteger passes = new AtomicInteger();
     private final EventLoopGroup loops =
@@ -41,7 +41,7 @@ class SharedLoopTest {
             while (inbox.poll() != null) {
                 taken.incrementAndGet();
             }
-            return taken.get() == events ? SharedLoop.ENDED : HOUR_NANOS;
+            return taken.get() == events ? PassScheduler.ENDED : HOUR_NANOS;
         });
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         for (int i = 0; i < events; i++) {
@@ -66,7 +66,7 @@ class SharedLoopTest {
                 assertThat(inbox.poll()).isSameAs(EVENT);
                 yield TimeUnit.MILLISECONDS.toNanos(10);
             }
-            default -> SharedLoop.ENDED;
+            default -> PassScheduler.ENDED;
         });
         assertThat(ended).succeedsWithin(PATIENCE);
         assertThat(passes).as("a pass that throws ends the loop too").hasValue(3);
@@ -75,7 +75,7 @@ class SharedLoopTest {
     @Test
     void theSocketsAreServedBetweenPassesEvenIfTheInboxIsNeverEmpty() {
         inbox.offer(EVENT);
-        assertThat(run(() -> passes.incrementAndGet() <= 100 ? HOUR_NANOS : SharedLoop.ENDED)).succeedsWithin(PATIENCE);
+        assertThat(run(() -> passes.incrementAndGet() <= 100 ? HOUR_NANOS : PassScheduler.ENDED)).succeedsWithin(PATIENCE);
         assertThat(socketTurns).hasValueGreaterThanOrEqualTo(100);
     }
 
@@ -98,7 +98,7 @@ class SharedLoopTest {
 
     private CompletableFuture<Void> run(LongSupplier pass) {
         return CompletableFuture.runAsync(
-                new SharedLoop(loops.next(), inbox, pass)::run, task -> Thread.ofPlatform().daemon(true).start(task));
+                new PassScheduler(loops.next(), inbox, Host.SYSTEM, pass)::run, task -> Thread.ofPlatform().daemon(true).start(task));
     }
 
     private IoHandler counted(IoHandler handler) {
