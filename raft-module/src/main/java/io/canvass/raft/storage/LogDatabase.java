@@ -37,6 +37,7 @@ final class LogDatabase implements AutoCloseable {
     private final WriteOptions syncedWrites;
     private final Statistics statistics;
     private final AcknowledgedWrites acknowledged;
+    private final WalPadding padding;
 
     private LogDatabase(OwnedResources natives, Path path, Creation creation) throws RocksDBException {
         this.natives = natives;
@@ -58,6 +59,7 @@ final class LogDatabase implements AutoCloseable {
         this.meta = handles.get(1);
         this.log = handles.get(2);
         this.acknowledged = natives.own(AcknowledgedWrites.in(path));
+        this.padding = new WalPadding(path);
     }
 
     private enum Creation {
@@ -177,6 +179,7 @@ final class LogDatabase implements AutoCloseable {
     void write(WriteBatch batch) throws RocksDBException {
         db.write(syncedWrites, batch);
         acknowledged.note(db.getLatestSequenceNumber());
+        padding.wrote(batch.getDataSize());
     }
 
     /** The number of WAL syncs since the database was opened. */

@@ -61,7 +61,7 @@ final class WriteAheadLog {
             return;
         }
         requireUnproven(file, hasRecords && acknowledged >= file.next() ? "it was acknowledged" : "");
-        LOG.info("Removed an unfinished write from the end of {}; the file now ends at byte {}", file.path(), file.end());
+        LOG.info("Removed padding or an unfinished write from the end of {}; the file now ends at byte {}", file.path(), file.end());
         file.cut();
     }
 
@@ -72,7 +72,8 @@ final class WriteAheadLog {
         }
     }
 
-    private static List<Path> paths(Path database) throws IOException {
+    /** The oldest first. */
+    static List<Path> paths(Path database) throws IOException {
         try (Stream<Path> files = Files.list(database)) {
             return files.filter(file -> file.toString().endsWith(SUFFIX))
                     .sorted(Comparator.comparingLong(WriteAheadLog::number))

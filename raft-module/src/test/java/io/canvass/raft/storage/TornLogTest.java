@@ -112,7 +112,7 @@ class TornLogTest {
         crashWhileAFlushIsUnderWay(image);
         Path finished = logs(image).getFirst();
         try (RandomAccessFile log = new RandomAccessFile(finished.toFile(), "rw")) {
-            log.setLength(log.length() - 1);
+            log.setLength(WalFile.read(finished).end() - 1);
         }
         assertThatThrownBy(() -> Stores.open(image))
                 .isInstanceOf(StorageException.class)
