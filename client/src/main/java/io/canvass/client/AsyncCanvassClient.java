@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * Non-blocking versions of the {@link CanvassClient} calls. A failed call completes with a {@link CanvassException}. Cancelling a
@@ -11,8 +12,15 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class AsyncCanvassClient {
     private final Calls calls;
+    private final Function<Request, CompletableFuture<Reply>> sender;
 
     AsyncCanvassClient(Calls calls) {
+        this(calls, calls::send);
+    }
+
+    /** @param sender sends the requests for one key, and transactions */
+    AsyncCanvassClient(Calls calls, Function<Request, CompletableFuture<Reply>> sender) {
+        this.sender = sender;
         this.calls = calls;
     }
 
@@ -29,7 +37,7 @@ public final class AsyncCanvassClient {
     }
 
     CompletableFuture<Optional<Entry>> get(Request request, byte[] key) {
-        return Results.optional(calls.send(request).thenApply(reply -> Entry.of(key, reply.headers(), reply.body())), "key-not-found");
+        return Results.optional(sender.apply(request).thenApply(reply -> Entry.of(key, reply.headers(), reply.body())), "key-not-found");
     }
 
     private static Request ofKey(String method, byte[] key) {
@@ -42,12 +50,12 @@ public final class AsyncCanvassClient {
     }
 
     public CompletableFuture<Written> put(String key, byte[] value, WriteOption... options) {
-        return calls.send(WriteOption.apply(Request.ofKey("PUT", key).body(value), options))
+        return sender.apply(WriteOption.apply(Request.ofKey("PUT", key).body(value), options))
                 .thenApply(reply -> Written.of(reply.json()));
     }
 
     public CompletableFuture<Written> put(byte[] key, byte[] value, WriteOption... options) {
-        return calls.send(WriteOption.apply(ofKey("PUT", key).body(value), options)).thenApply(reply -> Written.of(reply.json()));
+        return sender.apply(WriteOption.apply(ofKey("PUT", key).body(value), options)).thenApply(reply -> Written.of(reply.json()));
     }
 
     /** @see CanvassClient#getAndPut */
@@ -61,16 +69,16 @@ public final class AsyncCanvassClient {
     }
 
     private CompletableFuture<Optional<Entry>> previous(Request write) {
-        return calls.send(write.query("prev", true)).thenApply(reply -> reply.json().object("prev").map(entry -> Entry.of(entry, 0)));
+        return sender.apply(write.query("prev", true)).thenApply(reply -> reply.json().object("prev").map(entry -> Entry.of(entry, 0)));
     }
 
     public CompletableFuture<Boolean> delete(byte[] key, WriteOption... options) {
-        return calls.send(WriteOption.apply(ofKey("DELETE", key), options)).thenApply(reply -> reply.json().number("deleted") > 0);
+        return sender.apply(WriteOption.apply(ofKey("DELETE", key), options)).thenApply(reply -> reply.json().number("deleted") > 0);
     }
 
     /** Deletes a key. The result is true if the key existed. */
     public CompletableFuture<Boolean> delete(String key, WriteOption... options) {
-        return calls.send(WriteOption.apply(Request.ofKey("DELETE", key), options))
+        return sender.apply(WriteOption.apply(Request.ofKey("DELETE", key), options))
                 .thenApply(reply -> reply.json().number("deleted") > 0);
     }
 
@@ -119,7 +127,7 @@ public final class AsyncCanvassClient {
 
     /** @see Transaction#commit */
     public CompletableFuture<TransactionResult> commit(Transaction transaction) {
-        return calls.send(transaction.request())
+        return sender.apply(transaction.request())
                 .thenApply(reply -> TransactionResult.of(reply.json()));
     }
 

@@ -116,7 +116,7 @@ final class Attempts {
         Optional.ofNullable(suspects.remove(attempt.route)).ifPresent(Runnable::run);
         if (calls.sockets().takes(attempt.route, request)) {
             CompletableFuture<Reply> response = new CompletableFuture<>();
-            // Only a cancellation completes the response on another thread than a worker.
+            // Only a cancellation completes the response on another thread than a worker or the caller.
             response.whenComplete((reply, failure) -> {
                 if (response.isCancelled()) {
                     calls.execute(() -> finished.accept(reply, failure));

@@ -83,6 +83,13 @@ final class Calls implements AutoCloseable {
         return send(request, timeout.plus(request.longestWait()));
     }
 
+    /** Like {@link #send(Request)}, but may block for the first attempt. Pass the result to {@link Results#await}, which handles an interrupt. */
+    CompletableFuture<Reply> sendBlocking(Request request) {
+        CompletableFuture<Reply> result = send(request.calledBy(CallerThread.current()));
+        request.caller().run();
+        return result;
+    }
+
     /** Like {@link #send(Request)}, with the given timeout. */
     CompletableFuture<Reply> send(Request request, Duration within) {
         if (request.needsKey()) {

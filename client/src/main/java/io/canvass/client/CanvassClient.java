@@ -30,10 +30,12 @@ import org.jspecify.annotations.Nullable;
 public final class CanvassClient implements AutoCloseable {
     private final Calls calls;
     private final AsyncCanvassClient async;
+    private final AsyncCanvassClient blocking;
 
     CanvassClient(Calls calls) {
         this.calls = calls;
         this.async = new AsyncCanvassClient(calls);
+        this.blocking = new AsyncCanvassClient(calls, calls::sendBlocking);
     }
 
     /**
@@ -135,17 +137,17 @@ public final class CanvassClient implements AutoCloseable {
 
     /** Reads a key, and sees every write that was acknowledged earlier. The result is empty if the key does not exist. */
     public Optional<Entry> get(String key) {
-        return Results.await(() -> async.get(key));
+        return Results.await(() -> blocking.get(key));
     }
 
     /** Reads a key with options, such as {@link ReadOption#local} or {@link ReadOption#atRevision}. */
     public Optional<Entry> get(String key, ReadOption... options) {
-        return Results.await(() -> async.get(key, options));
+        return Results.await(() -> blocking.get(key, options));
     }
 
     /** Reads a binary key. */
     public Optional<Entry> get(byte[] key, ReadOption... options) {
-        return Results.await(() -> async.get(key, options));
+        return Results.await(() -> blocking.get(key, options));
     }
 
     /** The writes of a key that the store still keeps, newest first. Without {@link ReadOption#limit}, all are read into memory. */
@@ -155,7 +157,7 @@ public final class CanvassClient implements AutoCloseable {
 
     /** @throws PreconditionFailedException if a condition among the options does not hold */
     public Written put(String key, byte[] value, WriteOption... options) {
-        return Results.await(() -> async.put(key, value, options));
+        return Results.await(() -> blocking.put(key, value, options));
     }
 
     /** Writes a text value as UTF-8. */
@@ -165,22 +167,22 @@ public final class CanvassClient implements AutoCloseable {
 
     /** Writes a binary key. */
     public Written put(byte[] key, byte[] value, WriteOption... options) {
-        return Results.await(() -> async.put(key, value, options));
+        return Results.await(() -> blocking.put(key, value, options));
     }
 
     /** Writes a key, and returns the entry that it replaced. */
     public Optional<Entry> getAndPut(String key, byte[] value, WriteOption... options) {
-        return Results.await(() -> async.getAndPut(key, value, options));
+        return Results.await(() -> blocking.getAndPut(key, value, options));
     }
 
     /** Deletes a key, and returns its last entry. */
     public Optional<Entry> getAndDelete(String key, WriteOption... options) {
-        return Results.await(() -> async.getAndDelete(key, options));
+        return Results.await(() -> blocking.getAndDelete(key, options));
     }
 
     /** Deletes a binary key, and returns whether it existed. */
     public boolean delete(byte[] key, WriteOption... options) {
-        return Results.await(() -> async.delete(key, options));
+        return Results.await(() -> blocking.delete(key, options));
     }
 
     /**
@@ -189,7 +191,7 @@ public final class CanvassClient implements AutoCloseable {
      * @throws PreconditionFailedException if a condition among the options does not hold
      */
     public boolean delete(String key, WriteOption... options) {
-        return Results.await(() -> async.delete(key, options));
+        return Results.await(() -> blocking.delete(key, options));
     }
 
     /** Like {@link #deleteRange}, for the keys that begin with the prefix. */

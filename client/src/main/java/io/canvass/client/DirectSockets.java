@@ -23,7 +23,7 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends small reads and writes on blocking sockets, each on a worker. The JDK's HTTP client needs several times the CPU time for
+ * Sends small reads and writes on blocking sockets. The JDK's HTTP client needs several times the CPU time for
  * them, and this client must not depend on a library. Thread-safe.
  */
 final class DirectSockets {
@@ -88,17 +88,41 @@ final class DirectSockets {
         return true;
     }
 
-    /** @param response completes on a worker. Cancelling it closes the connection */
+    /** @param response completes on a worker or on the {@link CallerThread}. Cancelling it closes the connection */
     void send(URI route, Request request, String secret, CompletableFuture<Reply> response) {
         request.beginAttempt();
         byte[] bytes = encode(route, request, secret);
+        if (!request.caller().accept(() -> sendOnCaller(route, bytes, response))) {
+            sendOnWorker(route, bytes, response);
+        }
+    }
+
+    private void sendOnWorker(URI route, byte[] request, CompletableFuture<Reply> response) {
         calls.execute(() -> {
             try {
-                response.complete(exchange(route, bytes, response));
+                DirectSocket socket = take(route);
+                response.complete(exchange(socket == null ? new DirectSocket() : socket, route, request, response));
             } catch (IOException | RuntimeException | Error e) {
                 response.completeExceptionally(e);
             }
         });
+    }
+
+    /** A caller never connects, because neither a timeout nor an interrupt can end the lookup of a name. */
+    private void sendOnCaller(URI route, byte[] request, CompletableFuture<Reply> response) {
+        try {
+            DirectSocket socket = take(route);
+            if (socket == null) {
+                sendOnWorker(route, request, response);
+            } else {
+                response.complete(exchange(socket, route, request, response));
+            }
+        } catch (IOException | RuntimeException | Error e) {
+            // An interrupted caller cancels the call next. A failure would start another attempt first.
+            if (!Thread.currentThread().isInterrupted()) {
+                response.completeExceptionally(e);
+            }
+        }
     }
 
     private static byte[] encode(URI route, Request request, String secret) {
@@ -117,8 +141,7 @@ final class DirectSockets {
         return ByteBuffer.allocate(headers.length + request.body().length).put(headers).put(request.body()).array();
     }
 
-    private Reply exchange(URI route, byte[] request, CompletableFuture<Reply> response) throws IOException {
-        DirectSocket socket = take(route);
+    private Reply exchange(DirectSocket socket, URI route, byte[] request, CompletableFuture<Reply> response) throws IOException {
         // A late cancellation must not close a connection that another call has taken.
         AtomicBoolean inUse = new AtomicBoolean(true);
         CompletableFuture<?> unused = response.whenComplete((reply, failure) -> {
@@ -136,14 +159,14 @@ final class DirectSockets {
         return reply;
     }
 
-    private DirectSocket take(URI route) throws IOException {
+    private @Nullable DirectSocket take(URI route) {
         for (DirectSocket socket = poll(route); socket != null; socket = poll(route)) {
             if (socket.isQuiet()) {
                 return socket;
             }
             socket.close();
         }
-        return new DirectSocket();
+        return null;
     }
 
     private synchronized @Nullable DirectSocket poll(URI route) {

@@ -29,6 +29,7 @@ final class Request {
     private long waitEndNanos;
     private final AtomicInteger attempts = new AtomicInteger();
     private volatile boolean stopped;
+    private CallerThread caller = CallerThread.NONE;
     private boolean urgent;
     private boolean withRevision;
     private final Set<String> expected = new HashSet<>();
@@ -42,6 +43,15 @@ final class Request {
     private Request(String method, String path) {
         this.method = method;
         this.path = path;
+    }
+
+    Request calledBy(CallerThread thread) {
+        caller = thread;
+        return this;
+    }
+
+    CallerThread caller() {
+        return caller;
     }
 
     static Request of(String method, String path) {
