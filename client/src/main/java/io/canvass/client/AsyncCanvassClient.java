@@ -18,7 +18,7 @@ public final class AsyncCanvassClient {
         this(calls, calls::send);
     }
 
-    /** @param sender sends the requests for one key, and transactions */
+    /** @param sender sends the requests for one key or counter, and transactions */
     AsyncCanvassClient(Calls calls, Function<Request, CompletableFuture<Reply>> sender) {
         this.sender = sender;
         this.calls = calls;
@@ -133,7 +133,7 @@ public final class AsyncCanvassClient {
 
     /** @see Counter#add */
     public CompletableFuture<Long> add(Counter counter, long amount) {
-        return calls.send(counter.request(amount)).thenApply(reply -> reply.json().number("value"));
+        return sender.apply(counter.request(amount)).thenApply(reply -> reply.json().number("value"));
     }
 
     /** Grants a lease, which the client renews until it is closed. */

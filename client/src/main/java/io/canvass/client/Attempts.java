@@ -110,7 +110,7 @@ final class Attempts {
         return count - latest.getOrDefault(route, 0) < PASSED_OVER && open.stream().anyMatch(attempt -> attempt.route.equals(route));
     }
 
-    /** @param finished runs on a worker, with the response or the failure */
+    /** @param finished runs on a worker or the caller's thread, with the response or the failure */
     @SuppressWarnings("FutureReturnValueIgnored")
     void send(Attempt attempt, String secret, BiConsumer<@Nullable Reply, @Nullable Throwable> finished) {
         Optional.ofNullable(suspects.remove(attempt.route)).ifPresent(Runnable::run);

@@ -127,6 +127,11 @@ public final class CanvassClient implements AutoCloseable {
         return async;
     }
 
+    /** See {@link Calls#sendBlocking}. */
+    AsyncCanvassClient blocking() {
+        return blocking;
+    }
+
     /**
      * The identity of the cluster that answered last. It changes when the cluster is replaced, restored or recovered. Empty before the
      * first response, and with nodes of a release that sends none. This method sends no request.

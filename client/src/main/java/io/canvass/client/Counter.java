@@ -43,7 +43,7 @@ public final class Counter {
      * @return the sum
      */
     public long add(long amount) {
-        return Results.await(() -> client.async().add(this, amount));
+        return Results.await(() -> client.blocking().add(this, amount));
     }
 
     /** The value; 0 before the first addition. */

@@ -35,8 +35,9 @@ final class DirectSocket {
         }
     }
 
-    boolean isConnected() {
-        return channel.isConnected();
+    /** Whether it is neither connected nor closed. */
+    boolean isNew() {
+        return !channel.isConnected() && channel.isOpen();
     }
 
     /** Throws the same exceptions as the JDK's HTTP client. They tell a {@link Call} that nothing was sent. */

@@ -149,7 +149,7 @@ final class DirectSockets {
                 socket.close();
             }
         });
-        if (!socket.isConnected()) {
+        if (socket.isNew()) {
             socket.connect(route, tls);
         }
         Reply reply = socket.exchange(request);

@@ -140,7 +140,7 @@ public final class Transaction {
     }
 
     public TransactionResult commit() {
-        return Results.await(() -> client.async().commit(this));
+        return Results.await(() -> client.blocking().commit(this));
     }
 
     Request request() {

@@ -6,11 +6,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 import com.sun.net.httpserver.HttpExchange;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -19,6 +22,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 @Timeout(120)
 class CallerThreadTest {
     private static final Duration LONG = Duration.ofHours(1);
+    private static final Executor PLAIN_THREAD = task -> Calls.daemon("caller", task).start();
 
     private final AtomicInteger requests = new AtomicInteger();
     private final CompletableFuture<HttpExchange> held = new CompletableFuture<>();
@@ -49,11 +53,22 @@ class CallerThreadTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void soDoTransactionsAndCounters(boolean counter) throws Exception {
+        try (CanvassClient client = builder.build()) {
+            Supplier<Object> call = () -> counter ? client.counter("c").add(1) : client.transaction().commit();
+
+            assertThat(second(client, PLAIN_THREAD, call)).isNotDone();
+            assertThat(callerIsAtTheSocket()).isTrue();
+        }
+    }
+
     @Test
     void aThreadOfAForkJoinPoolWaitsInAWayThatItsPoolSees() throws Exception {
         ForkJoinPool pool = new ForkJoinPool(1);
         try (CanvassClient client = builder.build()) {
-            assertThat(secondWrite(client, pool)).isNotDone();
+            assertThat(second(client, pool, () -> client.put("k", "v"))).isNotDone();
             assertThat(callerIsAtTheSocket()).isFalse();
         } finally {
             pool.shutdown();
@@ -111,14 +126,14 @@ class CallerThreadTest {
     }
 
     private CompletableFuture<Written> secondWrite(CanvassClient client) throws Exception {
-        return secondWrite(client, task -> Calls.daemon("caller", task).start());
+        return second(client, PLAIN_THREAD, () -> client.put("k", "v"));
     }
 
-    private CompletableFuture<Written> secondWrite(CanvassClient client, Executor thread) throws Exception {
+    private <T> CompletableFuture<T> second(CanvassClient client, Executor thread, Supplier<T> call) throws Exception {
         client.put("k", "v");
-        CompletableFuture<Written> write = CompletableFuture.supplyAsync(() -> {
+        CompletableFuture<T> write = CompletableFuture.supplyAsync(() -> {
             caller.complete(Thread.currentThread());
-            return client.put("k", "v");
+            return call.get();
         }, thread);
         held.get();
         return write;
