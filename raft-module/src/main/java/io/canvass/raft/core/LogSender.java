@@ -70,7 +70,8 @@ final class LogSender {
     /** A follower's reads wait until it has applied the log, so it must not wait for turns. */
     void servesReads(ReplicaKey follower) {
         Progress peer = leader.peer(follower);
-        if (peer != null && peer.pace() instanceof Pace pace) {
+        Pace pace = peer == null ? null : peer.pace();
+        if (peer != null && pace != null) {
             pace.liftUntil(state.now() + config.electionTimeoutNanos());
             pump(peer);
         }

@@ -94,7 +94,7 @@ final class WalBlock {
 
     /**
      * Whether flipping one bit would make this fragment valid, which indicates corruption. For an incomplete write, the
-     * chance of that is at most 1 in 16,000.
+     * chance of that is about 1 in 5,000 at worst: the checksum can match by chance, or a lost sector can have held a single set bit.
      */
     boolean isOneBitFromValid(int at) {
         if (!hasHeader(at)) {

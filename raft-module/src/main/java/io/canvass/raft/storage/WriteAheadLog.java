@@ -24,7 +24,7 @@ final class WriteAheadLog {
     private WriteAheadLog() {}
 
     /**
-     * Truncates an incomplete last write, if there is one. Changes nothing else.
+     * Truncates an incomplete last write and {@linkplain WalPadding padding}. Changes nothing else.
      *
      * @return the sequence number up to which the database must be complete
      * @throws UnreadableException if an acknowledged write cannot be read
@@ -55,8 +55,8 @@ final class WriteAheadLog {
         requireUnproven(file, file.proofOfDamage(acknowledged));
         boolean hasRecords = file.next() != WalFile.NONE;
         if (next != WalFile.NONE) {
-            // An unreadable tail before a later file is valid only if an earlier startup skipped this incomplete write
-            // and reused its sequence number.
+            // An unreadable tail before a later file is valid only if it is padding, or if an earlier startup skipped
+            // this incomplete write and reused its sequence number.
             requireUnproven(file, hasRecords && next > file.next() ? "later writes follow it" : "");
             return;
         }

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -47,6 +48,7 @@ final class LocalGroup implements AutoCloseable {
     private final long electionTimeoutNanos;
     private final Map<String, Integer> ports = new HashMap<>();
     private final Map<String, RaftNode<Integer>> nodes = new ConcurrentHashMap<>();
+    private final Map<String, GrpcTransport> transports = new ConcurrentHashMap<>();
     private final Map<String, RecordingMachine> machines = new HashMap<>();
     private final Map<String, RecordingMachine> kept = new HashMap<>();
 
@@ -145,8 +147,13 @@ final class LocalGroup implements AutoCloseable {
                 config.raft().protocolVersion()));
         RaftNode<Integer> node = RaftNode.start(config, store, transport, machine, listener, host, CoreSteps.DIRECT);
         nodes.put(id, node);
+        transports.put(id, transport);
         machines.put(id, machine);
         return node;
+    }
+
+    void closeTransport(String id) {
+        Objects.requireNonNull(transports.get(id)).close();
     }
 
     int portOf(String id) {

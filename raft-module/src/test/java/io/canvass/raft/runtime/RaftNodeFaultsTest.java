@@ -54,6 +54,18 @@ class RaftNodeFaultsTest {
     }
 
     @Test
+    void theCoreOutlivesTheTransportsThread() throws Exception {
+        try (LocalGroup group = faultyGroup(1)) {
+            String leader = group.awaitLeader();
+            group.propose(leader, "before");
+
+            group.closeTransport(leader);
+
+            assertThat(group.propose(leader, "after").result()).isEqualTo(2);
+        }
+    }
+
+    @Test
     void aCallerWhoLearnsOfTheHaltHasItsNextRequestsRefusedAtOnce() throws Exception {
         try (LocalGroup group = faultyGroup(1)) {
             String leader = group.awaitLeader();
