@@ -119,7 +119,7 @@ class ArchitectureTest {
             .should().dependOnClassesThat().areAssignableTo(AbstractRocksIterator.class)
             .orShould().callMethodWhere(describe("it opens an iterator", call -> call.getName().startsWith("newIterator")));
 
-    /** The libraries cannot depend on the service, so the client and the Raft transport each have a guard of their own. */
+    /** The libraries cannot depend on the service, so the client, the Raft runtime and its transport each have a guard of their own. */
     @ArchTest
     static final ArchRule ONLY_GUARDS_CREATE_SCHEDULERS = noClasses()
             .that().haveNameNotMatching(".*\\.(GuardedScheduler|client\\.GuardedTimer|transport\\.DialLoop)")

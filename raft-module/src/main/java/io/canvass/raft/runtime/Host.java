@@ -3,7 +3,6 @@ package io.canvass.raft.runtime;
 import java.security.SecureRandom;
 import java.util.SplittableRandom;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 
@@ -56,7 +55,7 @@ interface Host {
 
     /** Creates an executor with one thread, whose delays follow this host's clock. */
     default ScheduledExecutorService newLoop(String name) {
-        return new ScheduledThreadPoolExecutor(1, task -> newThread(name, task));
+        return new GuardedScheduler(task -> newThread(name, task));
     }
 
     /** Like {@link LockSupport#parkNanos(long)}. May return early. */
