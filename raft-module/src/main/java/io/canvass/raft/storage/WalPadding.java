@@ -24,24 +24,24 @@ final class WalPadding {
     /** For larger writes, the zeros would cost more than they save. */
     static final int MAX_MEAN_WRITE_BYTES = 32 << 10;
 
-    /** Local file systems that overwrite blocks in place. */
-    private static final Set<String> FILE_SYSTEMS = Set.of("ext4", "xfs");
+    /** Local file systems that overwrite blocks in place. tmpfs gains nothing, but crash tests there must meet the same files. */
+    private static final Set<String> FILE_SYSTEMS = Set.of("ext4", "xfs", "tmpfs");
 
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(BYTES);
     private static final Logger LOG = LoggerFactory.getLogger(WalPadding.class);
 
     private final Path database;
-    private final boolean useful;
+    private final boolean used;
     // Since the last padding was due. The bytes omit some of RocksDB's headers, so the zeros are used up before more are added.
     private long bytes;
     private long writes;
 
     WalPadding(Path database) {
         this.database = database;
-        this.useful = isUsefulIn(database);
+        this.used = isUsedIn(database);
     }
 
-    static boolean isUsefulIn(Path directory) {
+    static boolean isUsedIn(Path directory) {
         try {
             return FILE_SYSTEMS.contains(Files.getFileStore(directory).type());
         } catch (IOException _) {
@@ -54,7 +54,7 @@ final class WalPadding {
         bytes += batchBytes + WalBlock.HEADER_BYTES;
         writes++;
         if (bytes >= BYTES) {
-            if (useful && bytes / writes <= MAX_MEAN_WRITE_BYTES) {
+            if (used && bytes / writes <= MAX_MEAN_WRITE_BYTES) {
                 pad();
             }
             bytes = 0;

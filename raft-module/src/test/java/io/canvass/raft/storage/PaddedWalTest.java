@@ -44,7 +44,7 @@ class PaddedWalTest {
 
     @BeforeEach
     void writeUntilTheLogIsPadded() throws Exception {
-        assumeTrue(WalPadding.isUsefulIn(parent), "needs ext4 or XFS");
+        assumeTrue(WalPadding.isUsedIn(parent), "needs ext4, XFS or tmpfs");
         directory = parent.resolve("raft");
         Stores.open(directory).close();
         database = LogDatabase.open(directory.resolve(DataDirectory.DATABASE));
