@@ -25,7 +25,9 @@ final class Pace {
         if (now < turnNanos) {
             return now < liftedUntilNanos;
         }
-        turnNanos = Math.max(turnNanos, now - (BURST - 1) * intervalNanos) + intervalNanos;
+        // All turns are at multiples of the interval, so that one timer serves any number of followers.
+        long begun = now - Math.floorMod(now, Math.max(1, intervalNanos));
+        turnNanos = Math.max(turnNanos, begun - (BURST - 1) * intervalNanos) + intervalNanos;
         return true;
     }
 

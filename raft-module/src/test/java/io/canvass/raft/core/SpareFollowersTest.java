@@ -30,7 +30,7 @@ import static org.assertj.core.api.Assertions.tuple;
 class SpareFollowersTest {
     private static final long DELAY = 2;
     private static final long INTERVAL = 5 * DELAY;
-    private static final long TURN = RoleFixtures.FIRST_TIMEOUT + INTERVAL;
+    private static final long TURN = (RoleFixtures.FIRST_TIMEOUT / INTERVAL + 1) * INTERVAL;
     private static final int BYTES = 1 << 20;
     private static final Configs CONFIG = Configs.of().commitDelay(DELAY).append(BYTES).tail(BYTES).inflight(64, BYTES).uncommitted(BYTES);
     private static final ReplicaKey NEEDED = N3;
@@ -61,6 +61,18 @@ class SpareFollowersTest {
         });
         assertThat(replica.deadline()).isEqualTo(RoleFixtures.FIRST_TIMEOUT + HEARTBEAT);
         assertThat(write("c")).isEmpty();
+    }
+
+    @Test
+    void followersWhoseLoadBeganAtDifferentTimesShareATimer() {
+        Pace one = new Pace(CONFIG.build());
+        Pace other = new Pace(CONFIG.build());
+        for (int i = 0; i < Pace.BURST; i++) {
+            assertThat(one.takeTurn(T + 1)).isTrue();
+            assertThat(other.takeTurn(T + 4)).isTrue();
+        }
+
+        assertThat(one.turnNanos()).isEqualTo(other.turnNanos()).isEqualTo(T + INTERVAL);
     }
 
     @Test
