@@ -41,7 +41,7 @@ final class WalPadding {
         this.used = isUsedIn(database);
     }
 
-    static boolean isUsedIn(Path directory) {
+    private static boolean isUsedIn(Path directory) {
         try {
             return FILE_SYSTEMS.contains(Files.getFileStore(directory).type());
         } catch (IOException _) {

@@ -44,7 +44,7 @@ class PaddedWalTest {
 
     @BeforeEach
     void writeUntilTheLogIsPadded() throws Exception {
-        assumeTrue(WalPadding.isUsedIn(parent), "needs ext4, XFS or tmpfs");
+        assumeTrue(Set.of("ext4", "xfs", "tmpfs").contains(Files.getFileStore(parent).type()), "needs ext4, XFS or tmpfs");
         directory = parent.resolve("raft");
         Stores.open(directory).close();
         database = LogDatabase.open(directory.resolve(DataDirectory.DATABASE));
