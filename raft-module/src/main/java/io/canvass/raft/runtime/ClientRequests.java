@@ -8,6 +8,7 @@ import java.util.function.LongSupplier;
 
 import io.canvass.raft.core.Effect;
 import io.canvass.raft.core.Input;
+import io.canvass.raft.core.ReplicaKey;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,8 +55,13 @@ final class ClientRequests {
         return ++lastRequestId;
     }
 
-    /** Batches the proposals, so that they share appends and a disk write. Call {@link #proposed} after the step. */
-    Input.@Nullable Propose takeProposals(LongSupplier now) {
+    /**
+     * Batches the proposals, so that they share appends and a disk write. Call {@link #proposed} after the step.
+     *
+     * @param epoch the core's epoch; the batch must be its next input
+     */
+    Input.@Nullable Propose takeProposals(LongSupplier now, long epoch) {
+        proposals.removeIf(proposed -> refuseIfForOtherEpoch(proposed, epoch));
         if (proposals.isEmpty()) {
             return null;
         }
@@ -66,6 +72,14 @@ final class ClientRequests {
             batch.add(new Input.Proposal(++lastRequestId, proposed.command()));
         }
         return new Input.Propose(now.getAsLong(), entryClock.millis(), batch);
+    }
+
+    private static boolean refuseIfForOtherEpoch(Event.Proposed proposed, long epoch) {
+        boolean other = proposed.epoch().orElse(epoch) != epoch;
+        if (other) {
+            proposed.outcome().failed(new RaftException.NotLeader(ReplicaKey.NONE, epoch));
+        }
+        return other;
     }
 
     /** Ends the batch and returns the number of proposals that were appended. */

@@ -271,7 +271,7 @@ final class CoreLoop {
 
     /** Batches all proposals of a drain, so that they share appends and a disk write. */
     private void propose() {
-        Input.Propose all = clients.takeProposals(this::now);
+        Input.Propose all = clients.takeProposals(this::now, core.hardState().epoch());
         if (all != null) {
             step(all);
             if (clients.proposed() > 0) {

@@ -2,6 +2,7 @@ package io.canvass.raft.runtime;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 import io.canvass.raft.core.Bytes;
@@ -21,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 sealed interface Event {
     record FromPeer(Transport.Inbound inbound) implements Event {}
 
-    record Proposed(Bytes command, ProposalOutcome outcome) implements Event {}
+    /** @param epoch the only epoch in which the command may be appended; empty for any */
+    record Proposed(Bytes command, OptionalLong epoch, ProposalOutcome outcome) implements Event {}
 
     /**
      * @param byLease reports whether the leader lease was used, and completes before {@code applied}; null if the lease

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -201,6 +202,19 @@ public final class RaftNode<R> implements AutoCloseable {
      * <p>There is no timeout. A leader that is cut off from the majority learns the outcome when it reconnects.
      */
     public CompletableFuture<Applied<R>> propose(Bytes command) {
+        return propose(command, OptionalLong.empty());
+    }
+
+    /**
+     * Like {@link #propose(Bytes)}, but fails with {@link RaftException.NotLeader} unless this replica leads the given epoch.
+     * A replica that applies an entry of a later epoch before this command therefore knows that it will never be applied.
+     * Commands are appended in the order of the calls.
+     */
+    public CompletableFuture<Applied<R>> proposeInEpoch(Bytes command, long epoch) {
+        return propose(command, OptionalLong.of(epoch));
+    }
+
+    private CompletableFuture<Applied<R>> propose(Bytes command, OptionalLong epoch) {
         CompletableFuture<Applied<R>> future = new CompletableFuture<>();
         Leadership leadership = board.leadership();
         if (!leadership.here() && !loop.hasEnded()) {
@@ -214,7 +228,7 @@ public final class RaftNode<R> implements AutoCloseable {
                     config.maxPendingProposals() + " commands are already pending"));
             return future;
         }
-        inbox.offer(new Event.Proposed(command, awaiting(future)));
+        inbox.offer(new Event.Proposed(command, epoch, awaiting(future)));
         return releasing(pendingProposals, future);
     }
 
