@@ -72,8 +72,8 @@ class WrongSettingsTest {
                         + ", but it must be from 10MB to 256MB: correct it, or leave it out for the default."),
                 arguments("kv.raft.max-append-size=1B", "kv.raft.max-append-size is \"1B\"" + origin("kv.raft.max-append-size")
                         + ", but it must be from 1KB to 64MB: correct it, or leave it out for the default."),
-                arguments("kv.raft.protocol-version=10", "kv.raft.protocol-version is \"10\"" + origin("kv.raft.protocol-version")
-                        + ", but it must be from 0 to 9: correct it, or leave it out for the default."),
+                arguments("kv.raft.protocol-version=11", "kv.raft.protocol-version is \"11\"" + origin("kv.raft.protocol-version")
+                        + ", but it must be from 0 to 10: correct it, or leave it out for the default."),
                 arguments("kv.peer.port=99999", "kv.peer.port is \"99999\"" + origin("kv.peer.port")
                         + ", but it must be from 0 to 65535: correct it, or leave it out for the default."),
                 arguments("kv.etcd.port=8080", "kv.etcd.port is \"8080\", but that is also this node's HTTP port:"

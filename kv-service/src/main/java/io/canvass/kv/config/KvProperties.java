@@ -252,7 +252,7 @@ public record KvProperties(
      *     transaction replace the last key of an anonymous lease. Version 6 adds idempotency keys per principal, token
      *     rotation and counters with a TTL. Version 7 lets a lock wait give up without affecting its retries. Version 8
      *     keeps idempotency results for a minimum time, and adds deadlines and ordered batches. Version 9 adds
-     *     what the etcd API needs, and ranges in transactions
+     *     what the etcd API needs, and ranges in transactions. Version 10 lets forwarded writes survive a failover
      * @param maxAppendSize Maximum size of one append request to a peer
      * @param maxInFlightAppends Maximum number of append requests in flight to one peer
      * @param maxInFlightSize Maximum bytes in flight to one peer
@@ -271,7 +271,7 @@ public record KvProperties(
             @DurationMin(millis = 1, message = "must be at least 1ms") @DefaultValue("100ms") Duration heartbeatInterval,
             @DurationMin(millis = 0, message = "must be at least 0ms") @DefaultValue("2ms") Duration commitDelay,
             @DurationMin(millis = 50, message = "must be at least 50ms") @DefaultValue("5s") Duration diskStallLimit,
-            @Min(value = 0, message = "must be from 0 to 9") @Max(value = 9, message = "must be from 0 to 9") @DefaultValue("9")
+            @Min(value = 0, message = "must be from 0 to 10") @Max(value = 10, message = "must be from 0 to 10") @DefaultValue("10")
                     int protocolVersion,
             @DataSizeBetween(min = "1KB", max = "64MB") @DefaultValue("1MB") DataSize maxAppendSize,
             @Min(value = 1, message = "must be from 1 to 65536") @Max(value = 65_536, message = "must be from 1 to 65536")

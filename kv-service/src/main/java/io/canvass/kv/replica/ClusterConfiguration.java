@@ -94,6 +94,21 @@ public class ClusterConfiguration {
     }
 
     @Bean
+    ForwardProgress forwardProgress(RaftAccess raft, PeerAccess peers, ThreadDelays delays) {
+        ForwardProgress progress = new ForwardProgress(raft, peers);
+        delays.every(ForwardProgress.TICK.toNanos(), progress::tick);
+        return progress;
+    }
+
+    @Bean
+    FenceSender fenceSender(WriteAttempt.Context context, ThreadDelays delays) {
+        FenceSender sender = new FenceSender(context);
+        delays.every(ForwardProgress.TICK.toNanos(), sender);
+        return sender;
+    }
+
+    /** @param replica absent only in tests that replace it */
+    @Bean
     WriteAttempt.Context writeContext(
             ClusterPlan plan,
             RaftAccess raft,
@@ -103,9 +118,13 @@ public class ClusterConfiguration {
             LeaderChanges leaders,
             VersionGate versions,
             KeepAlives leases,
-            ObjectProvider<Spans> spans) {
+            ObjectProvider<Spans> spans,
+            ObjectProvider<Replica> replica,
+            ForwardProgress progress) {
         return new WriteAttempt.Context(
-                plan.nodeId(), raft, forwards, gate, delays, leaders, versions, leases, spans.getIfAvailable(() -> Spans.OFF));
+                plan.nodeId(), raft, forwards, gate, delays, leaders, versions, leases, spans.getIfAvailable(() -> Spans.OFF),
+                replica.stream().map(Replica::fates).findAny().orElseGet(() -> new WriteFates<>(0)),
+                new LeaderPatience(delays), progress::heard);
     }
 
     @Bean

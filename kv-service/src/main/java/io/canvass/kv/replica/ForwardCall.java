@@ -10,15 +10,17 @@ final class ForwardCall {
     private final ForwardStream stream;
     private final long id;
     private final ByteString command;
+    private final long epoch;
     private final long deadlineNanos;
     private final String requestId;
     private final String traceparent;
     private final CompletableFuture<PeerReply<WriteResponse>> result = new CompletableFuture<>();
 
-    ForwardCall(ForwardStream stream, long id, ByteString command, long deadlineNanos, String requestId, String traceparent) {
+    ForwardCall(ForwardStream stream, long id, ByteString command, long epoch, long deadlineNanos, String requestId, String traceparent) {
         this.stream = stream;
         this.id = id;
         this.command = command;
+        this.epoch = epoch;
         this.deadlineNanos = deadlineNanos;
         this.requestId = requestId;
         this.traceparent = traceparent;
@@ -30,6 +32,11 @@ final class ForwardCall {
 
     ByteString command() {
         return command;
+    }
+
+    /** The only epoch in which a tagged command may be appended. */
+    long epoch() {
+        return epoch;
     }
 
     /** Measured on the clock of {@link Delays}. */

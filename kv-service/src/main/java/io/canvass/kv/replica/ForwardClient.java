@@ -5,6 +5,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.canvass.raft.core.Bytes;
 
 /** Forwards writes to the leader over one stream per peer. Thread-safe. */
@@ -36,12 +37,15 @@ final class ForwardClient implements AutoCloseable {
      * @param deadlineNanos on the clock of {@link Delays}; the caller must withdraw the call at that time
      */
     ForwardCall send(String leaderId, Bytes command, long deadlineNanos) {
-        return send(leaderId, command, deadlineNanos, "");
+        return send(leaderId, UnsafeByteOperations.unsafeWrap(command.array()), 0, deadlineNanos, "");
     }
 
-    /** @param traceparent the forwarding span; empty if the request is not traced */
-    ForwardCall send(String leaderId, Bytes command, long deadlineNanos, String traceparent) {
-        return streamTo(leaderId).send(command, deadlineNanos, traceparent);
+    /**
+     * @param epoch the only epoch in which the command may be appended; ignored unless it has a tag
+     * @param traceparent the forwarding span; empty if the request is not traced
+     */
+    ForwardCall send(String leaderId, ByteString command, long epoch, long deadlineNanos, String traceparent) {
+        return streamTo(leaderId).send(command, epoch, deadlineNanos, traceparent);
     }
 
     /** Opens the stream to a peer ahead of the first write, unless it is open. */

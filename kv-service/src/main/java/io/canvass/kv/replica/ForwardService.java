@@ -1,10 +1,12 @@
 package io.canvass.kv.replica;
 
+import java.time.Duration;
 import java.util.function.ToLongFunction;
 
 import io.canvass.kv.tracing.Spans;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.ForwardGrpc;
+import io.canvass.proto.kv.v1.ForwardPing;
 import io.canvass.proto.kv.v1.WriteRequest;
 import io.canvass.proto.kv.v1.WriteResponse;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -18,6 +20,8 @@ public final class ForwardService extends ForwardGrpc.ForwardImplBase {
     private final KeepAlives keepAlives;
     private final Spans spans;
     private final ServiceGate<RaftAccess> gate = new ServiceGate<>();
+    private final Fences fences = new Fences();
+    private final ForwardReaders readers = new ForwardReaders();
     private volatile ForwardSession.Results results = ForwardSession.Results.UNLIMITED;
 
     /** Creates an instance without tracing. */
@@ -48,10 +52,24 @@ public final class ForwardService extends ForwardGrpc.ForwardImplBase {
         gate.open(access.status().clusterId(), access);
     }
 
+    /**
+     * The age of the oldest store read that a forwarded write is waiting for; zero if there is none. Such a write is not in the
+     * log yet, so the replica cannot see that it hangs. Cheap and thread-safe.
+     */
+    public Duration stalledFor() {
+        return readers.oldest();
+    }
+
+    @Override
+    public void ping(ForwardPing request, StreamObserver<ForwardPing> responses) {
+        responses.onNext(ForwardPing.getDefaultInstance());
+        responses.onCompleted();
+    }
+
     @Override
     public StreamObserver<WriteRequest> write(StreamObserver<WriteResponse> responses) {
         return new ForwardSession(
                 gate, (ServerCallStreamObserver<WriteResponse>) responses, maxInFlight, versions, space, keepAlives, spans,
-                command -> results.reserve(command));
+                command -> results.reserve(command), fences, readers);
     }
 }

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
 import io.canvass.kv.logging.RequestScope;
@@ -18,6 +17,8 @@ import io.canvass.proto.kv.v1.WriteResponse;
 import io.canvass.proto.kv.v1.WriteResponse.Refusal;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.runtime.Applied;
+import io.canvass.raft.runtime.Leadership;
+import io.canvass.raft.runtime.RaftException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import org.slf4j.Logger;
@@ -29,12 +30,6 @@ import org.slf4j.LoggerFactory;
  */
 final class ForwardSession implements StreamObserver<WriteRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(ForwardSession.class);
-    /**
-     * Not virtual threads, which would wait behind this node's own clients until the write times out with an unknown outcome.
-     * The limit on unanswered requests bounds each stream's part of the queue.
-     */
-    private static final Executor READERS =
-            Executors.newFixedThreadPool(4, Thread.ofPlatform().name("kv-forwarded-", 1).daemon(true).factory());
 
     private final ServiceGate<RaftAccess> gate;
     private final SpaceGuard space;
@@ -43,6 +38,8 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
     private final KeepAlives keepAlives;
     private final Spans spans;
     private final Results results;
+    private final Fences fences;
+    private final Executor readers;
 
     // Guards the fields below and the response observer, which both the apply thread and gRPC's threads use. Sending
     // only enqueues, so the lock is held briefly.
@@ -69,7 +66,11 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
             SpaceGuard space,
             KeepAlives keepAlives,
             Spans spans,
-            Results results) {
+            Results results,
+            Fences fences,
+            Executor readers) {
+        this.fences = fences;
+        this.readers = readers;
         this.gate = gate;
         this.results = results;
         this.keepAlives = keepAlives;
@@ -109,10 +110,16 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
                     work, MemoryBudget.NOTHING);
             return;
         }
-        if (needsDisk(command)) {
+        Leadership leadership = raft.get().leadership();
+        if (command.hasTag() && !WriteTags.of(bytes).equals(Optional.of(command.getTag()))) {
+            ended(refused(request, Refusal.INVALID, "The command does not begin with its tag"), work, MemoryBudget.NOTHING);
+        } else if (command.hasTag() && !(leadership.here() && leadership.epoch() == request.getEpoch())) {
+            // Before the other checks, because the disk of a former leader no longer matters.
+            ended(failed(request, new RaftException.NotLeader(leadership.leader(), leadership.epoch())), work, MemoryBudget.NOTHING);
+        } else if (needsDisk(command)) {
             // Switch to another thread: gRPC's thread also carries heartbeats, and the disk may hang.
             long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Integer.toUnsignedLong(request.getTimeoutMillis()));
-            READERS.execute(RequestScope.carried(() -> {
+            readers.execute(RequestScope.carried(() -> {
                 if (System.nanoTime() - deadlineNanos < 0) {
                     admit(raft.get(), request, command, bytes, work);
                 } else {
@@ -176,8 +183,8 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
             Spans.Work work,
             MemoryBudget.Hold hold) {
         CompletableFuture<Applied<Result>> proposal = keepAlives.concern(command)
-                ? keepAlives.during(command, () -> proposed(access, bytes))
-                : proposed(access, LeaderMarks.proposed(command, bytes, access.configuration()));
+                ? keepAlives.during(command, () -> proposed(access, request.getEpoch(), command, bytes))
+                : proposed(access, request.getEpoch(), command, LeaderMarks.proposed(command, bytes, access.configuration()));
         // Apply the client's deadline to a copy of the future. Only the replica may complete the original.
         CompletableFuture<?> _ = proposal.copy()
                 .orTimeout(Integer.toUnsignedLong(request.getTimeoutMillis()), TimeUnit.MILLISECONDS)
@@ -200,9 +207,11 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
         answer(response, hold);
     }
 
-    private static CompletableFuture<Applied<Result>> proposed(RaftAccess access, Bytes command) {
+    private CompletableFuture<Applied<Result>> proposed(RaftAccess access, long epoch, Command command, Bytes bytes) {
         try {
-            return access.propose(command);
+            return command.hasTag()
+                    ? fences.propose(command.getTag(), epoch, () -> access.proposeInEpoch(bytes, epoch))
+                    : access.propose(bytes);
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -9,12 +9,10 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import io.canvass.kv.logging.RequestScope;
 import io.canvass.proto.kv.v1.ForwardGrpc;
 import io.canvass.proto.kv.v1.WriteRequest;
 import io.canvass.proto.kv.v1.WriteResponse;
-import io.canvass.raft.core.Bytes;
 import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
@@ -56,14 +54,13 @@ final class ForwardStream {
         this.delays = delays;
     }
 
-    ForwardCall send(Bytes command, long deadlineNanos, String traceparent) {
-        ByteString bytes = UnsafeByteOperations.unsafeWrap(command.array());
+    ForwardCall send(ByteString command, long epoch, long deadlineNanos, String traceparent) {
         String requestId = RequestScope.current();
         ForwardCall call;
         Optional<PeerReply<WriteResponse>> refused;
         lock.lock();
         try {
-            call = new ForwardCall(this, ++lastId, bytes, deadlineNanos, requestId, traceparent);
+            call = new ForwardCall(this, ++lastId, command, epoch, deadlineNanos, requestId, traceparent);
             refused = admit(call);
         } finally {
             lock.unlock();
@@ -234,6 +231,7 @@ final class ForwardStream {
                 .setId(call.id())
                 .setClusterId(clusterId)
                 .setCommand(call.command())
+                .setEpoch(call.epoch())
                 .setTimeoutMillis(Math.clamp(left, 1, Integer.MAX_VALUE))
                 .setRequestId(call.requestId())
                 .setTraceparent(call.traceparent())

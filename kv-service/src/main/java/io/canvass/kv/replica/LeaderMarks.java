@@ -43,6 +43,6 @@ final class LeaderMarks {
         if (revokesAsPrincipal(command)) {
             marked.getLeaseRevokeBuilder().setCheckRights(atMostOnce);
         }
-        return Bytes.wrap(marked.build().toByteArray());
+        return WriteTags.serialised(marked.build());
     }
 }

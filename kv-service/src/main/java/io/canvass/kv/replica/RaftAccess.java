@@ -27,6 +27,9 @@ public interface RaftAccess extends AutoCloseable {
      */
     CompletableFuture<Applied<Result>> propose(Bytes command);
 
+    /** Like {@link #propose}, but fails with {@code NotLeader} unless this replica leads the given epoch. */
+    CompletableFuture<Applied<Result>> proposeInEpoch(Bytes command, long epoch);
+
     /**
      * Completes when this replica has applied everything that was committed before the call. Works in any role. Fails
      * with {@code NotLeader} if no leader is known, or with {@code Overloaded} or {@code Stopped}.

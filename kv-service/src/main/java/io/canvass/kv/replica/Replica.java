@@ -3,6 +3,7 @@ package io.canvass.kv.replica;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -53,19 +54,19 @@ import io.grpc.Channel;
 public final class Replica implements RaftAccess, PeerAccess {
     private final RaftNode<Result> node;
     private final GrpcTransport transport;
-    private final KvStore store;
+    private final ObservedStore machine;
     private final RaftStore raftStore;
     private final boolean offersLeaseReads;
 
     private Replica(
             RaftNode<Result> node,
             GrpcTransport transport,
-            KvStore store,
+            ObservedStore machine,
             RaftStore raftStore,
             boolean offersLeaseReads) {
         this.node = node;
         this.transport = transport;
-        this.store = store;
+        this.machine = machine;
         this.raftStore = raftStore;
         this.offersLeaseReads = offersLeaseReads;
     }
@@ -153,9 +154,10 @@ public final class Replica implements RaftAccess, PeerAccess {
             RaftNodeConfig config = new RaftNodeConfig(
                     raft, properties.raft().diskStallLimit(), RaftNodeConfig.MAX_PENDING_PROPOSALS, addresses(plan),
                     logPolicy(properties));
-            RaftNode<Result> node = RaftNode.start(config, raftStore, transport, store, listener);
+            ObservedStore machine = new ObservedStore(store, new WriteFates<>(new SecureRandom().nextLong()));
+            RaftNode<Result> node = RaftNode.start(config, raftStore, transport, machine, listener);
             store.onDamage(node::quarantine);
-            return new Replica(node, transport, store, raftStore, raft.leaseNanos() > 0);
+            return new Replica(node, transport, machine, raftStore, raft.leaseNanos() > 0);
         } catch (RuntimeException e) {
             transport.close();
             // RaftNode.start binds the peer port, so this may be a bind failure.
@@ -209,7 +211,11 @@ public final class Replica implements RaftAccess, PeerAccess {
 
     /** The store is closed together with this replica. */
     public KvStore store() {
-        return store;
+        return machine.store();
+    }
+
+    WriteFates<Result> fates() {
+        return machine.fates();
     }
 
     /** See {@link RaftNode#copyState}. */
@@ -232,6 +238,11 @@ public final class Replica implements RaftAccess, PeerAccess {
         CompletableFuture<Applied<Result>> proposal = node.propose(command);
         // A follower refuses each write before it forwards it. A dependent future would record a stack trace for that.
         return proposal.isCompletedExceptionally() ? proposal : proposal.thenApply(Replica::requireResult);
+    }
+
+    @Override
+    public CompletableFuture<Applied<Result>> proposeInEpoch(Bytes command, long epoch) {
+        return node.proposeInEpoch(command, epoch).thenApply(Replica::requireResult);
     }
 
     static Applied<Result> requireResult(Applied<Result> applied) {

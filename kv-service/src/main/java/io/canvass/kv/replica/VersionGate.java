@@ -52,7 +52,7 @@ public final class VersionGate {
         if (isInUse(Math.max(required, Commands.AT_MOST_ONCE_VERSION))) {
             return Commands.FIRST_VERSION;
         }
-        return reusesLease.test(command) ? Math.max(required, RaftConfig.LEASE_REUSE_VERSION) : required;
+        return required < RaftConfig.LEASE_REUSE_VERSION && reusesLease.test(command) ? RaftConfig.LEASE_REUSE_VERSION : required;
     }
 
     /**

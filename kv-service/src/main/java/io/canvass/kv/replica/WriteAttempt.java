@@ -4,12 +4,17 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
 import io.canvass.kv.logging.RequestScope;
 import io.canvass.kv.replica.ReplicationException.Reason;
+import io.canvass.kv.replica.WriteFates.Fate;
 import io.canvass.kv.store.Commands;
+import io.canvass.kv.store.KvStore;
 import io.canvass.kv.tracing.Spans;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Result;
@@ -26,14 +31,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Drives one write until its future completes. The write is retried only if it was definitely not applied: it enters
- * {@link HandedOver} before a leader can see it, and returns to {@link Waiting} only after a definite refusal.
+ * {@link HandedOver} before a leader can see it, and returns to {@link Waiting} only after a definite refusal, or when
+ * {@link WriteFates} has proof from the log.
  *
- * <p>There is one exception. A write with an idempotency key is repeated once if its answer is lost, because the state machine
+ * <p>There is one exception. A write with an idempotency key is repeated once if its outcome is lost, because the state machine
  * applies it only once. Any failure after that has an unknown outcome.
  */
 final class WriteAttempt {
     private static final Logger LOG = LoggerFactory.getLogger(WriteAttempt.class);
     private static final String MAY_BE_APPLIED = "; the write may or may not be applied";
+    private static final PeerReply<WriteResponse> NOT_AWAITED = new PeerReply.Lost<>("The answer is no longer needed");
 
     private final Context context;
     private final Bytes command;
@@ -46,6 +53,7 @@ final class WriteAttempt {
     /** The parsed command, kept only if the leader may have to mark it. */
     private final Optional<Command> markable;
     private final boolean hasIdempotencyKey;
+    private final boolean needsSpace;
     private final Supplier<Optional<SpaceGuard.Shortage>> shortage;
     private final long timeoutNanos;
     private final long deadlineNanos;
@@ -57,11 +65,17 @@ final class WriteAttempt {
     private volatile long leadersSeen;
     /** Why an earlier attempt may have been applied; empty if none can have been. */
     private volatile Optional<String> lostAttempt = Optional.empty();
+    /** Whether a leader knew of an older member before this node did. */
+    private volatile boolean tagRefused;
 
     private final AtomicReference<Stage> stage =
             new AtomicReference<>(new Waiting(Reason.NO_QUORUM, "no leader was asked yet"));
 
-    /** The dependencies shared by all writes and reads on a node. */
+    /**
+     * The dependencies shared by all writes and reads on a node.
+     *
+     * @param heard see {@link ForwardProgress#heard}
+     */
     record Context(
             String nodeId,
             RaftAccess raft,
@@ -71,8 +85,11 @@ final class WriteAttempt {
             LeaderChanges leaders,
             VersionGate versions,
             KeepAlives keepAlives,
-            Spans spans) {
-        /** Creates an instance without tracing. */
+            Spans spans,
+            WriteFates<Result> fates,
+            LeaderPatience patience,
+            LongConsumer heard) {
+        /** Creates an instance without tracing, whose caller reports the log to {@link #fates}. */
         Context(
                 String nodeId,
                 RaftAccess raft,
@@ -81,7 +98,8 @@ final class WriteAttempt {
                 Delays delays,
                 VersionGate versions,
                 KeepAlives keepAlives) {
-            this(nodeId, raft, forwards, gate, delays, new LeaderChanges(delays), versions, keepAlives, Spans.OFF);
+            this(nodeId, raft, forwards, gate, delays, new LeaderChanges(delays), versions, keepAlives, Spans.OFF,
+                    new WriteFates<>(1), new LeaderPatience(delays), _ -> {});
         }
 
         /** See {@link Replication#supports}. */
@@ -112,9 +130,19 @@ final class WriteAttempt {
     /** A leader may have the write. */
     private static final class HandedOver implements Stage {
         private volatile Optional<ForwardCall> call = Optional.empty();
+        private volatile Optional<WriteFates<Result>.Attempt> tagged = Optional.empty();
 
         boolean withdraw() {
             return call.map(ForwardCall::withdraw).orElse(false);
+        }
+
+        /** Stops waiting for the leader's answer and for the log. */
+        void release() {
+            tagged.ifPresent(attempt -> attempt.close());
+            call.filter(open -> !open.result().isDone()).ifPresent(open -> {
+                open.withdraw();
+                open.end(NOT_AWAITED);
+            });
         }
     }
 
@@ -137,6 +165,7 @@ final class WriteAttempt {
         this.keepAlive = Optional.of(command).filter(context.keepAlives()::concern);
         this.markable = Optional.of(command).filter(LeaderMarks::concern);
         this.hasIdempotencyKey = command.hasIdempotency();
+        this.needsSpace = SpaceGuard.grows(command);
         this.timeoutNanos = timeoutNanos;
         this.deadlineNanos = context.delays().nanoTime() + timeoutNanos;
     }
@@ -179,7 +208,7 @@ final class WriteAttempt {
         }
         if (tooNew.isPresent() || full.isPresent()) {
             // Skip the local replica: it could become the leader now and append a write that it must refuse.
-            goToLeader(handedOver, leadership.leader(), "this node is not the leader");
+            goToLeader(handedOver, leadership.leader(), leadership.epoch(), "this node is not the leader");
             return;
         }
         CompletableFuture<Applied<Result>> proposal = keepAlive
@@ -221,41 +250,120 @@ final class WriteAttempt {
 
     private void refused(HandedOver handedOver, Throwable failure) {
         switch (Failures.causeOf(failure)) {
-            case RaftException.NotLeader notLeader -> goToLeader(handedOver, notLeader.leader(), Failures.messageOf(notLeader));
+            case RaftException.NotLeader notLeader ->
+                goToLeader(handedOver, notLeader.leader(), notLeader.epoch(), Failures.messageOf(notLeader));
             case RaftException.Stopped stopped -> fail(handedOver, Failures.ofStopped(context.raft()), Failures.messageOf(stopped));
             case Throwable other -> answered(handedOver, Failures.responseTo(other));
         }
     }
 
-    private void goToLeader(HandedOver handedOver, ReplicaKey leader, String why) {
+    private void goToLeader(HandedOver handedOver, ReplicaKey leader, long epoch, String why) {
         if (leader.isNone() || leader.nodeId().equals(context.nodeId())) {
             tryAgain(handedOver, why);
         } else if (stage.get() == handedOver) {
-            LOG.debug("Forwarding the write to the leader {}", leader.nodeId());
-            Spans.Work forward = context.spans().ask("forward", span).tag("kv.leader", leader.nodeId());
-            ForwardCall call = context.forwards().send(leader.nodeId(), command, deadlineNanos, forward.told());
-            handedOver.call = Optional.of(call);
-            context.leaders().forwarded(leadersSeen);
-            CompletableFuture<?> _ = call.result().thenAccept(end -> {
-                forward.end();
-                try (RequestScope _ = RequestScope.open(requestId)) {
-                    forwarded(handedOver, end);
-                }
-            });
+            forward(handedOver, leader.nodeId(), epoch);
         }
     }
 
-    private void forwarded(HandedOver handedOver, PeerReply<WriteResponse> end) {
-        switch (end) {
-            case PeerReply.Answered<WriteResponse> answered -> answered(handedOver, answered.response());
-            case PeerReply.NotSent<WriteResponse> full when full.status().getCode() == Status.Code.RESOURCE_EXHAUSTED ->
-                fail(handedOver, Reason.OVERLOADED, full.why());
-            case PeerReply.NotSent<WriteResponse> notSent -> tryAgain(handedOver, notSent.why());
-            case PeerReply.Lost<WriteResponse> lost -> lost(handedOver, lost.why());
+    private void forward(HandedOver handedOver, String leader, long epoch) {
+        LOG.debug("Forwarding the write to the leader {}", leader);
+        if (!tagRefused && context.supports(Commands.TAGS_VERSION)) {
+            context.patience().forwarding(epoch);
+            handedOver.tagged = Optional.of(context.fates().begin(epoch));
         }
+        ByteString bytes = handedOver.tagged
+                .map(attempt -> WriteTags.tagged(attempt.tag(), command))
+                .orElseGet(() -> UnsafeByteOperations.unsafeWrap(command.array()));
+        Spans.Work forward = context.spans().ask("forward", span).tag("kv.leader", leader);
+        ForwardCall call = context.forwards().send(leader, bytes, epoch, deadlineNanos, forward.told());
+        handedOver.call = Optional.of(call);
+        context.leaders().forwarded(leadersSeen);
+        CompletableFuture<?> _ = call.result().thenAccept(end -> {
+            forward.end();
+            try (RequestScope _ = RequestScope.open(requestId)) {
+                forwarded(handedOver, epoch, end);
+            }
+        });
+        handedOver.tagged.ifPresent(attempt -> {
+            CompletableFuture<?> _ = attempt.fate().thenAccept(fate -> {
+                try (RequestScope _ = RequestScope.open(requestId)) {
+                    learned(handedOver, epoch, fate);
+                }
+            });
+        });
+        // The deadline may have passed before there was anything to release.
+        if (stage.get() != handedOver) {
+            handedOver.release();
+        }
+    }
+
+    private void forwarded(HandedOver handedOver, long epoch, PeerReply<WriteResponse> end) {
+        switch (end) {
+            case PeerReply.Answered<WriteResponse>(WriteResponse response) -> {
+                context.heard().accept(epoch);
+                handedOver.tagged.ifPresentOrElse(
+                        attempt -> answeredTagged(handedOver, attempt, response), () -> answered(handedOver, response));
+            }
+            case PeerReply.NotSent<WriteResponse> full when full.status().getCode() == Status.Code.RESOURCE_EXHAUSTED ->
+                overloaded(handedOver, full.why());
+            case PeerReply.NotSent<WriteResponse> notSent -> tryAgain(handedOver, notSent.why());
+            case PeerReply.Lost<WriteResponse> lost ->
+                handedOver.tagged.ifPresentOrElse(attempt -> attempt.answerLost(), () -> lost(handedOver, lost.why()));
+        }
+    }
+
+    private void learned(HandedOver handedOver, long epoch, Fate<Result> fate) {
+        switch (fate) {
+            case Fate.Applied<Result>(Result own) when own.getRevision() == KvStore.OUTCOME_UNKNOWN.getRevision() ->
+                fail(handedOver, Reason.OUTCOME_UNKNOWN,
+                        "Applying the command failed because of a fault in Canvass. This node's log has the cause; please report it");
+            case Fate.Applied<Result>(Result own) -> {
+                context.heard().accept(epoch);
+                succeed(handedOver, own);
+            }
+            case Fate.NeverApplied<Result> _ -> tryAgain(handedOver, "the leader of epoch " + epoch + " did not commit it");
+            case Fate.Unknown<Result> _ -> lost(handedOver, "The leader did not answer, and a snapshot replaced this node's log");
+        }
+    }
+
+    /** Waits out the failures that concern only the leader. */
+    private void answeredTagged(HandedOver handedOver, WriteFates<Result>.Attempt attempt, WriteResponse response) {
+        switch (response.getRefusal()) {
+            case OUTCOME_UNKNOWN, UNRECOGNIZED -> attempt.answerLost();
+            case OVERLOADED -> overloaded(handedOver, response.getDetail());
+            case TOO_NEW, VERSIONS_UNKNOWN -> {
+                tagRefused = true;
+                tryAgain(handedOver, response.getDetail());
+            }
+            case QUOTA_EXCEEDED -> {
+                // If this node is short of space too, the fault is not the leader's alone.
+                if (!response.getReadOnly() && shortage.get().isEmpty() && context.patience().waitsForSpace() && hasTimeToWait()) {
+                    again(handedOver, Reason.QUOTA_EXCEEDED, response.getDetail());
+                } else {
+                    answered(handedOver, response);
+                }
+            }
+            case NONE, NOT_LEADER, STOPPING, SUPERSEDED, INVALID -> answered(handedOver, response);
+        }
+    }
+
+    private void overloaded(HandedOver handedOver, String why) {
+        if (handedOver.tagged.isPresent() && context.patience().waitsForQueue() && hasTimeToWait()) {
+            again(handedOver, Reason.OVERLOADED, why);
+        } else {
+            fail(handedOver, Reason.OVERLOADED, why);
+        }
+    }
+
+    /** A refusal is better than the unknown outcome of an attempt that the deadline cuts off. */
+    private boolean hasTimeToWait() {
+        return deadlineNanos - context.delays().nanoTime() > timeoutNanos / 5;
     }
 
     private void lost(HandedOver handedOver, String why) {
+        if (stage.get() != handedOver) {
+            return;
+        }
         // Earlier versions may evict the first attempt's result before the second attempt arrives.
         if (hasIdempotencyKey && lostAttempt.isEmpty() && context.supports(Commands.AT_MOST_ONCE_VERSION)) {
             lostAttempt = Optional.of(why);
@@ -295,10 +403,18 @@ final class WriteAttempt {
     }
 
     private void again(Stage expected, Reason reason, String why) {
-        if (stage.compareAndSet(expected, new Waiting(reason, why))) {
+        if (leave(expected, new Waiting(reason, why))) {
             LOG.debug("Retrying the write: {}", why);
             context.leaders().retry(leadersSeen, backoff.nextNanos(), this::propose);
         }
+    }
+
+    private boolean leave(Stage expected, Stage next) {
+        boolean left = stage.compareAndSet(expected, next);
+        if (left && expected instanceof HandedOver handedOver) {
+            handedOver.release();
+        }
+        return left;
     }
 
     private void timedOut() {
@@ -325,7 +441,13 @@ final class WriteAttempt {
         if (lostAttempt.isPresent() && answer.hasRefused() && !answer.getReplayed()) {
             // Some refusals, such as a lost right, are not stored under the key and so say nothing about the first attempt.
             fail(handedOver, Reason.OUTCOME_UNKNOWN, answer.getRefused().getDetail());
-        } else if (stage.compareAndSet(handedOver, DONE)) {
+        } else if (leave(handedOver, DONE)) {
+            if (handedOver.tagged.isPresent()) {
+                context.patience().applied();
+                if (needsSpace) {
+                    context.patience().hasSpace();
+                }
+            }
             deadline.cancel();
             result.complete(answer);
         }
@@ -336,7 +458,7 @@ final class WriteAttempt {
     }
 
     private boolean fail(Stage expected, ReplicationException failure) {
-        boolean first = stage.compareAndSet(expected, DONE);
+        boolean first = leave(expected, DONE);
         if (first) {
             deadline.cancel();
             result.completeExceptionally(lostAttempt

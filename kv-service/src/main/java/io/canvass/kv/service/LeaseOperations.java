@@ -42,8 +42,6 @@ public final class LeaseOperations {
     private static final int PAGE_ITEMS = 1000;
     private static final long LISTED_LEASE_BYTES = 64;
 
-    /** A new leader starts its lease clock only after a moment. */
-    private static final Duration LEADER_PATIENCE = Duration.ofSeconds(1);
     private static final Duration LEADER_PAUSE = Duration.ofMillis(25);
 
     private final Writes writes;
@@ -129,7 +127,8 @@ public final class LeaseOperations {
                 return Optional.empty();
             }
             Long millis = deadlines.remainingMillis(List.of(id), LeaseDeadlines.Whom.LEADER).get(id);
-            if (millis != null || System.nanoTime() - startNanos > LEADER_PATIENCE.toNanos()) {
+            // A leader that is silent or has not applied the grant will be replaced, and its successor knows the time.
+            if (millis != null || System.nanoTime() - startNanos > settings.request().timeout().toNanos()) {
                 return Optional.of(new Timed(lease.get(), millis == null ? OptionalLong.empty() : OptionalLong.of(millis)));
             }
             pause();

@@ -117,7 +117,7 @@ final class CommandBatch implements AutoCloseable {
         // The result of a command with an idempotency key is stored, so it is needed in full.
         keys.show(answer == ApplyRun.Answer.AWAITED || command.hasIdempotency() ? Keys.Shown.VALUES : Keys.Shown.VERSIONS);
         try {
-            raiseFormat(Commands.requiredVersion(command));
+            raiseFormat(Commands.versionOfEffect(command));
             batch.reach(entry.timestampMillis());
             return answered(command, entry);
         } catch (RocksDBException e) {

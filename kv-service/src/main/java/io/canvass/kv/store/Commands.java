@@ -40,6 +40,9 @@ public final class Commands {
      */
     public static final int ETCD_VERSION = 9;
 
+    /** The protocol version that tags forwarded writes, so that a follower finds their outcome in its own log. */
+    public static final int TAGS_VERSION = 10;
+
     /**
      * Small enough that the revision can be raised thousands of times and stay below 2^53. JSON parsers may round larger
      * integers.
@@ -93,6 +96,7 @@ public final class Commands {
         if (command.hasAuthority()) {
             requireKnown(command.getAuthority(), "its authority");
         }
+        requireKnown(command.getTag(), "its tag");
         return command;
     }
 
@@ -103,6 +107,11 @@ public final class Commands {
      * @throws IllegalArgumentException if the command's kind is unknown
      */
     public static int requiredVersion(Command command) {
+        return Math.max(versionOfEffect(command), command.hasTag() ? TAGS_VERSION : FIRST_VERSION);
+    }
+
+    /** Like {@link #requiredVersion}, but ignores the tag, which leaves no trace in the state. */
+    static int versionOfEffect(Command command) {
         if (hasEtcdOptions(command)) {
             return ETCD_VERSION;
         }

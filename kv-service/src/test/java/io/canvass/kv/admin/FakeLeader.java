@@ -140,6 +140,11 @@ final class FakeLeader implements RaftAccess {
     }
 
     @Override
+    public CompletableFuture<Applied<Result>> proposeInEpoch(Bytes command, long epoch) {
+        return propose(command);
+    }
+
+    @Override
     public CompletableFuture<Long> readIndex() {
         throw new IllegalStateException("No key is read here");
     }

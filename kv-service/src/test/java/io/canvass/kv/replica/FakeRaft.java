@@ -117,6 +117,11 @@ public final class FakeRaft implements RaftAccess {
     }
 
     @Override
+    public CompletableFuture<Applied<Result>> proposeInEpoch(Bytes command, long epoch) {
+        return epoch == status.epoch() ? propose(command) : CompletableFuture.failedFuture(led(ReplicaKey.NONE));
+    }
+
+    @Override
     public synchronized CompletableFuture<Long> readIndex() {
         reads++;
         CompletableFuture<Long> answer = readAnswers.poll();

@@ -199,12 +199,12 @@ class VersionGateTest {
         Map<String, Integer> sizes = new TreeMap<>();
         messages.forEach((name, message) -> sizes.put(name, message.getFields().size()));
         enums.forEach((name, words) -> sizes.put(name, words.getValues().size()));
-        assertThat(sizes).hasToString("{Abandon=1, Add=5, Authority=2, Claim=3, Command=23, Compact=2, Compare=11, Content=3, Copy=1, Delete=3,"
+        assertThat(sizes).hasToString("{Abandon=1, Add=5, Authority=2, Claim=3, Command=24, Compact=2, Compare=11, Content=3, Copy=1, Delete=3,"
                 + " DeleteRange=3, DueLease=2, Finish=3, FirstRevision=0, Follow=2, Get=1, Grant=2, Idempotency=6,"
                 + " KeyRange=4, LeaseExpire=2, LeaseGrant=2, LeaseKeepAlive=1, LeaseKeepAlives=1, LeaseRevoke=2, Load=2,"
                 + " LockAcquire=8, LockRelease=4, LockSpace=3, MigratedKey=6, MigratedLease=2, MigrationStep=9, Operation=7,"
                 + " Order=5, Precondition=4, PrincipalDelete=1, PrincipalPut=7, Put=8, RaiseRevision=1, Range=11, Relation=7,"
-                + " Revisions=1, Right=7, RoleDelete=1, RolePut=2, SeriesPart=3, SetLeases=1, TokenRotate=4, Txn=4}");
+                + " Revisions=1, Right=7, RoleDelete=1, RolePut=2, SeriesPart=3, SetLeases=1, TokenRotate=4, Txn=4, WriteTag=3}");
     }
 
     private static void collect(Descriptor message, Map<String, Descriptor> messages, Map<String, EnumDescriptor> enums) {

@@ -1,0 +1,68 @@
+package io.canvass.kv.replica;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+
+import io.canvass.kv.store.Commands;
+import io.canvass.proto.kv.v1.ForwardGrpc;
+import io.canvass.proto.kv.v1.ForwardPing;
+import io.canvass.raft.runtime.Leadership;
+
+/**
+ * Measures whether this node can reach its leader on the connection that carries forwarded writes. It pings a quiet leader,
+ * which answers without its disk, so a slow leader does not count as unreachable. Time is counted in ticks, so a pause of this
+ * process does not count either.
+ */
+public final class ForwardProgress {
+    static final Duration TICK = Duration.ofMillis(100);
+    /** Ticks without a sign of life before the first ping. */
+    static final int QUIET_TICKS = 3;
+
+    private static final Duration PING_TIMEOUT = Duration.ofSeconds(3);
+
+    private final RaftAccess raft;
+    private final PeerAccess peers;
+    private final AtomicLong silentTicks = new AtomicLong();
+    private volatile long epoch;
+    private CompletableFuture<?> ping = CompletableFuture.completedFuture(null);
+
+    ForwardProgress(RaftAccess raft, PeerAccess peers) {
+        this.raft = raft;
+        this.peers = peers;
+    }
+
+    /**
+     * How long this node has tried to reach the current leader without any sign of life. Zero on the leader, without a leader,
+     * and until all members support {@link Commands#TAGS_VERSION}. Cheap and thread-safe.
+     */
+    public Duration unansweredFor() {
+        return raft.leadership().epoch() == epoch ? TICK.multipliedBy(Math.max(0, silentTicks.get() - QUIET_TICKS)) : Duration.ZERO;
+    }
+
+    /** The leader of this epoch has answered, or has appended a write of this node. Thread-safe. */
+    void heard(long leaderEpoch) {
+        if (leaderEpoch == epoch) {
+            silentTicks.set(0);
+        }
+    }
+
+    /** One thread calls this every {@link #TICK}. */
+    void tick() {
+        Leadership now = raft.leadership();
+        if (now.epoch() != epoch || now.here() || now.leader().isNone()
+                || !VersionGate.allSupport(Commands.TAGS_VERSION, raft.configuration())) {
+            silentTicks.set(0);
+            epoch = now.epoch();
+            ping = CompletableFuture.completedFuture(null);
+        } else if (silentTicks.incrementAndGet() >= QUIET_TICKS && ping.isDone()) {
+            ping = peers.ask(now.leader().nodeId(), ForwardGrpc.getPingMethod(), ForwardPing.getDefaultInstance(), PING_TIMEOUT)
+                    .reply()
+                    .thenAccept(reply -> {
+                        if (reply instanceof PeerReply.Answered<ForwardPing>) {
+                            heard(now.epoch());
+                        }
+                    });
+        }
+    }
+}
