@@ -15,6 +15,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 class ArchitectureTest {
     private static final String CORE = "io.canvass.raft.core..";
     private static final String BOOTSTRAP = "io.canvass.raft.bootstrap..";
+    private static final String PROGRESS = "io.canvass.raft.progress..";
     private static final String STORAGE = "io.canvass.raft.storage..";
     private static final String TRANSPORT = "io.canvass.raft.transport..";
     private static final String RUNTIME = "io.canvass.raft.runtime..";
@@ -38,12 +39,13 @@ class ArchitectureTest {
                     "org.jspecify.annotations"));
 
     @ArchTest
-    static final ArchRule bootstrapDependsOnlyOnCoreAndBasicJdkTypes = classes()
+    static final ArchRule decisionsDependOnlyOnCoreAndBasicJdkTypes = classes()
             .that()
-            .resideInAPackage(BOOTSTRAP)
+            .resideInAnyPackage(BOOTSTRAP, PROGRESS)
             .should()
             .onlyDependOnClassesThat(resideInAnyPackage(
                     BOOTSTRAP,
+                    PROGRESS,
                     CORE,
                     "java.lang",
                     "java.lang.invoke",
@@ -57,7 +59,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule coreUsesNoThreadsClocksOrRandomSources = noClasses()
             .that()
-            .resideInAnyPackage(CORE, BOOTSTRAP)
+            .resideInAnyPackage(CORE, BOOTSTRAP, PROGRESS)
             .should()
             .dependOnClassesThat()
             .belongToAnyOf(
@@ -74,7 +76,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule coreCallsNoStaticRandomMethods = noClasses()
             .that()
-            .resideInAnyPackage(CORE, BOOTSTRAP)
+            .resideInAnyPackage(CORE, BOOTSTRAP, PROGRESS)
             .should()
             .callMethod(java.util.UUID.class, "randomUUID")
             .orShould()

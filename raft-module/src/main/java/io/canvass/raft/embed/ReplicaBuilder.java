@@ -17,6 +17,7 @@ import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.RaftConfig;
 import io.canvass.raft.core.ReplicaKey;
+import io.canvass.raft.progress.HandoverSettings;
 import io.canvass.raft.runtime.LogPolicy;
 import io.canvass.raft.runtime.RaftListener;
 import io.canvass.raft.runtime.RaftNode;
@@ -45,6 +46,7 @@ public final class ReplicaBuilder {
     private RaftListener listener = RaftListener.NONE;
     private Duration electionTimeout = Duration.ofSeconds(1);
     private boolean crashDetection = true;
+    private HandoverSettings handovers = HandoverSettings.DEFAULT;
     private Duration requestTimeout = Duration.ofSeconds(10);
     private Duration firstStartTimeout = Duration.ofMinutes(5);
     private LogPolicy log;
@@ -110,6 +112,12 @@ public final class ReplicaBuilder {
      */
     public ReplicaBuilder crashDetection(boolean enabled) {
         crashDetection = enabled;
+        return this;
+    }
+
+    /** Sets this replica's priority, and whether it hands over as a slow leader. Default: {@link HandoverSettings#DEFAULT}. */
+    public ReplicaBuilder handovers(HandoverSettings settings) {
+        handovers = settings;
         return this;
     }
 
@@ -204,6 +212,7 @@ public final class ReplicaBuilder {
         RaftNodeConfig config = RaftNodeConfig.of(RaftConfig.of(clusterId, self, electionTimeout.toNanos())).with(log);
         LeaderChanges changes = new LeaderChanges();
         RaftNode<Bytes> node = RaftNode.start(config, store, transport, machine, RaftListener.ofAll(List.of(listener, changes)));
+        node.use(handovers);
         started.complete(node);
         return new Replica(self, node, machine, transport, forwarding, changes, electionTimeout, requestTimeout);
     }

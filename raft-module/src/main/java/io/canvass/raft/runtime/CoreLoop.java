@@ -43,6 +43,7 @@ final class CoreLoop {
     private final LogUpkeep upkeep;
     private final SnapshotTraffic snapshots;
     private final StatusBoard board;
+    private final ProgressWatch progress;
     private final RaftListener listener;
     private final Host host;
     private final long originNanos;
@@ -80,6 +81,7 @@ final class CoreLoop {
             Connections connections,
             @Nullable Snapshots snapshots,
             StatusBoard board,
+            ProgressWatch progress,
             RaftListener listener,
             RaftNodeConfig config,
             Host host,
@@ -98,6 +100,8 @@ final class CoreLoop {
         this.membership = new RemovalNotifier(applier, board, listener);
         this.journal = new ElectionJournal(
                 config.raft().self().nodeId(), core.status().hardState(), 0, listener);
+        journal.explainWith(progress::announced);
+        this.progress = progress;
         this.commits = new CommitTimes(listener);
         this.snapshots = new SnapshotTraffic(core, inbox, writer, applier, snapshots);
         this.board = board;
@@ -127,7 +131,7 @@ final class CoreLoop {
             LOG.error("Internal invariant violated, stopping the replica", e);
             halt("Internal invariant violated: " + e.getMessage());
         }
-        long deadline = Math.min(nextDeadline, earlyPreVote.deadlineNanos());
+        long deadline = Math.min(Math.min(nextDeadline, earlyPreVote.deadlineNanos()), progress.dueNanos());
         return ended ? PassScheduler.ENDED : Math.min(MAX_WAIT_NANOS, deadline - now());
     }
 
@@ -211,7 +215,7 @@ final class CoreLoop {
             case Event.PeerGone gone -> step(new Input.PeerGone(now(), gone.peer(), gone.seenAtNanos() - originNanos));
             case Event.ChangeAsked asked -> step(operators.begin(asked, now()));
             case Event.CheckAsked asked -> step(operators.begin(asked, now()));
-            case Event.TransferAsked asked -> step(operators.begin(asked, now()));
+            case Event.TransferAsked asked -> step(operators.begin(progress.aimed(asked), now()));
             case Event.ResignAsked resign -> {
                 operators.await(resign, now() + raft.electionTimeoutNanos());
                 step(new Input.Resign(now(), resign.reason()));
@@ -382,9 +386,13 @@ final class CoreLoop {
     // ---- periodic checks
 
     private void watch() {
+        if (now() >= progress.dueNanos()) {
+            progress.check(core.status(), applier.appliedIndex(), writer.stalledNanos(), now()).ifPresent(this::take);
+            flush();
+        }
         long now = now();
         upkeep.flushIfDue();
-        boolean stalled = writer.stalledNanos() > diskStallNanos;
+        boolean stalled = writer.stalledNanos() > diskStallNanos && !progress.voters().awaitTheirDisks(diskStallNanos / 2);
         if (stalled && !stallReported && core.role() instanceof Role.Leader) {
             LOG.warn("A write has been waiting for the disk for {} ms, so this node resigns as leader",
                     writer.stalledNanos() / 1_000_000);

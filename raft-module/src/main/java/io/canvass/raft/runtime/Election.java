@@ -39,7 +39,7 @@ public record Election(
         long omittedSteps,
         String leader,
         long epoch) {
-    /** Why a replica lost its leader or learned of a new one. */
+    /** Why a replica lost its leader or learned of a new one. Later releases may add causes. */
     public enum Cause {
         /** The replica started. */
         STARTED,
@@ -68,7 +68,21 @@ public record Election(
         /** The leader is no longer a voter. */
         REMOVED,
         /** The leader's port refused connections, or the leader's node had started again. */
-        LEADER_GONE
+        LEADER_GONE,
+        /** The leader handed over, because its disk did not finish a write to the log. */
+        LEADER_LOG_STALLED,
+        /** The leader handed over, because it did not apply the committed entries. */
+        LEADER_APPLY_STALLED,
+        /** The leader handed over, because its entries did not reach a majority. */
+        LEADER_COMMIT_STALLED,
+        /** The leader handed over, because the other voters could not call it. */
+        LEADER_UNREACHABLE,
+        /** The leader handed over, because it could not store more data. */
+        LEADER_CANNOT_STORE,
+        /** The leader handed over, because it was far slower than another voter would be. */
+        LEADER_SLOW,
+        /** The leader handed over, because another voter has a higher priority. */
+        HIGHER_PRIORITY
     }
 
     /** An event during an election. */
@@ -117,7 +131,9 @@ public record Election(
     public OptionalLong leaderlessBeforeMillis() {
         return switch (cause) {
             case STARTED -> OptionalLong.empty();
-            case LEADER_RESIGNED, TRANSFER_ORDERED, OTHER_TAKES_OVER, DISK_STALLED, STORAGE_FAILED, RESIGNED, REMOVED ->
+            case LEADER_RESIGNED, TRANSFER_ORDERED, OTHER_TAKES_OVER, DISK_STALLED, STORAGE_FAILED, RESIGNED, REMOVED,
+                    LEADER_LOG_STALLED, LEADER_APPLY_STALLED, LEADER_COMMIT_STALLED, LEADER_UNREACHABLE, LEADER_CANNOT_STORE,
+                    LEADER_SLOW, HIGHER_PRIORITY ->
                 OptionalLong.of(0);
             case LEADER_SILENT, LEADER_GONE, OTHER_CAMPAIGNS, OTHER_LEADS, HIGHER_EPOCH, QUORUM_LOST ->
                 contactAgeMillis < 0 ? OptionalLong.empty() : OptionalLong.of(contactAgeMillis);

@@ -6,7 +6,9 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 
 import io.canvass.raft.core.Effect;
 import io.canvass.raft.core.HardState;
@@ -15,6 +17,7 @@ import io.canvass.raft.core.Message;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.core.ResignReason;
 import io.canvass.raft.core.RoundId;
+import io.canvass.raft.progress.HandoverReason;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +46,7 @@ final class ElectionJournal {
     private final Map<RoundId, Answers> answers = new LinkedHashMap<>();
     private final VoteAnswers ownAnswers = new VoteAnswers();
     private long number;
+    private BiFunction<String, Long, Optional<HandoverReason>> handovers = (_, _) -> Optional.empty();
     private @Nullable Open open;
     private ReplicaKey vote;
     private String leader = "";
@@ -122,6 +126,11 @@ final class ElectionJournal {
         begin(Election.Cause.STARTED, "", nowNanos, -1);
     }
 
+    /** @param announced why a node has announced that it gives up the leadership of an epoch, if it has */
+    void explainWith(BiFunction<String, Long, Optional<HandoverReason>> announced) {
+        handovers = announced;
+    }
+
     /** The recorded elections, oldest first. The last may be in progress. May be called from any thread. */
     List<Election> elections() {
         return published;
@@ -148,7 +157,8 @@ final class ElectionJournal {
         for (Effect effect : effects) {
             if (effect instanceof Effect.RoleChanged changed && open == null && isNews(changed)) {
                 long age = lastContactNanos < 0 ? -1 : (nowNanos - Math.max(lastContactNanos, heardNanos)) / NANOS_PER_MILLI;
-                begin(cause(input, changed), sender(input), nowNanos, age);
+                Election.Cause cause = handovers.apply(leader, epoch).map(ElectionJournal::causeOf).orElse(cause(input, changed));
+                begin(cause, sender(input), nowNanos, age);
             }
         }
         // Record the end of a round before the vote that ended it.
@@ -236,6 +246,18 @@ final class ElectionJournal {
                     Input.Compact _,
                     Input.SnapshotInstalled _,
                     Input.StorageFailed _ -> Election.Cause.LEADER_SILENT;
+        };
+    }
+
+    private static Election.Cause causeOf(HandoverReason reason) {
+        return switch (reason) {
+            case LOG_STALLED -> Election.Cause.LEADER_LOG_STALLED;
+            case APPLY_STALLED -> Election.Cause.LEADER_APPLY_STALLED;
+            case COMMIT_STALLED -> Election.Cause.LEADER_COMMIT_STALLED;
+            case UNREACHABLE -> Election.Cause.LEADER_UNREACHABLE;
+            case DECLARED -> Election.Cause.LEADER_CANNOT_STORE;
+            case SLOW -> Election.Cause.LEADER_SLOW;
+            case PRIORITY -> Election.Cause.HIGHER_PRIORITY;
         };
     }
 

@@ -52,6 +52,13 @@ public final class ElectionStory {
             case STORAGE_FAILED -> ledHere + "stopped because its store failed";
             case RESIGNED -> ledHere + "was asked to resign";
             case REMOVED -> ledHere + "resigned, because it is no longer a voter";
+            case LEADER_LOG_STALLED -> led + "handed over, because its disk did not finish a write to the log";
+            case LEADER_APPLY_STALLED -> led + "handed over, because it did not apply the committed entries";
+            case LEADER_COMMIT_STALLED -> led + "handed over, because its entries did not reach a majority";
+            case LEADER_UNREACHABLE -> led + "handed over, because the other voters could not call it";
+            case LEADER_CANNOT_STORE -> led + "handed over, because it could not store more data";
+            case LEADER_SLOW -> led + "handed over, because it was far slower than another voter would be";
+            case HIGHER_PRIORITY -> led + "handed over, because another voter has a higher priority";
         };
     }
 

@@ -23,6 +23,9 @@ import io.canvass.raft.core.RaftCore;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.core.ResignReason;
 import io.canvass.raft.core.StoredState;
+import io.canvass.raft.progress.HandoverSettings;
+import io.canvass.raft.progress.Impairment;
+import io.canvass.raft.progress.Vitals;
 import io.canvass.raft.storage.RaftStore;
 import io.canvass.raft.transport.Transport;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +60,7 @@ public final class RaftNode<R> implements AutoCloseable {
     private final LogWriter writer;
     private final Applier<R> applier;
     private final CoreLoop loop;
+    private final ProgressWatch progress;
     private final RaftStore store;
     private final Transport transport;
     private final StateMachine<R> machine;
@@ -76,7 +80,7 @@ public final class RaftNode<R> implements AutoCloseable {
             RaftStore store,
             Transport transport,
             StateMachine<R> machine,
-            RaftListener listener,
+            RaftListener events,
             Host host,
             CoreSteps steps) {
         this.config = config;
@@ -90,6 +94,8 @@ public final class RaftNode<R> implements AutoCloseable {
         long applied = machine.appliedIndex();
         StoredState stored = store.recovered(applied);
         this.starts = stored.boot();
+        this.progress = new ProgressWatch(config.raft(), starts, transport, this::now);
+        RaftListener listener = RaftListener.ofAll(List.of(progress, events));
         this.core = new RaftCore(config.raft(), stored, host.random(), 0);
         this.connections = new Connections(transport, store.bootstrap(), config.addresses(), listener);
         this.writer = new LogWriter(store, inbox, listener, host);
@@ -101,7 +107,8 @@ public final class RaftNode<R> implements AutoCloseable {
                 ? null
                 : new Snapshots(config.log(), config, transport, applier, inbox, this::now, listener, host);
         this.loop = new CoreLoop(
-                core, steps, inbox, writer, applier, upkeep, transport, connections, snapshots, board, listener, config, host, originNanos);
+                core, steps, inbox, writer, applier, upkeep, transport, connections, snapshots, board, progress, listener, config, host,
+                originNanos);
         this.threads = List.of(
                 host.newThread("raft-supervisor-" + name, this::supervise),
                 host.newThread("raft-log-writer-" + name, writer),
@@ -142,6 +149,16 @@ public final class RaftNode<R> implements AutoCloseable {
             @Override
             public void received(Transport.Inbound inbound) {
                 inbox.offer(new Event.FromPeer(inbound));
+            }
+
+            @Override
+            public Optional<Vitals> probed(ReplicaKey from, Vitals vitals) {
+                return progress.probed(from, vitals);
+            }
+
+            @Override
+            public void probeAnswered(ReplicaKey from, long sentAtNanos, Vitals vitals) {
+                progress.answered(from, sentAtNanos, vitals);
             }
 
             @Override
@@ -353,6 +370,36 @@ public final class RaftNode<R> implements AutoCloseable {
     /** Returns this replica's status. Does no I/O. */
     public RaftStatus status() {
         return board.status(now(), applier.appliedIndex(), writer.stalledNanos(), transport.peers());
+    }
+
+    /** Sets when this replica hands over as leader, and its priority. The default is {@link HandoverSettings#DEFAULT}. */
+    public void use(HandoverSettings settings) {
+        progress.use(settings);
+    }
+
+    /** Adds what the application knows to the checks of this replica's progress. */
+    public void use(ApplicationVitals vitals) {
+        progress.use(vitals);
+    }
+
+    /** Returns why this replica cannot do its work, if so. Cheap enough to call for every request. */
+    public Optional<Impairment> impairment() {
+        return progress.impairment();
+    }
+
+    /** Returns what the other members have reported within about an election timeout, by node ID. Does no I/O. */
+    public Map<String, Impairment> impairments() {
+        return progress.impairments();
+    }
+
+    /** Returns the age of the oldest entry that is not applied. It may be a quarter of an election timeout too low. */
+    public Duration stalledFor() {
+        return Duration.ofNanos(progress.stalledNanos(applier.appliedIndex()));
+    }
+
+    /** Returns the longest time for which another voter reports that its calls to the leader are unanswered. */
+    public Duration unreachedFor() {
+        return Duration.ofNanos(progress.unreachedNanos());
     }
 
     /** Returns the number of voting rounds since startup, by outcome. */

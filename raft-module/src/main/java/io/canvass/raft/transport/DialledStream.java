@@ -43,6 +43,8 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
     private volatile boolean refusedByPeer;
     private volatile boolean portClosed;
 
+    private volatile boolean acceptsProbes;
+
     /** Receives the stream's events on gRPC's thread: at most one handshake result, and then the end. */
     interface Owner {
         /** @param peer the peer, including its directory ID */
@@ -94,6 +96,7 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
     }
 
     private void acknowledge(Frame frame) {
+        acceptsProbes = frame.getHelloAck().getAcceptsProbes();
         switch (context.handshake().judge(frame, to, session)) {
             case AckVerdict.Accepted(Transport.Seen seen, Incarnation incarnation) -> open(seen, incarnation);
             case AckVerdict.Disputed(long rival) -> {
@@ -136,6 +139,11 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
     private void take(Frame frame, Deliveries open) {
         if (frame.hasHello() || frame.hasHelloAck()) {
             refuse(RefusalReason.HELLO_REPEATED, "Received a second handshake on the same stream");
+            return;
+        }
+        if (frame.hasProbe()) {
+            context.listener().probeAnswered(open.from(), frame.getProbe().getSentAtNanos(), ProbeCodec.decode(frame.getProbe()));
+            call.request(1);
             return;
         }
         if (frame.hasIdentityCheck()) {
@@ -200,6 +208,12 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
     @Override
     public void signal(Frame frame) {
         var _ = trySend(frame);
+    }
+
+    void probe(Frame frame) {
+        if (acceptsProbes) {
+            signal(frame);
+        }
     }
 
     @Override

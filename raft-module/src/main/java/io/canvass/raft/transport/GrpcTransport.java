@@ -17,6 +17,7 @@ import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.Lane;
 import io.canvass.raft.core.Message;
 import io.canvass.raft.core.ReplicaKey;
+import io.canvass.raft.progress.Vitals;
 import io.grpc.BindableService;
 import io.grpc.Channel;
 import io.grpc.ServerServiceDefinition;
@@ -225,6 +226,14 @@ public final class GrpcTransport implements Transport {
     }
 
     @Override
+    public void probe(ReplicaKey to, long sentAtNanos, Vitals vitals) {
+        Running parts = running.get();
+        if (parts != null && parts.table().dialled(to, Lane.CONTROL).orElse(null) instanceof DialledStream stream) {
+            stream.probe(ProbeCodec.encode(sentAtNanos, vitals));
+        }
+    }
+
+    @Override
     public boolean prepare(ReplicaKey to, Lane lane) {
         Running parts = running.get();
         return parts != null && parts.dialler().prepare(to.nodeId(), lane);
@@ -322,6 +331,18 @@ public final class GrpcTransport implements Transport {
         public void received(Transport.Inbound inbound) {
             if (open) {
                 listener.received(inbound);
+            }
+        }
+
+        @Override
+        public Optional<Vitals> probed(ReplicaKey from, Vitals vitals) {
+            return open ? listener.probed(from, vitals) : Optional.empty();
+        }
+
+        @Override
+        public void probeAnswered(ReplicaKey from, long sentAtNanos, Vitals vitals) {
+            if (open) {
+                listener.probeAnswered(from, sentAtNanos, vitals);
             }
         }
 

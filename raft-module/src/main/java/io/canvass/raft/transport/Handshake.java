@@ -72,6 +72,7 @@ final class Handshake {
     Frame ack(long session, HelloAck.Refusal refusal, long rival) {
         return Frame.newBuilder()
                 .setHelloAck(HelloAck.newBuilder()
+                        .setAcceptsProbes(true)
                         .setRefusal(refusal)
                         .setFrom(WireValues.key(config.self()))
                         .setSession(session)

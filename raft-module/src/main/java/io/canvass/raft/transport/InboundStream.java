@@ -98,6 +98,13 @@ final class InboundStream extends ServerCall.Listener<Frame> implements PeerStre
             refuse(RefusalReason.WRONG_DIRECTION, "Unexpected handshake response on an incoming stream");
             return;
         }
+        if (frame.hasProbe()) {
+            streams.listener()
+                    .probed(open.from(), ProbeCodec.decode(frame.getProbe()))
+                    .ifPresent(own -> signal(ProbeCodec.encode(frame.getProbe().getSentAtNanos(), own)));
+            call.request(1);
+            return;
+        }
         if (frame.hasIdentityCheck()) {
             IdentityChecks.take(frame.getIdentityCheck(), this, streams.table());
             call.request(1);

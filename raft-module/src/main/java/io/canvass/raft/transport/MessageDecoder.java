@@ -52,6 +52,7 @@ final class MessageDecoder {
             case SNAPSHOT_RESPONSE -> snapshotResponse(frame.getSnapshotResponse());
             case HELLO, HELLO_ACK, IDENTITY_CHECK ->
                 throw new MalformedFrameException("Expected a message, but received a handshake");
+            case PROBE -> throw new MalformedFrameException("Expected a message, but received a probe");
             case BODY_NOT_SET -> throw new MalformedFrameException("The frame has an unknown or missing body");
         };
     }

@@ -365,6 +365,13 @@ public final class StreamTable<S> {
         return correlation == OutstandingRequests.NONE ? OptionalLong.empty() : OptionalLong.of(correlation);
     }
 
+    /** The active outgoing stream to this replica. */
+    synchronized Optional<S> dialled(ReplicaKey to, Lane lane) {
+        return Optional.ofNullable(inUse.get(new Place(Direction.DIALLED, ReplicaKey.ofNode(to.nodeId()), lane)))
+                .filter(line -> line.peer().matches(to))
+                .map(Line::stream);
+    }
+
     /** Whether a stream from this peer is open. Its process is then taken to be alive, whatever its port says. */
     public synchronized boolean hasStreamFrom(ReplicaKey peer) {
         return inUse.keySet().stream().anyMatch(place -> place.direction() == Direction.INBOUND && place.peer().matches(peer));

@@ -8,6 +8,7 @@ import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.Lane;
 import io.canvass.raft.core.Message;
 import io.canvass.raft.core.ReplicaKey;
+import io.canvass.raft.progress.Vitals;
 
 /**
  * Carries messages between replicas. It may lose, delay or duplicate them, but never alters a message or its sender.
@@ -36,6 +37,14 @@ public interface Transport extends AutoCloseable {
      *     {@link Inbound#correlation}
      */
     void send(ReplicaKey to, Lane lane, long correlation, Message message);
+
+    /**
+     * Sends this replica's vitals on the outgoing control stream, in order with its requests and without blocking. The probe is
+     * dropped if the stream is not ready or the peer does not support probes. Without probes, no leader hands over by itself.
+     *
+     * @param sentAtNanos returned with the answer
+     */
+    default void probe(ReplicaKey to, long sentAtNanos, Vitals vitals) {}
 
     /**
      * Returns whether a request can be sent to this member on this lane now. The control and data lanes are always
@@ -80,6 +89,14 @@ public interface Transport extends AutoCloseable {
     /** Receives messages and events on the transport's threads. Must not block. */
     interface Listener {
         void received(Inbound inbound);
+
+        /** A peer's probe arrived. Returns the vitals to answer with, or empty for no answer. */
+        default Optional<Vitals> probed(ReplicaKey from, Vitals vitals) {
+            return Optional.empty();
+        }
+
+        /** The answer to a {@link Transport#probe} arrived. */
+        default void probeAnswered(ReplicaKey from, long sentAtNanos, Vitals vitals) {}
 
         /** An outgoing stream broke. */
         void peerLost(ReplicaKey peer, Lane lane);

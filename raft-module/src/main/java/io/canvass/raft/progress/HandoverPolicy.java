@@ -1,0 +1,171 @@
+package io.canvass.raft.progress;
+
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import org.jspecify.annotations.Nullable;
+
+/** Decides when a leader hands over, and to which voter: if it is stuck, if it is slow, or for priority. Not thread-safe. */
+public final class HandoverPolicy {
+    private static final int MAX_DOUBLINGS = 8;
+    /** Clients wait meanwhile, so a stuck leader's wait grows only to this many election timeouts. */
+    private static final int MAX_STUCK_WAIT = 5;
+
+    /** How to give up leadership. */
+    public enum Means {
+        TRANSFER,
+        TRANSFER_OR_RESIGN,
+        /** A transfer would wait for entries that do not arrive. */
+        RESIGN
+    }
+
+    /** @param successor a node ID */
+    public record Decision(HandoverReason reason, String successor, Means means) {}
+
+    private record Attempts(int count, long lastNanos) {}
+
+    /** The process from which an operator moved the leadership here. */
+    private record Predecessor(String nodeId, long starts, long heardNanos) {}
+
+    private final String self;
+    private final Timing timing;
+    private final Samples commits;
+    private final Map<HandoverReason, Attempts> attempts = new EnumMap<>(HandoverReason.class);
+    private final Map<String, Long> preferredSince = new HashMap<>();
+    private @Nullable Predecessor predecessor;
+    private long electedNanos;
+    private long slowNanos;
+
+    public HandoverPolicy(String self, Timing timing) {
+        this.self = self;
+        this.timing = timing;
+        this.commits = new Samples(2 * timing.timeoutNanos());
+    }
+
+    /** Call this when the replica becomes leader. */
+    public void elected(long now) {
+        electedNanos = now;
+        slowNanos = 0;
+        predecessor = null;
+        preferredSince.clear();
+    }
+
+    /** Call this after {@link #elected} if the former leader was asked to transfer. */
+    public void chosenByOperator(String formerLeader, Vitals itsVitals) {
+        predecessor = new Predecessor(formerLeader, itsVitals.starts(), electedNanos);
+    }
+
+    /** Call this on the leader once per {@link Timing#intervalNanos}. The caller must carry out the decision. */
+    public Optional<Decision> review(Vitals own, Voters voters, long commitIndex, HandoverSettings settings, long now) {
+        commits.add(commitIndex, now);
+        Map<String, Vitals> storing = new LinkedHashMap<>(voters.reports());
+        storing.values().removeIf(voter -> !stores(voter));
+        storing.put(self, own);
+        Speeds speeds = new Speeds(self, storing, voters.majority());
+        boolean leaderHelps = own.impairment().filter(impairment -> impairment != Impairment.APPLY_STALLED).isEmpty();
+        long current = commits.oldest(now);
+        List<String> able = storing.keySet().stream()
+                .filter(id -> !id.equals(self) && isWell(speeds.of(id), current))
+                .filter(id -> followersOf(id, speeds).stream().filter(peer -> leaderHelps || !peer.equals(self)).count() + 1 >= voters.majority())
+                .toList();
+        List<String> successors = able.stream()
+                .filter(id -> !settings.whenSlow() || able.stream().noneMatch(other -> speeds.isSlower(id, other, Speeds.Margin.CLEARLY)))
+                .sorted(Comparator.<String>comparingInt(id -> -speeds.of(id).priority()).thenComparingLong(speeds::medianNanos))
+                .toList();
+
+        Optional<Decision> slow = slow(settings.whenSlow() ? successors : List.of(), speeds);
+        Optional<Decision> preferred = preferred(successors, speeds, settings, now);
+        boolean operatorsChoice = isOperatorsChoice(voters, now);
+        Optional<Decision> decision = own.impairment().isPresent()
+                ? successors.stream().findFirst().or(able.stream()::findFirst).flatMap(id -> stuck(own.impairment().get(), id, speeds))
+                : slow.or(() -> preferred).filter(_ -> !operatorsChoice);
+        return decision.filter(wanted -> tryAttempt(wanted.reason(), now));
+    }
+
+    private boolean stores(Vitals voter) {
+        return voter.log().stalledNanos() < timing.timeoutNanos() && !voter.impairment().equals(Optional.of(Impairment.DECLARED));
+    }
+
+    /** A voter that is cut off from this leader, or gets no entries from it, may be well. Its index and its peers decide. */
+    private boolean isWell(Vitals voter, long currentIndex) {
+        return voter.state().stalledNanos() < timing.timeoutNanos()
+                && voter.state().index() >= currentIndex
+                && !voter.impairment().equals(Optional.of(Impairment.APPLY_STALLED));
+    }
+
+    /** The voters that can store entries, and have working connections with this one in both directions. */
+    private static List<String> followersOf(String voter, Speeds speeds) {
+        return speeds.voters().keySet().stream()
+                .filter(peer -> speeds.of(voter).roundTrips().containsKey(peer) && speeds.of(peer).roundTrips().containsKey(voter))
+                .toList();
+    }
+
+    private Optional<Decision> stuck(Impairment impairment, String successor, Speeds speeds) {
+        long others = followersOf(successor, speeds).stream().filter(peer -> !peer.equals(self)).count();
+        Means means = others + 1 >= speeds.majority() ? Means.TRANSFER_OR_RESIGN : Means.TRANSFER;
+        return switch (impairment) {
+            case LOG_STALLED -> Optional.of(new Decision(HandoverReason.LOG_STALLED, successor, means));
+            case APPLY_STALLED -> Optional.of(new Decision(HandoverReason.APPLY_STALLED, successor, means));
+            case COMMIT_STALLED -> Optional.of(new Decision(HandoverReason.COMMIT_STALLED, successor, Means.RESIGN));
+            case UNREACHABLE -> Optional.of(new Decision(HandoverReason.UNREACHABLE, successor, means));
+            case DECLARED -> Optional.of(new Decision(HandoverReason.DECLARED, successor, means));
+            case CUT_OFF, BEHIND -> Optional.empty();
+        };
+    }
+
+    /** A good interval undoes two slow ones, so that one lucky measurement does not hide slowness, and hiccups do not add up. */
+    private Optional<Decision> slow(List<String> successors, Speeds speeds) {
+        Optional<String> faster = successors.stream().filter(id -> speeds.isSlower(self, id, Speeds.Margin.FAR)).findFirst();
+        // The measurements already cover a window.
+        long needed = timing.patienceNanos() - timing.windowNanos() / 2;
+        slowNanos = Math.clamp(slowNanos + (faster.isPresent() ? 1 : -2) * timing.intervalNanos(), 0, needed);
+        return faster.filter(_ -> slowNanos == needed).map(id -> new Decision(HandoverReason.SLOW, id, Means.TRANSFER));
+    }
+
+    private Optional<Decision> preferred(List<String> successors, Speeds speeds, HandoverSettings settings, long now) {
+        List<String> preferred = successors.stream()
+                .filter(id -> speeds.of(id).priority() > settings.priority() && speeds.of(id).impairment().isEmpty())
+                // No voter may lose its leader for a preference.
+                .filter(id -> followersOf(id, speeds).size() == speeds.voters().size() - 1)
+                .filter(id -> !settings.whenSlow() || !speeds.isSlower(id, self, Speeds.Margin.CLEARLY))
+                .toList();
+        preferredSince.keySet().retainAll(preferred);
+        preferred.forEach(id -> preferredSince.putIfAbsent(id, now));
+        return preferred.stream()
+                .findFirst()
+                .filter(id -> now - preferredSince.getOrDefault(id, now) >= timing.patienceNanos())
+                .map(id -> new Decision(HandoverReason.PRIORITY, id, Means.TRANSFER));
+    }
+
+    /** A transfer before a stop or restart has served its purpose once the former leader's process has ended. */
+    private boolean isOperatorsChoice(Voters voters, long now) {
+        Predecessor former = predecessor;
+        if (former == null) {
+            return false;
+        }
+        Vitals report = voters.reports().get(former.nodeId());
+        long heard = report != null && report.starts() == former.starts() ? now : former.heardNanos();
+        boolean stands = now - heard < timing.stuckNanos() && now - electedNanos < timing.operatorNanos();
+        predecessor = stands ? new Predecessor(former.nodeId(), former.starts(), heard) : null;
+        return stands;
+    }
+
+    /** Each attempt lengthens the wait before the next one for the same reason, in case the trouble follows the leadership. */
+    private boolean tryAttempt(HandoverReason reason, long now) {
+        Attempts before = attempts.getOrDefault(reason, new Attempts(0, electedNanos));
+        int count = Math.clamp(before.count() - (now - before.lastNanos()) / timing.forgetNanos(), 0, MAX_DOUBLINGS);
+        long waitNanos = reason == HandoverReason.SLOW || reason == HandoverReason.PRIORITY
+                ? (count == 0 ? 0 : timing.patienceNanos() << count)
+                : timing.timeoutNanos() * Math.min(count, MAX_STUCK_WAIT);
+        if (now - Math.max(electedNanos, before.lastNanos()) < waitNanos) {
+            return false;
+        }
+        attempts.put(reason, new Attempts(count + 1, now));
+        return true;
+    }
+}

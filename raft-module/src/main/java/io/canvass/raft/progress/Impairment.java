@@ -1,0 +1,19 @@
+package io.canvass.raft.progress;
+
+/** Why a running replica cannot do its work. Later releases may add values. */
+public enum Impairment {
+    /** A write to its log does not finish. */
+    LOG_STALLED,
+    /** Its state machine does not apply the committed entries, or cannot be read. */
+    APPLY_STALLED,
+    /** It leads and commits nothing, although a majority could store the entries. */
+    COMMIT_STALLED,
+    /** It leads, and so many voters cannot call it that the rest is no majority. */
+    UNREACHABLE,
+    /** It follows a leader that does not answer its calls. */
+    CUT_OFF,
+    /** It receives none of the entries that others have committed. It may be receiving a snapshot. */
+    BEHIND,
+    /** Its application has declared that it cannot store more, as on a nearly full disk. */
+    DECLARED
+}

@@ -1,0 +1,55 @@
+package io.canvass.raft.progress;
+
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+
+/** The recent values of one measurement. Not thread-safe. */
+final class Samples {
+    private static final int MAX_SAMPLES = 64;
+
+    private record Sample(long value, long atNanos) {}
+
+    private final Deque<Sample> samples = new ArrayDeque<>();
+    private final long windowNanos;
+
+    Samples(long windowNanos) {
+        this.windowNanos = windowNanos;
+    }
+
+    void add(long value, long now) {
+        if (samples.size() == MAX_SAMPLES) {
+            samples.removeFirst();
+        }
+        samples.addLast(new Sample(value, now));
+    }
+
+    Latency latency(long now) {
+        expire(now);
+        long[] values = new long[samples.size()];
+        int count = 0;
+        for (Sample sample : samples) {
+            values[count++] = sample.value();
+        }
+        Arrays.sort(values);
+        return count == 0 ? Latency.UNKNOWN : new Latency(values[0], values[(count - 1) / 2]);
+    }
+
+    /** Call this right after {@link #add}. */
+    long oldest(long now) {
+        expire(now);
+        return samples.getFirst().value();
+    }
+
+    /** How fast the value has grown, per thousand nanoseconds. Call this right after {@link #add}. */
+    long growthPermille(long now) {
+        long growth = samples.getLast().value() - oldest(now);
+        return growth * 1000 / Math.max(1, now - samples.getFirst().atNanos());
+    }
+
+    private void expire(long now) {
+        while (!samples.isEmpty() && now - samples.getFirst().atNanos() > windowNanos) {
+            samples.removeFirst();
+        }
+    }
+}

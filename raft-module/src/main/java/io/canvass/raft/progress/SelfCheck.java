@@ -1,0 +1,155 @@
+package io.canvass.raft.progress;
+
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Function;
+
+import io.canvass.raft.core.CoreStatus;
+import io.canvass.raft.core.RoleName;
+
+/**
+ * Turns a replica's measurements into its {@link Vitals}. A stall counts from the time at which another voter got further,
+ * because one long command, or storage that all share, stalls every replica alike. Not thread-safe.
+ */
+public final class SelfCheck {
+    /**
+     * What the runtime measures outside the core.
+     *
+     * @param writeStalledNanos how long the log write in progress has taken
+     * @param syncNanos the duration of a log write that ended since the last check, or 0
+     * @param applyNanos the duration of an applied batch that ended since the last check, or 0
+     * @param unansweredNanos how long the application's calls to the leader have been unanswered
+     * @param readStalledNanos how long the application's reads of the state have been stalled
+     * @param cpuNanos the CPU time of the process since its start
+     * @param declared see {@link Impairment#DECLARED}
+     */
+    public record Measurements(
+            long appliedIndex,
+            long writeStalledNanos,
+            long syncNanos,
+            long applyNanos,
+            long unansweredNanos,
+            long readStalledNanos,
+            OptionalLong cpuNanos,
+            boolean declared) {}
+
+    private final Timing timing;
+    private final long starts;
+    private final PeerVitals peers;
+    private final Samples syncs;
+    private final Samples batches;
+    private final Samples cpu;
+    private final Stall applying = new Stall();
+    private final Stall logTrails = new Stall();
+    private final Stall stateTrails = new Stall();
+    private final Stall committing = new Stall();
+    private final Stall following = new Stall();
+
+    public SelfCheck(Timing timing, long starts, PeerVitals peers) {
+        this.timing = timing;
+        this.starts = starts;
+        this.peers = peers;
+        this.syncs = new Samples(timing.windowNanos());
+        this.batches = new Samples(timing.windowNanos());
+        this.cpu = new Samples(timing.windowNanos());
+    }
+
+    /** Call this once per {@link Timing#intervalNanos}. */
+    public Vitals check(CoreStatus core, Measurements measured, Voters voters, int priority, long now) {
+        long applicable = Math.min(core.commitIndex(), core.durableIndex());
+        Vitals.Stage log = new Vitals.Stage(core.durableIndex(), measured.writeStalledNanos(), latency(syncs, measured.syncNanos(), now));
+        Vitals.Stage state = new Vitals.Stage(
+                measured.appliedIndex(),
+                applying.observe(measured.appliedIndex(), applicable, now),
+                latency(batches, measured.applyNanos(), now));
+        long unanswered = unansweredNanos(core, measured, now);
+        Optional<Impairment> impairment = impairment(core, log, state, unanswered, voters, now).or(() -> ofApplication(measured));
+        return new Vitals(starts, core.hardState().epoch(), priority, log, state, peers.roundTrips(now), unanswered,
+                cpuPermille(measured, now), impairment, Optional.empty());
+    }
+
+    private Optional<Impairment> impairment(CoreStatus core, Vitals.Stage log, Vitals.Stage state, long unanswered, Voters voters, long now) {
+        boolean leads = core.role() == RoleName.LEADER;
+        long logTrailed = logTrails.observe(log.index(), furthest(voters, Vitals::log), now);
+        long stateTrailed = stateTrails.observe(state.index(), furthest(voters, Vitals::state), now);
+        long uncommitted = committing.observe(replicated(core), leads && couldStore(core, voters) ? core.end().index() : 0, now);
+        long complaints = voters.count(voter -> voter.unansweredNanos() >= timing.stuckNanos());
+        if (isStuck(log, logTrailed)) {
+            return Optional.of(Impairment.LOG_STALLED);
+        } else if (isStuck(state, stateTrailed)) {
+            return Optional.of(Impairment.APPLY_STALLED);
+        } else if (uncommitted >= timing.stuckNanos()) {
+            return Optional.of(Impairment.COMMIT_STALLED);
+        } else if (leads && voters.size() - complaints < voters.majority()) {
+            return Optional.of(Impairment.UNREACHABLE);
+        } else if (unanswered >= 2 * timing.stuckNanos()) {
+            // If the fault were the leader's, it would have handed over by now.
+            return Optional.of(Impairment.CUT_OFF);
+        } else if (!leads && log.stalledNanos() == 0 && Math.min(logTrailed, stateTrailed) >= 2 * timing.stuckNanos()) {
+            return Optional.of(Impairment.BEHIND);
+        }
+        return Optional.empty();
+    }
+
+    private Optional<Impairment> ofApplication(Measurements measured) {
+        if (measured.readStalledNanos() >= timing.stuckNanos()) {
+            return Optional.of(Impairment.APPLY_STALLED);
+        }
+        return measured.declared() ? Optional.of(Impairment.DECLARED) : Optional.empty();
+    }
+
+    private boolean isStuck(Vitals.Stage stage, long trailedNanos) {
+        return Math.min(stage.stalledNanos(), trailedNanos) >= timing.stuckNanos() || stage.stalledNanos() >= timing.stuckAloneNanos();
+    }
+
+    /** A voter that is stalled itself does not count. It may be ahead only because its batch began at another entry. */
+    private long furthest(Voters voters, Function<Vitals, Vitals.Stage> stage) {
+        return voters.reports().values().stream()
+                .map(stage)
+                .filter(other -> other.stalledNanos() < timing.timeoutNanos())
+                .mapToLong(Vitals.Stage::index)
+                .max()
+                .orElse(0);
+    }
+
+    /** Whether the leader has a majority with the voters that wait neither for their disks nor for a snapshot. */
+    private boolean couldStore(CoreStatus core, Voters voters) {
+        long ready = voters.count(voter -> voter.log().stalledNanos() < timing.timeoutNanos() && voter.log().index() >= core.logBase());
+        return ready + 1 >= voters.majority();
+    }
+
+    /** The index that enough followers have for a majority. Unlike the commit index, it advances while one of them catches up. */
+    private static long replicated(CoreStatus core) {
+        int needed = core.configuration().majority() - 1;
+        return needed <= 0 ? core.end().index() : core.peers().stream()
+                .filter(peer -> core.configuration().isVoter(peer.key()))
+                .map(peer -> Math.max(0, peer.matchIndex()))
+                .sorted(Comparator.reverseOrder())
+                .skip(needed - 1L)
+                .findFirst()
+                .orElse(0L);
+    }
+
+    /** Counts only the time in which this replica has followed its current leader. */
+    private long unansweredNanos(CoreStatus core, Measurements measured, long now) {
+        boolean follows = core.role() == RoleName.FOLLOWER && core.leader().isKnown();
+        long followed = following.observe(core.hardState().epoch(), follows ? Long.MAX_VALUE : 0, now);
+        return Math.min(followed, Math.max(measured.unansweredNanos(), peers.unansweredNanos(core.leader(), now)));
+    }
+
+    private static Latency latency(Samples samples, long nanos, long now) {
+        if (nanos > 0) {
+            samples.add(nanos, now);
+        }
+        return samples.latency(now);
+    }
+
+    private long cpuPermille(Measurements measured, long now) {
+        if (measured.cpuNanos().isEmpty()) {
+            return Vitals.UNKNOWN_CPU;
+        }
+        cpu.add(measured.cpuNanos().getAsLong(), now);
+        return Math.max(0, cpu.growthPermille(now));
+    }
+}

@@ -1,0 +1,77 @@
+package io.canvass.raft.progress;
+
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.ToLongFunction;
+
+/**
+ * Estimates how long a write would take with each voter as the leader.
+ *
+ * @param voters by node ID, the leader and the other voters that can store entries
+ */
+record Speeds(String leader, Map<String, Vitals> voters, int majority) {
+    /** A process that uses less than this is not slow because of its own work. */
+    private static final long IDLE_CPU_PERMILLE = 250;
+
+    /** How much longer a write must take to count as slower. */
+    enum Margin {
+        /** Enough to give up leadership. */
+        FAR(3, 20_000_000),
+        /** Enough to be passed over as a successor. It is smaller, so that priority and speed do not undo each other. */
+        CLEARLY(2, 15_000_000);
+
+        private final int factor;
+        private final long nanos;
+
+        Margin(int factor, long nanos) {
+            this.factor = factor;
+            this.nanos = nanos;
+        }
+
+        boolean separates(long slowNanos, long fastNanos) {
+            return slowNanos > factor * fastNanos && slowNanos - fastNanos > nanos;
+        }
+    }
+
+    /** Load raises the medians, and would follow the leadership. They therefore count only for a voter that is not the busier one. */
+    boolean isSlower(String one, String other, Margin margin) {
+        return margin.separates(commitNanos(one, Latency::floorNanos), commitNanos(other, Latency::floorNanos))
+                || (!isBusier(of(one), of(other)) && margin.separates(medianNanos(one), medianNanos(other)));
+    }
+
+    long medianNanos(String voter) {
+        return commitNanos(voter, Latency::medianNanos) + of(voter).state().latency().or(of(leader).state().latency()).medianNanos();
+    }
+
+    private static boolean isBusier(Vitals one, Vitals other) {
+        return one.cpuPermille() == Vitals.UNKNOWN_CPU || one.cpuPermille() > Math.max(IDLE_CPU_PERMILLE, other.cpuPermille());
+    }
+
+    /** A write waits for the leader's own sync, and for the fastest followers that complete a majority. */
+    private long commitNanos(String voter, ToLongFunction<Latency> statistic) {
+        long followers = voters.keySet().stream()
+                .filter(peer -> of(voter).roundTrips().containsKey(peer))
+                .mapToLong(peer -> roundTripNanos(voter, peer, statistic) + syncNanos(peer, statistic))
+                .sorted()
+                .limit(majority - 1L)
+                .max()
+                .orElse(0);
+        return Math.max(syncNanos(voter, statistic), followers);
+    }
+
+    /** A throttled process sends its own probes only while it runs, so the other end sees more of its delay. */
+    private long roundTripNanos(String one, String other, ToLongFunction<Latency> statistic) {
+        return Math.max(
+                statistic.applyAsLong(of(one).roundTrips().getOrDefault(other, Latency.UNKNOWN)),
+                statistic.applyAsLong(of(other).roundTrips().getOrDefault(one, Latency.UNKNOWN)));
+    }
+
+    /** A disk that has finished no write recently is taken to be like the leader's. */
+    private long syncNanos(String voter, ToLongFunction<Latency> statistic) {
+        return statistic.applyAsLong(of(voter).log().latency().or(of(leader).log().latency()));
+    }
+
+    Vitals of(String voter) {
+        return Objects.requireNonNull(voters.get(voter));
+    }
+}

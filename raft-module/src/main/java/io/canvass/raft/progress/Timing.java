@@ -1,0 +1,46 @@
+package io.canvass.raft.progress;
+
+/** The times of the rules, derived from the election timeout. */
+public record Timing(long timeoutNanos) {
+    private static final long SECOND_NANOS = 1_000_000_000;
+
+    /** The time between two checks. The odd fraction keeps probes out of step with heartbeats and CPU quotas. */
+    public long intervalNanos() {
+        return timeoutNanos / 100 * 23;
+    }
+
+    /** A replica is stuck after this time without the progress that others make. */
+    long stuckNanos() {
+        return 3 * timeoutNanos;
+    }
+
+    /** A replica is stuck after this time without progress, even if no other does better. */
+    long stuckAloneNanos() {
+        return seconds(30);
+    }
+
+    /** Latencies and CPU use cover this time. */
+    long windowNanos() {
+        return seconds(3);
+    }
+
+    /** A leader that works hands over only if its reason lasts this long. */
+    long patienceNanos() {
+        return seconds(10);
+    }
+
+    /** An operator's transfer stands this long against speed and priority. */
+    long operatorNanos() {
+        return seconds(300);
+    }
+
+    /** After this time, one earlier handover stops lengthening the wait before the next. */
+    long forgetNanos() {
+        return seconds(3600);
+    }
+
+    /** A long election timeout stretches these times, but a short one does not make hiccups any shorter. */
+    private long seconds(int count) {
+        return count * Math.max(timeoutNanos, SECOND_NANOS);
+    }
+}

@@ -1,0 +1,30 @@
+package io.canvass.raft.runtime;
+
+import java.time.Duration;
+import java.util.OptionalLong;
+
+/** What only the application knows about its replica's health. The core thread calls these methods, so they must not block or throw. */
+public interface ApplicationVitals {
+    /** Reports nothing. */
+    ApplicationVitals NONE = new ApplicationVitals() {};
+
+    /** Whether this replica cannot store more, as on a nearly full disk. A leader then hands over if the other voters can. */
+    default boolean isUnfit() {
+        return false;
+    }
+
+    /** How long the application's own calls to the current leader have brought no sign of life. */
+    default Duration unansweredFor() {
+        return Duration.ZERO;
+    }
+
+    /** How long the reads of the state that a leader makes for its followers have been waiting, without any being finished. */
+    default Duration stateStalledFor() {
+        return Duration.ZERO;
+    }
+
+    /** The CPU time of this process since its start. Without it, a leader that is starved of CPU is taken to be busy, and stays. */
+    default OptionalLong cpuNanos() {
+        return OptionalLong.empty();
+    }
+}

@@ -1,0 +1,236 @@
+package io.canvass.raft.runtime;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+
+import io.canvass.raft.core.Configuration;
+import io.canvass.raft.core.CoreStatus;
+import io.canvass.raft.core.RaftConfig;
+import io.canvass.raft.core.ReplicaKey;
+import io.canvass.raft.core.ResignReason;
+import io.canvass.raft.core.RoleName;
+import io.canvass.raft.progress.HandoverPolicy;
+import io.canvass.raft.progress.HandoverPolicy.Decision;
+import io.canvass.raft.progress.HandoverPolicy.Means;
+import io.canvass.raft.progress.HandoverReason;
+import io.canvass.raft.progress.HandoverSettings;
+import io.canvass.raft.progress.Impairment;
+import io.canvass.raft.progress.PeerVitals;
+import io.canvass.raft.progress.SelfCheck;
+import io.canvass.raft.progress.Timing;
+import io.canvass.raft.progress.Vitals;
+import io.canvass.raft.progress.Voters;
+import io.canvass.raft.transport.Transport;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Measures this replica, exchanges vitals with the other members, and carries out the decisions of the {@link HandoverPolicy}. */
+final class ProgressWatch implements RaftListener {
+    private static final Logger LOG = LoggerFactory.getLogger(ProgressWatch.class);
+    private static final int MAX_MARKS = 256;
+
+    /** A handover in progress. */
+    private record Attempt(Decision decision, long epoch, CompletableFuture<Void> transfer) {}
+
+    /** The log had reached this index at this time. */
+    private record Mark(long index, long atNanos) {}
+
+    private final ReplicaKey self;
+    private final Timing timing;
+    private final Transport transport;
+    private final LongSupplier clock;
+    private final PeerVitals peers;
+    private final SelfCheck selfCheck;
+    private final HandoverPolicy policy;
+    private final AtomicLong syncNanos = new AtomicLong();
+    private final AtomicLong applyNanos = new AtomicLong();
+    private volatile HandoverSettings settings = HandoverSettings.DEFAULT;
+    private volatile ApplicationVitals application = ApplicationVitals.NONE;
+    private volatile @Nullable Vitals own;
+    private volatile Map<String, Vitals> members = Map.of();
+    private volatile Voters voters = new Voters(Map.of(), 1);
+    private volatile @Nullable Mark oldestUnapplied;
+
+    // Only the core thread uses these.
+    private final Deque<Mark> unapplied = new ArrayDeque<>();
+    private long dueNanos;
+    private @Nullable Attempt attempt;
+
+    /** @param clock the core's clock */
+    ProgressWatch(RaftConfig config, long starts, Transport transport, LongSupplier clock) {
+        this.self = config.self();
+        this.timing = new Timing(config.electionTimeoutNanos());
+        this.transport = transport;
+        this.clock = clock;
+        this.peers = new PeerVitals(timing);
+        this.selfCheck = new SelfCheck(timing, starts, peers);
+        this.policy = new HandoverPolicy(self.nodeId(), timing);
+    }
+
+    // ---- core thread
+
+    /** When {@link #check} is next due. */
+    long dueNanos() {
+        return dueNanos;
+    }
+
+    /** Returns the transfer or resignation that the core must begin now, if any. */
+    Optional<Event> check(CoreStatus core, long appliedIndex, long writeStalledNanos, long now) {
+        dueNanos = now + timing.intervalNanos();
+        mark(core.end().index(), appliedIndex, now);
+        peers.track(others(core.configuration().members()));
+        members = peers.recent(now);
+        voters = Voters.of(core, members);
+        ApplicationVitals signs = application;
+        SelfCheck.Measurements measured = new SelfCheck.Measurements(appliedIndex, writeStalledNanos, syncNanos.getAndSet(0),
+                applyNanos.getAndSet(0), signs.unansweredFor().toNanos(), signs.stateStalledFor().toNanos(), signs.cpuNanos(),
+                signs.isUnfit());
+        Vitals vitals = selfCheck.check(core, measured, voters, settings.priority(), now);
+        if (!vitals.impairment().equals(impairment())) {
+            vitals.impairment().ifPresentOrElse(
+                    found -> LOG.warn("This replica is impaired: {}", found), () -> LOG.info("This replica makes progress again"));
+        }
+        if (attempt != null && attempt.epoch() != vitals.epoch()) {
+            attempt = null;
+        }
+        Optional<Event> request = core.role() == RoleName.LEADER ? lead(core, vitals, now) : Optional.empty();
+        // The probes go first, so that the voters know the reason before the handover reaches them.
+        Vitals report = attempt == null ? vitals : vitals.with(attempt.decision().reason());
+        own = report;
+        for (ReplicaKey voter : others(core.configuration().voters())) {
+            peers.asked(voter, now);
+            transport.probe(voter, now, report);
+        }
+        return request;
+    }
+
+    private Optional<Event> lead(CoreStatus core, Vitals vitals, long now) {
+        Attempt open = attempt;
+        if (open == null) {
+            return policy.review(vitals, voters, core.commitIndex(), settings, now).map(decision -> begin(decision, vitals.epoch()));
+        }
+        if (!open.transfer().isDone()) {
+            return Optional.empty();
+        }
+        if (open.decision().means() == Means.TRANSFER_OR_RESIGN && vitals.impairment().isPresent()) {
+            LOG.warn("{} did not take over, so this node resigns as leader", open.decision().successor());
+            return Optional.of(resignation());
+        }
+        LOG.warn("{} did not take over, so this node stays leader", open.decision().successor());
+        attempt = null;
+        return Optional.empty();
+    }
+
+    private Event begin(Decision decision, long epoch) {
+        CompletableFuture<Void> transfer = new CompletableFuture<>();
+        attempt = new Attempt(decision, epoch, transfer);
+        return decision.means() == Means.RESIGN
+                ? resignation()
+                : new Event.TransferAsked(ReplicaKey.ofNode(decision.successor()), timing.timeoutNanos(), transfer);
+    }
+
+    private static Event resignation() {
+        return new Event.ResignAsked(ResignReason.REQUESTED, new CompletableFuture<>());
+    }
+
+    private List<ReplicaKey> others(List<Configuration.Member> some) {
+        return some.stream().map(Configuration.Member::key).filter(key -> !key.nodeId().equals(self.nodeId())).toList();
+    }
+
+    private void mark(long lastIndex, long appliedIndex, long now) {
+        if (unapplied.size() < MAX_MARKS) {
+            unapplied.addLast(new Mark(lastIndex, now));
+        }
+        unapplied.removeIf(mark -> mark.index() <= appliedIndex || mark.index() > lastIndex);
+        oldestUnapplied = unapplied.peekFirst();
+    }
+
+    /** Names a target for a transfer that has none, if the core might otherwise choose an impaired voter. */
+    Event.TransferAsked aimed(Event.TransferAsked asked) {
+        return voters.bestUnlessAllAreWell()
+                .filter(_ -> asked.target().isNone())
+                .map(id -> new Event.TransferAsked(ReplicaKey.ofNode(id), asked.timeoutNanos(), asked.handedOver()))
+                .orElse(asked);
+    }
+
+    /** Why this node has announced that it gives up the leadership of this epoch, if it has. */
+    Optional<HandoverReason> announced(String leader, long epoch) {
+        return Optional.ofNullable(leader.equals(self.nodeId()) ? own : peers.recent(clock.getAsLong()).get(leader))
+                .filter(report -> report.epoch() == epoch)
+                .flatMap(Vitals::handover);
+    }
+
+    @Override
+    public void electionEnded(Election election) {
+        if (election.leader().equals(self.nodeId())) {
+            long now = clock.getAsLong();
+            policy.elected(now);
+            Vitals former = peers.recent(now).get(election.formerLeader());
+            if (election.cause() == Election.Cause.TRANSFER_ORDERED && former != null) {
+                policy.chosenByOperator(election.formerLeader(), former);
+            }
+        }
+    }
+
+    // ---- any thread
+
+    @Override
+    public void synced(long nanos, int writes) {
+        syncNanos.lazySet(Math.max(1, nanos));
+    }
+
+    @Override
+    public void applied(long nanos, int entries) {
+        applyNanos.lazySet(Math.max(1, nanos));
+    }
+
+    Optional<Vitals> probed(ReplicaKey from, Vitals vitals) {
+        peers.heard(from, vitals, clock.getAsLong());
+        return Optional.ofNullable(own);
+    }
+
+    void answered(ReplicaKey from, long sentAtNanos, Vitals vitals) {
+        long now = clock.getAsLong();
+        peers.heard(from, vitals, now);
+        peers.answered(from, sentAtNanos, now);
+    }
+
+    void use(HandoverSettings other) {
+        settings = other;
+    }
+
+    void use(ApplicationVitals other) {
+        application = other;
+    }
+
+    Voters voters() {
+        return voters;
+    }
+
+    Optional<Impairment> impairment() {
+        return Optional.ofNullable(own).flatMap(Vitals::impairment);
+    }
+
+    Map<String, Impairment> impairments() {
+        Map<String, Impairment> impaired = new HashMap<>();
+        members.forEach((id, report) -> report.impairment().ifPresent(found -> impaired.put(id, found)));
+        return impaired;
+    }
+
+    long stalledNanos(long appliedIndex) {
+        Mark oldest = oldestUnapplied;
+        return oldest == null || oldest.index() <= appliedIndex ? 0 : clock.getAsLong() - oldest.atNanos();
+    }
+
+    long unreachedNanos() {
+        return voters.reports().values().stream().mapToLong(Vitals::unansweredNanos).max().orElse(0);
+    }
+}

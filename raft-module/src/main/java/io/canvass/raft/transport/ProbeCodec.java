@@ -1,0 +1,85 @@
+package io.canvass.raft.transport;
+
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+import io.canvass.proto.raft.v1.Frame;
+import io.canvass.proto.raft.v1.Probe;
+import io.canvass.raft.progress.HandoverReason;
+import io.canvass.raft.progress.HandoverSettings;
+import io.canvass.raft.progress.Impairment;
+import io.canvass.raft.progress.Latency;
+import io.canvass.raft.progress.Vitals;
+
+/** Converts between {@link Vitals} and the frames of probes and their answers. Vitals only advise, so odd values are clamped. */
+final class ProbeCodec {
+    /** About a day. Sums of such times cannot overflow. */
+    private static final long MAX_NANOS = 1L << 46;
+
+    private ProbeCodec() {}
+
+    static Frame encode(long sentAtNanos, Vitals vitals) {
+        Probe.Builder probe = Probe.newBuilder()
+                .setSentAtNanos(sentAtNanos)
+                .setStarts(vitals.starts())
+                .setEpoch(vitals.epoch())
+                .setPriority(vitals.priority())
+                .setLog(encode(vitals.log()))
+                .setState(encode(vitals.state()))
+                .setUnansweredNanos(vitals.unansweredNanos())
+                .setCpuPermille(vitals.cpuPermille())
+                .setImpairment(vitals.impairment().map(Enum::name).orElse(""))
+                .setHandover(vitals.handover().map(Enum::name).orElse(""));
+        vitals.roundTrips().forEach((nodeId, latency) -> probe.putRoundTrips(nodeId, encode(latency)));
+        return Frame.newBuilder().setProbe(probe).build();
+    }
+
+    private static Probe.Stage encode(Vitals.Stage stage) {
+        return Probe.Stage.newBuilder()
+                .setIndex(stage.index())
+                .setStalledNanos(stage.stalledNanos())
+                .setLatency(encode(stage.latency()))
+                .build();
+    }
+
+    private static Probe.Latency encode(Latency latency) {
+        return Probe.Latency.newBuilder().setFloorNanos(latency.floorNanos()).setMedianNanos(latency.medianNanos()).build();
+    }
+
+    static Vitals decode(Probe probe) {
+        Map<String, Latency> roundTrips = new HashMap<>();
+        probe.getRoundTripsMap().forEach((nodeId, latency) -> roundTrips.put(nodeId, decode(latency)));
+        return new Vitals(
+                probe.getStarts(),
+                probe.getEpoch(),
+                Math.clamp(probe.getPriority(), 0, HandoverSettings.MAX_PRIORITY),
+                decode(probe.getLog()),
+                decode(probe.getState()),
+                roundTrips,
+                nanos(probe.getUnansweredNanos()),
+                Math.max(Vitals.UNKNOWN_CPU, probe.getCpuPermille()),
+                named(probe.getImpairment(), Impairment.values(), Impairment.DECLARED),
+                named(probe.getHandover(), HandoverReason.values(), HandoverReason.DECLARED));
+    }
+
+    private static Vitals.Stage decode(Probe.Stage stage) {
+        return new Vitals.Stage(stage.getIndex(), nanos(stage.getStalledNanos()), decode(stage.getLatency()));
+    }
+
+    private static Latency decode(Probe.Latency latency) {
+        return new Latency(nanos(latency.getFloorNanos()), nanos(latency.getMedianNanos()));
+    }
+
+    private static long nanos(long value) {
+        return Math.clamp(value, 0, MAX_NANOS);
+    }
+
+    /** @param unknown stands for a name from a later release */
+    private static <E extends Enum<E>> Optional<E> named(String name, E[] known, E unknown) {
+        return name.isEmpty()
+                ? Optional.empty()
+                : Optional.of(Arrays.stream(known).filter(value -> value.name().equals(name)).findFirst().orElse(unknown));
+    }
+}
