@@ -90,6 +90,21 @@ tests:
         exp_samples:
           - labels: "{}"
             value: 1
+  - name: CanvassQuorumAtRisk fires for a reachable voter that is not healthy
+    interval: 1m
+    input_series:
+      - series: "kv_raft_failure_tolerance{job=\"canvass\", instance=\"a:8080\"}"
+        values: 0+0x120
+      - series: "kv_raft_voters{job=\"canvass\", instance=\"a:8080\"}"
+        values: 3+0x120
+      - series: "kv_raft_role{job=\"canvass\", instance=\"a:8080\", role=\"leader\"}"
+        values: 1+0x120
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="CanvassQuorumAtRisk", alertstate="firing"})
+        eval_time: 100m
+        exp_samples:
+          - labels: "{}"
+            value: 1
   - name: CanvassQuorumAtRisk does not fire
     interval: 1m
     input_series:
@@ -215,6 +230,28 @@ tests:
         values: 1+0x120
     promql_expr_test:
       - expr: count(ALERTS{alertname="CanvassNodeNotReady", alertstate="firing"})
+        eval_time: 100m
+        exp_samples: []
+  - name: CanvassNodeStalled fires
+    interval: 1m
+    input_series:
+      - series: "kv_node_outage{job=\"canvass\", instance=\"a:8080\", reason=\"stalled\"}"
+        values: 1+0x120
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="CanvassNodeStalled", alertstate="firing"})
+        eval_time: 100m
+        exp_samples:
+          - labels: "{}"
+            value: 1
+  - name: CanvassNodeStalled does not fire
+    interval: 1m
+    input_series:
+      - series: "kv_node_outage{job=\"canvass\", instance=\"a:8080\", reason=\"stalled\"}"
+        values: 0+0x120
+      - series: "kv_node_outage{job=\"canvass\", instance=\"a:8080\", reason=\"catching_up\"}"
+        values: 1+0x120
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="CanvassNodeStalled", alertstate="firing"})
         eval_time: 100m
         exp_samples: []
   - name: CanvassHalted fires

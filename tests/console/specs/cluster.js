@@ -73,6 +73,34 @@ test('without a majority, the page says what to do and still offers a backup', a
     await verdict(page, 'Healthy').waitFor();
 });
 
+// Filling a disk needs root, so this test alters the real responses. OverviewApiTest checks that the node sends these fields.
+test('the first line counts only healthy voters, and turns red when writes are rejected', async ({ cluster, open }) => {
+    const [full] = await cluster.followers();
+    const page = await open('#/cluster');
+    await verdict(page, 'Healthy').waitFor();
+    const fault = `kv-${full} has the alarm DISK_LOW.`;
+    /** @type {{failureTolerance: number, writesRejected?: string}} */
+    let changes = { failureTolerance: 0 };
+    const real = await cluster.call('GET', '/v1/cluster/status');
+    real.members[full - 1].fault = fault;
+    await page.route(/\/v1\/cluster\/status/, (route) => route.fulfill({ json: { ...real, ...changes } }));
+
+    await verdict(page, `kv-${full} is not healthy`).waitFor();
+    await page.getByText('survives no further failure').waitFor();
+    await member(page, full).getByText(fault).waitFor();
+    await page.getByRole('button', { name: 'Transfer leadership' }).click();
+    await page.getByRole('dialog').getByRole('radio').first().waitFor();
+    assert.equal(await page.getByRole('radio', { name: `kv-${full}` }).count(), 0);
+    await page.keyboard.press('Escape');
+
+    changes = { failureTolerance: 0, writesRejected: 'The disk of the leader is nearly full.' };
+    await verdict(page, 'Writes are rejected').waitFor();
+    await page.locator('.verdict.danger').getByText('Transfer leadership to a voter with space').waitFor();
+
+    changes = { failureTolerance: -1 };
+    await verdict(page, 'Too few voters are healthy').waitFor();
+});
+
 test('the charts show requests, and the pages fit a narrow screen', async ({ cluster, open, prefix }) => {
     const page = await open('#/cluster', { viewport: { width: 360, height: 740 } });
     const overflow = () => page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);

@@ -1910,7 +1910,8 @@ components:
         leader: {oneOf: [{type: string}, {type: 'null'}]}
         noLeader: {type: string, description: Why there is no leader}
         epoch: {type: integer, format: int64}
-        failureTolerance: {type: integer, description: How many more voters may fail; negative without a majority}
+        failureTolerance: {type: integer, description: How many more voters may fail; negative without a healthy majority}
+        writesRejected: {type: string, description: Why the leader rejects writes that need space}
         members: {type: array, items: {$ref: '#/components/schemas/MemberStatus'}}
         alarms: {type: array, items: {$ref: '#/components/schemas/Alarm'}, description: Each also has a remedy and a runbook}
     MemberStatus:
@@ -1922,6 +1923,7 @@ components:
         voter: {type: boolean}
         state: {type: string, examples: [reporting, not-reporting, unreachable]}
         detail: {type: string, description: Why there is no report}
+        fault: {type: string, description: Why this voter does not count towards the failure tolerance}
         lag: {type: integer, format: int64}
         role: {type: string, examples: [LEADER, FOLLOWER, PROSPECTIVE]}
         epoch: {type: integer, format: int64}

@@ -1211,13 +1211,13 @@ spec:
       rules:
         - alert: CanvassQuorumAtRisk
           expr: >-
-            (kv_raft_voters_reachable == kv_raft_voters_needed and kv_raft_voters > 2) and on (namespace, job, instance) kv_raft_role{role="leader"} == 1
+            ((kv_raft_failure_tolerance <= 0 or kv_raft_voters_reachable == kv_raft_voters_needed) and kv_raft_voters > 2) and on (namespace, job, instance) kv_raft_role{role="leader"} == 1
           for: 1m
           labels:
             severity: warning
           annotations:
             summary: "One more lost voter of {{ $labels.job }} stops all writes"
-            description: "The leader can reach only a bare majority of the voters."
+            description: "At most a bare majority of the voters is reachable and healthy."
             runbook: docs/runbooks/alerts.md#canvassquorumatrisk
         - alert: CanvassMemberDown
           expr: >-
@@ -1251,6 +1251,16 @@ spec:
             summary: "{{ $labels.instance }} of {{ $labels.job }} is running but not ready"
             description: "The node is starting, catching up or awaiting promotion, or it was removed or has no leader."
             runbook: docs/runbooks/alerts.md#canvassnodenotready
+        - alert: CanvassNodeStalled
+          expr: >-
+            kv_node_outage{reason=~"stalled|cut_off"} == 1
+          for: 30s
+          labels:
+            severity: warning
+          annotations:
+            summary: "{{ $labels.instance }} of {{ $labels.job }} cannot serve: {{ $labels.reason }}"
+            description: "The node makes no progress, although other voters do. It is not ready, and sheds its etcd clients."
+            runbook: docs/runbooks/alerts.md#canvassnodestalled
     - name: canvass-replica
       rules:
         - alert: CanvassHalted

@@ -61,10 +61,8 @@ public class AdminConfiguration {
             NodeGate gate,
             ClusterAlarms alarms,
             AdminService service) {
-        VoterHealth health = new VoterHealth(
-                properties.raft().electionTimeout(), properties.raft().promotion().maxLag());
-        LeaderAdmin leader = new LeaderAdmin(raft, plan.httpUrls(), health, new VoterFaults(alarms));
+        LeaderAdmin leader = new LeaderAdmin(raft, plan.httpUrls(), VoterHealth.of(properties), new VoterFaults(alarms));
         service.attach(leader, raft.status().clusterId());
-        return new RoutedAdmin(raft, gate, leader, peers, plan.httpUrls());
+        return new RoutedAdmin(raft, gate, leader, peers);
     }
 }

@@ -1,5 +1,7 @@
 package io.canvass.kv.admin;
 
+import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 
 import io.canvass.proto.kv.v1.Alarm;
@@ -16,6 +18,11 @@ public interface ClusterAlarms {
      * @throws io.canvass.kv.replica.ReplicationException if too many queries are in progress; no member is asked
      */
     List<Member> ask(boolean disarm) throws InterruptedException;
+
+    /** Like {@link #ask}, for these members only, so that one that is known to be silent causes no wait. */
+    default List<Member> askOnly(Collection<String> ids, Duration timeout) throws InterruptedException {
+        return ask(false).stream().filter(member -> ids.contains(member.id())).toList();
+    }
 
     /**
      * One member's response.

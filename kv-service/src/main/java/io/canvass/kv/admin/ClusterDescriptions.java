@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.UUID;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.overview.Tolerance;
 import io.canvass.kv.replica.Uuids;
 import io.canvass.proto.kv.v1.ClusterDescription;
 import io.canvass.proto.kv.v1.MemberDescription;
@@ -18,7 +19,7 @@ final class ClusterDescriptions {
     private ClusterDescriptions() {}
 
     /** @param urls fallback base URLs by node ID, for members whose configuration has none */
-    static ClusterDescription of(RaftStatus status, Map<String, String> urls) {
+    static ClusterDescription of(RaftStatus status, Map<String, String> urls, Tolerance tolerance) {
         RaftStatus.Quorum quorum = status.quorum();
         ClusterDescription.Builder cluster = ClusterDescription.newBuilder()
                 .setNodeId(status.self().nodeId())
@@ -35,11 +36,11 @@ final class ClusterDescriptions {
                 .setObservers(quorum.observers())
                 .setNeeded(quorum.needed())
                 .setReachable(quorum.reachable())
-                .setFailureTolerance(quorum.failureTolerance());
+                .setFailureTolerance(tolerance.failures());
         Map<String, RaftStatus.Peer> peers = new HashMap<>();
         status.peers().forEach(peer -> peers.put(peer.key().nodeId(), peer));
         for (Configuration.Member member : status.configuration().voters()) {
-            cluster.addMembers(member(status, member, peers, urls).setVoter(true));
+            cluster.addMembers(member(status, member, peers, urls).setVoter(true).setFault(tolerance.faultOf(member.key().nodeId()).orElse("")));
         }
         for (Configuration.Member member : status.configuration().observers()) {
             cluster.addMembers(member(status, member, peers, urls));

@@ -2,18 +2,22 @@ package io.canvass.kv.admin;
 
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
+import io.canvass.kv.overview.Tolerance;
 import io.canvass.kv.replica.RaftAccess;
-import io.canvass.kv.replica.ReplicationException;
 import io.canvass.proto.kv.v1.AdminReply;
 import io.canvass.proto.kv.v1.AdminReply.Refusal;
 import io.canvass.proto.kv.v1.AdminRequest;
+import io.canvass.proto.kv.v1.ClusterDescription;
 import io.canvass.proto.kv.v1.TransferLeadership;
 import io.canvass.raft.core.Configuration.Member;
 import io.canvass.raft.core.MemberChange;
@@ -58,7 +62,7 @@ final class LeaderAdmin {
     private AdminReply done(AdminRequest request, Deadline deadline) throws InterruptedException {
         ChangePlanner changes = new ChangePlanner(raft.status());
         return switch (request.getKindCase()) {
-            case DESCRIBE -> reply(0).build();
+            case DESCRIBE -> AdminReply.newBuilder().setCluster(describe(faults.askBriefly(current()))).build();
             case ADD -> change(changes.add(request.getAdd()), request, deadline);
             case UPDATE -> change(changes.update(request.getUpdate()), request, deadline);
             case REPLACE -> change(
@@ -101,7 +105,7 @@ final class LeaderAdmin {
             throws InterruptedException {
         if (member.key().matches(raft.status().self()) && !request.getDryRun()) {
             begin(change, Try.CHECK, request, deadline);
-            Optional<ReplicaKey> successor = successor();
+            Optional<ReplicaKey> successor = successor(askVoters());
             if (successor.isPresent() && handedOver(successor.get(), deadline)) {
                 throw new RefusedException(Refusal.NOT_LEADER, member.key().nodeId() + " has handed leadership over");
             }
@@ -176,8 +180,7 @@ final class LeaderAdmin {
             throws InterruptedException {
         RaftStatus status = raft.status();
         ReplicaKey target = transfer.getTo().isEmpty()
-                ? successor().orElseThrow(
-                        () -> new RefusedException(Refusal.TRANSFER_FAILED, "No other voter is connected"))
+                ? requireSuccessor()
                 : changes.member(transfer.getTo()).key();
         String id = target.nodeId();
         if (!changes.isVoter(id)) {
@@ -186,7 +189,7 @@ final class LeaderAdmin {
         if (target.matches(status.self())) {
             throw new RefusedException(Refusal.NOTHING_TO_DO, id + " is already the leader");
         }
-        Optional<String> fault = health.faultOf(status, id);
+        Optional<String> fault = transfer.getTo().isEmpty() ? Optional.empty() : faultOf(id);
         if (fault.isPresent()) {
             throw new RefusedException(Refusal.TRANSFER_FAILED, fault.get());
         }
@@ -200,23 +203,46 @@ final class LeaderAdmin {
         return reply(0).build();
     }
 
-    /** The most up-to-date reachable voter. */
-    private Optional<ReplicaKey> successor() {
-        RaftStatus status = raft.status();
-        return status.peers().stream()
-                .filter(peer -> peer.voter() && health.silence(peer).isEmpty())
+    /** The voters that are current as far as replication shows. Only they are worth asking about themselves. */
+    private List<String> current() {
+        return health.tolerance(raft.status(), Map.of()).healthy();
+    }
+
+    private Tolerance askVoters() throws InterruptedException {
+        Tolerance before = health.tolerance(raft.status(), Map.of());
+        Map<String, String> told = new HashMap<>(before.faults());
+        told.putAll(faults.ask(before.healthy()));
+        return health.tolerance(raft.status(), withImpairments(told));
+    }
+
+    private Optional<String> faultOf(String id) throws InterruptedException {
+        Optional<String> behind = health.faultOf(raft.status(), id);
+        return behind.isPresent() ? behind : Optional.ofNullable(withImpairments(faults.ask(List.of(id))).get(id));
+    }
+
+    private Map<String, String> withImpairments(Map<String, String> told) {
+        return told;
+    }
+
+    /** The most up-to-date of the other healthy voters. */
+    private Optional<ReplicaKey> successor(Tolerance voters) {
+        return raft.status().peers().stream()
+                .filter(peer -> voters.healthy().contains(peer.key().nodeId()))
                 .max(Comparator.comparingLong(RaftStatus.Peer::matchIndex))
                 .map(RaftStatus.Peer::key);
     }
 
+    private ReplicaKey requireSuccessor() throws InterruptedException {
+        Tolerance voters = askVoters();
+        Map<String, String> why = new TreeMap<>(voters.faults());
+        why.remove(raft.status().self().nodeId());
+        return successor(voters).orElseThrow(() -> new RefusedException(Refusal.TRANSFER_FAILED,
+                why.isEmpty() ? "No other voter is connected" : "No other voter can take over: " + String.join("; ", why.values())));
+    }
+
     private AdminReply safeToStop(String id) throws InterruptedException {
-        Map<String, String> told;
-        try {
-            told = faults.ask();
-        } catch (ReplicationException e) {
-            throw new RefusedException(Refusal.OVERLOADED, String.valueOf(e.getMessage()));
-        }
-        VoterHealth.Judgement judgement = health.ifStopped(raft.status(), id, told);
+        Map<String, String> found = askVoters().faults();
+        VoterHealth.Judgement judgement = health.ifStopped(raft.status(), id, found);
         return reply(0)
                 .setRefusal(judgement.safe() ? Refusal.NONE : Refusal.NOT_SAFE)
                 .setDetail(judgement.reason())
@@ -224,7 +250,17 @@ final class LeaderAdmin {
     }
 
     private AdminReply.Builder reply(long index) {
-        return AdminReply.newBuilder().setIndex(index).setCluster(ClusterDescriptions.of(raft.status(), urls));
+        return AdminReply.newBuilder().setIndex(index).setCluster(describe(Map.of()));
+    }
+
+    /**
+     * This node's view, also if it does not lead.
+     *
+     * @param told the problems that members have reported, by node ID
+     */
+    ClusterDescription describe(Map<String, String> told) {
+        RaftStatus status = raft.status();
+        return ClusterDescriptions.of(status, urls, health.tolerance(status, withImpairments(told)));
     }
 
     /**

@@ -1,12 +1,14 @@
 package io.canvass.kv.admin;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Semaphore;
+import java.util.function.Predicate;
 
 import io.canvass.kv.admin.ClusterAlarms.Member;
 import io.canvass.kv.replica.NodeAlarms;
@@ -41,30 +43,42 @@ final class MemberAlarms implements ClusterAlarms {
 
     @Override
     public List<Member> ask(boolean disarm) throws InterruptedException {
+        return ask(_ -> true, disarm, Duration.ofMillis(timeoutMillis));
+    }
+
+    private List<Member> ask(Predicate<String> wanted, boolean disarm, Duration timeout) throws InterruptedException {
         if (!inFlight.tryAcquire()) {
             throw new ReplicationException(
                     Reason.OVERLOADED, MAX_IN_FLIGHT + " alarm requests are in progress on this node");
         }
         try {
-            return answers(disarm);
+            return answers(wanted, disarm, timeout);
         } finally {
             inFlight.release();
         }
     }
 
-    private List<Member> answers(boolean disarm) throws InterruptedException {
+    @Override
+    public List<Member> askOnly(Collection<String> ids, Duration timeout) throws InterruptedException {
+        return ask(ids::contains, false, timeout);
+    }
+
+    private List<Member> answers(Predicate<String> wanted, boolean disarm, Duration timeout) throws InterruptedException {
         String self = raft.status().self().nodeId();
         Map<String, PeerCall<AlarmsResponse>> asked = new TreeMap<>();
         Set<String> others = new TreeSet<>();
         raft.configuration().members().forEach(member -> others.add(member.key().nodeId()));
         others.remove(self);
+        others.removeIf(wanted.negate());
         AlarmsRequest request = AlarmsRequest.newBuilder()
                 .setClusterId(Uuids.bytes(raft.status().clusterId()))
                 .setDisarm(disarm)
                 .build();
-        others.forEach(id -> asked.put(id, peers.ask(id, AlarmsGrpc.getTellMethod(), request, Duration.ofMillis(timeoutMillis))));
+        others.forEach(id -> asked.put(id, peers.ask(id, AlarmsGrpc.getTellMethod(), request, timeout)));
         Map<String, Member> members = new TreeMap<>();
-        members.put(self, said(self, AlarmService.answer(here, disarm)));
+        if (wanted.test(self)) {
+            members.put(self, said(self, AlarmService.answer(here, disarm)));
+        }
         for (Map.Entry<String, PeerCall<AlarmsResponse>> call : asked.entrySet()) {
             String id = call.getKey();
             members.put(id, switch (call.getValue().await()) {

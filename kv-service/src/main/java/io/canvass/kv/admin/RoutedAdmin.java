@@ -41,16 +41,13 @@ final class RoutedAdmin implements ClusterAdmin {
     private final NodeGate gate;
     private final LeaderAdmin here;
     private final PeerAccess peers;
-    private final Map<String, String> urls;
     private final Semaphore inFlight = new Semaphore(MAX_IN_FLIGHT);
 
-    /** @param urls fallback base URLs by node ID, for members whose configuration has none */
-    RoutedAdmin(RaftAccess raft, NodeGate gate, LeaderAdmin here, PeerAccess peers, Map<String, String> urls) {
+    RoutedAdmin(RaftAccess raft, NodeGate gate, LeaderAdmin here, PeerAccess peers) {
         this.raft = raft;
         this.gate = gate;
         this.here = here;
         this.peers = peers;
-        this.urls = Map.copyOf(urls);
     }
 
     @Override
@@ -81,7 +78,7 @@ final class RoutedAdmin implements ClusterAdmin {
                 inFlight.release();
             }
         }
-        return ClusterDescriptions.of(raft.status(), urls);
+        return here.describe(Map.of());
     }
 
     private AdminReply untilAnswered(AdminRequest request, long timeoutNanos) throws InterruptedException {

@@ -23,7 +23,9 @@ import io.canvass.kv.replica.Uuids;
 import io.canvass.proto.kv.v1.AlarmsGrpc;
 import io.canvass.proto.kv.v1.AlarmsRequest;
 import io.canvass.proto.kv.v1.AlarmsResponse;
+import io.canvass.proto.kv.v1.StatusReport;
 import io.canvass.raft.core.Configuration;
+import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.runtime.RaftStatus;
 
 /**
@@ -68,11 +70,33 @@ final class SharedSurveys implements Surveys {
         List<Survey.Member> members = new ArrayList<>();
         for (Configuration.Member member : status.configuration().members()) {
             String id = member.key().nodeId();
-            members.add(new Survey.Member(id, status.configuration().isVoter(member.key()), member.address(),
+            members.add(new Survey.Member(id, standing(status, member.key()), member.address(),
                     member.url().isEmpty() ? urls.getOrDefault(id, "") : member.url(), await(Objects.requireNonNull(current.get(id)))));
+        }
+        if (topic == Topic.STATUS && !current.containsKey(status.self().nodeId())) {
+            members.add(outsider(status, members));
         }
         members.sort(Comparator.comparing(Survey.Member::id));
         return new Survey(status.clusterId().toString(), status.self().nodeId(), System.currentTimeMillis(), members);
+    }
+
+    private static Survey.Standing standing(RaftStatus status, ReplicaKey member) {
+        if (!status.configuration().isVoter(member)) {
+            return Survey.Standing.OBSERVER;
+        }
+        return VoterHealth.hasLostDisk(status, member) ? Survey.Standing.LOST_DISK : Survey.Standing.VOTER;
+    }
+
+    /** A node with an empty disk leaves itself out of its configuration. Only the others know that its node ID is a voter's. */
+    private Survey.Member outsider(RaftStatus status, List<Survey.Member> others) {
+        String id = status.self().nodeId();
+        boolean voter = status.configurationIndex() == 0 && others.stream()
+                .map(other -> other.answer().response().getStatus())
+                .max(Comparator.comparingLong(StatusReport::getCommitIndex))
+                .filter(report -> report.getVotersList().contains(id))
+                .isPresent();
+        return new Survey.Member(id, voter ? Survey.Standing.LOST_DISK : Survey.Standing.OUTSIDE, "", urls.getOrDefault(id, ""),
+                send(id, status, AlarmsRequest.newBuilder().setStatus(true).build()).join());
     }
 
     private synchronized Map<String, Query> refresh(Topic topic, RaftStatus status) {

@@ -1,20 +1,25 @@
 package io.canvass.kv.admin;
 
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 
-import io.canvass.proto.kv.v1.Alarm;
+import io.canvass.kv.overview.Tolerance;
+import io.canvass.kv.replica.ReplicationException;
+import io.canvass.proto.kv.v1.AdminReply;
 
 /**
  * Collects the problems that members report about themselves. A member that is stopping or low on disk space still
  * answers heartbeats, but the cluster must not depend on it when another node stops.
  */
 final class VoterFaults {
-    /** A node with one of these alarms cannot acknowledge writes, or soon will not. */
-    private static final Set<String> DISQUALIFYING =
-            Set.of("CORRUPT", "STUCK", "DISK_LOW", "DISK_SLOW", "DISK_UNKNOWN");
+    private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+    /** A description must reach a follower before that gives up on its leader. */
+    private static final Duration BRIEFLY = Duration.ofMillis(500);
 
     private final ClusterAlarms alarms;
 
@@ -22,10 +27,31 @@ final class VoterFaults {
         this.alarms = alarms;
     }
 
-    /** Returns each member's problem as a phrase, by node ID. Waits at most two seconds. */
-    Map<String, String> ask() throws InterruptedException {
+    /**
+     * Returns each member's problem as a phrase, by node ID. Waits at most two seconds, and then takes silence as a problem.
+     *
+     * @throws RefusedException if too many queries are in progress
+     */
+    Map<String, String> ask(Collection<String> ids) throws InterruptedException {
+        try {
+            return faults(alarms.askOnly(ids, PATIENCE));
+        } catch (ReplicationException e) {
+            throw new RefusedException(AdminReply.Refusal.OVERLOADED, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Like {@link #ask}, but leaves out what cannot be learned quickly. */
+    Map<String, String> askBriefly(Collection<String> ids) throws InterruptedException {
+        try {
+            return faults(alarms.askOnly(ids, BRIEFLY).stream().filter(member -> member.silent().isEmpty()).toList());
+        } catch (ReplicationException _) {
+            return Map.of();
+        }
+    }
+
+    private static Map<String, String> faults(List<ClusterAlarms.Member> members) {
         Map<String, String> faults = new TreeMap<>();
-        for (ClusterAlarms.Member member : alarms.ask(false)) {
+        for (ClusterAlarms.Member member : members) {
             faultOf(member).ifPresent(fault -> faults.put(member.id(), fault));
         }
         return faults;
@@ -38,12 +64,6 @@ final class VoterFaults {
                     ? Optional.empty()
                     : Optional.of(id + " did not report its health: " + member.silent());
         }
-        Optional<Alarm> alarm = member.alarms().stream()
-                .filter(raised -> DISQUALIFYING.contains(raised.getCode()))
-                .findFirst();
-        return alarm.map(raised -> id + " has the alarm " + raised.getCode() + " (" + raised.getDetail() + ")")
-                .or(() -> Optional.of(member.notReady())
-                        .filter(why -> !why.isEmpty())
-                        .map(why -> id + " is not ready (" + why + ")"));
+        return Tolerance.reportedFault(id, member.alarms(), member.notReady());
     }
 }

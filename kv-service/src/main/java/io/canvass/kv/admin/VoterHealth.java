@@ -5,8 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-import io.canvass.raft.core.Configuration;
+import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.overview.Tolerance;
+import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.runtime.RaftStatus;
 
 /**
@@ -16,7 +19,27 @@ import io.canvass.raft.runtime.RaftStatus;
  * @param electionTimeout the replica's election timeout
  * @param maxLag the maximum lag of a current member, in entries
  */
-record VoterHealth(Duration electionTimeout, long maxLag) {
+public record VoterHealth(Duration electionTimeout, long maxLag) {
+
+    public static VoterHealth of(KvProperties settings) {
+        return new VoterHealth(settings.raft().electionTimeout(), settings.raft().promotion().maxLag());
+    }
+
+    /**
+     * The tolerance as this replica sees it. Unless it leads, it knows only which voters are connected.
+     *
+     * @param reported the problems that members report themselves, by node ID
+     */
+    public Tolerance tolerance(RaftStatus status, Map<String, String> reported) {
+        List<String> voters = status.configuration().voters().stream().map(voter -> voter.key().nodeId()).toList();
+        return Tolerance.of(voters, id -> faultOf(status, id).or(() -> Optional.ofNullable(reported.get(id))));
+    }
+
+    /** Whether the member's node runs on another data directory than the member's. */
+    static boolean hasLostDisk(RaftStatus status, ReplicaKey member) {
+        return Stream.concat(Stream.of(status.self()), status.peers().stream().map(RaftStatus.Peer::seen))
+                .anyMatch(seen -> seen.nodeId().equals(member.nodeId()) && !seen.matches(member));
+    }
     /** Whether the cluster would stay available, and why. */
     record Judgement(boolean safe, String reason) {}
 
@@ -26,24 +49,16 @@ record VoterHealth(Duration electionTimeout, long maxLag) {
      * @param faults the problems that members report themselves, by node ID (see {@link VoterFaults})
      */
     Judgement ifStopped(RaftStatus status, String stopping, Map<String, String> faults) {
-        Configuration configuration = status.configuration();
-        List<String> current = new ArrayList<>();
-        List<String> against = new ArrayList<>();
-        boolean votes = false;
-        for (Configuration.Member voter : configuration.voters()) {
-            String id = voter.key().nodeId();
-            votes |= id.equals(stopping);
-            if (!id.equals(stopping)) {
-                Optional<String> fault = faultOf(status, id).or(() -> Optional.ofNullable(faults.get(id)));
-                fault.ifPresentOrElse(against::add, () -> current.add(id));
-            }
-        }
-        int needed = configuration.majority();
+        Tolerance after = tolerance(status, faults).without(stopping);
+        List<String> current = after.healthy();
+        List<String> against = after.voters().stream().filter(id -> !id.equals(stopping)).flatMap(id -> after.faultOf(id).stream()).toList();
+        boolean votes = after.voters().contains(stopping);
+        int needed = after.needed();
         String left = (votes ? "stopping " + stopping + " leaves " : "without " + stopping + ", which does not vote, there are ")
-                + current.size() + " of " + configuration.voters().size() + " voters up to date"
+                + current.size() + " of " + after.voters().size() + " voters up to date"
                 + (current.isEmpty() ? "" : " (" + String.join(", ", current) + ")") + ", and " + needed
                 + (needed == 1 ? " is" : " are") + " needed";
-        if (current.size() >= needed) {
+        if (after.failures() >= 0) {
             return new Judgement(true, capitalised(left));
         }
         return new Judgement(false, capitalised(against.isEmpty() ? left : String.join("; ", against) + "; " + left));
@@ -51,8 +66,11 @@ record VoterHealth(Duration electionTimeout, long maxLag) {
 
     /** Why a member is not current; empty if it is. */
     Optional<String> faultOf(RaftStatus status, String id) {
+        if (status.configuration().voters().stream().anyMatch(voter -> voter.key().nodeId().equals(id) && hasLostDisk(status, voter.key()))) {
+            return Optional.of(id + " has returned with an empty disk");
+        }
         if (id.equals(status.self().nodeId())) {
-            return Optional.empty();
+            return status.halted().map(_ -> id + " has halted");
         }
         Optional<RaftStatus.Peer> found =
                 status.peers().stream().filter(peer -> peer.key().nodeId().equals(id)).findFirst();
@@ -60,11 +78,15 @@ record VoterHealth(Duration electionTimeout, long maxLag) {
             return Optional.of(id + " has not been heard from yet");
         }
         RaftStatus.Peer peer = found.get();
+        if (!status.leads() && peer.connected()) {
+            return Optional.empty();
+        }
         return silence(peer).or(() -> {
             if (peer.matchIndex() < 0) {
                 return Optional.of("the leader does not know yet how far " + id + " is behind");
             }
-            long lag = ClusterDescriptions.lag(status, peer);
+            // In a burst, all followers lack the entries that are not committed yet.
+            long lag = status.log().commitIndex() - peer.matchIndex();
             return lag > maxLag
                     ? Optional.of(id + " is " + lag + " entries behind, and the limit is " + maxLag)
                     : Optional.empty();

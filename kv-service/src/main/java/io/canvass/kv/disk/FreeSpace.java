@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 
 import io.canvass.kv.tasks.GuardedScheduler;
 import io.canvass.proto.kv.v1.Alarm;
@@ -92,10 +93,13 @@ public final class FreeSpace implements AutoCloseable {
     public List<Alarm> alarms() {
         Reading last = reading;
         List<Alarm> alarms = new ArrayList<>();
-        last.disks().stream()
-                .filter(Disk::low)
-                .forEach(disk -> alarms.add(alarm("DISK_LOW", describe(disk) + "; while this node is the leader, writes that need"
-                        + " space are rejected")));
+        // The directories are usually on one disk, so they share an alarm.
+        List<Disk> low = last.disks().stream().filter(Disk::low).toList();
+        if (!low.isEmpty()) {
+            String others = low.stream().skip(1).map(disk -> "; space is also low for " + disk.directory()).collect(Collectors.joining());
+            alarms.add(alarm("DISK_LOW", describe(low.getFirst()) + others + "; while this node is the leader, writes that need"
+                    + " space are rejected"));
+        }
         last.failure().ifPresent(why -> alarms.add(alarm("DISK_UNKNOWN", "free space could not be measured: " + why)));
         long age = clock.getAsLong() - last.atNanos();
         if (age > LATE_INTERVALS * interval.toNanos()) {

@@ -31,9 +31,20 @@ final class AlarmList {
         if (nodeStatus.stuck().isEmpty() && status.stalledWriteMillis() > nodeStatus.electionTimeoutMillis()) {
             alarms.add(alarm("DISK_SLOW", "A write has waited for the disk for " + NodeStatus.formatAge(status.stalledWriteMillis())));
         }
+        nodeStatus.outage()
+                .filter(outage -> needsAlarm(outage) && others.stream().noneMatch(other -> other.getDetail().equals(outage.reason())))
+                .ifPresent(outage -> alarms.add(alarm("NOT_SERVING", outage.reason())));
         strangeMessages(status, seenMessages).ifPresent(alarms::add);
         alarms.addAll(others);
         return alarms;
+    }
+
+    /** The other outages have their own alarm, or are planned and short. */
+    private static boolean needsAlarm(Outage outage) {
+        return switch (outage.kind()) {
+            case REMOVED, JOINING, CATCHING_UP, STALLED, CUT_OFF, NO_LEADER -> true;
+            case STUCK, DAMAGED, STARTING, AWAITING_PROMOTION, STOPPING -> false;
+        };
     }
 
     /** This alarm reports a past event, so it stays until an operator disarms it. */

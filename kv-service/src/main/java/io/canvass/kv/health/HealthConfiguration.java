@@ -37,7 +37,7 @@ import org.springframework.context.annotation.Configuration;
  */
 @Configuration(proxyBeanMethods = false)
 public class HealthConfiguration {
-    @Bean
+    @Bean(initMethod = "start", destroyMethod = "close")
     NodeHealth nodeHealth(
             RaftAccess raft,
             NodeGate gate,

@@ -45,7 +45,7 @@ final class NoLeader {
                         + heard(status.leaderContactAgeMillis()));
     }
 
-    private static boolean explainsNow(RaftStatus.LastRound last, NodeStatus nodeStatus) {
+    static boolean explainsNow(RaftStatus.LastRound last, NodeStatus nodeStatus) {
         return last.ageMillis() <= ROUND_TIMEOUTS * nodeStatus.electionTimeoutMillis();
     }
 

@@ -4,15 +4,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
+import io.canvass.kv.admin.VoterHealth;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.members.Members;
+import io.canvass.kv.overview.Tolerance;
 import io.canvass.kv.replica.Alarms;
 import io.canvass.kv.replica.NodeAlarms;
 import io.canvass.kv.replica.NodeGate;
 import io.canvass.kv.replica.RaftAccess;
 import io.canvass.kv.store.KvReader;
+import io.canvass.kv.tasks.GuardedScheduler;
 import io.canvass.proto.kv.v1.Alarm;
 import io.canvass.raft.runtime.Election;
 import io.canvass.raft.runtime.RaftStatus;
@@ -20,7 +24,9 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.Status;
 
 /** Computes liveness, readiness, cluster health and alarms from in-memory state. */
-final class NodeHealth implements NodeAlarms {
+final class NodeHealth implements NodeAlarms, Outages, AutoCloseable {
+
+    private static final long OBSERVE_MILLIS = 250;
     private final RaftAccess raft;
     private final NodeGate gate;
     private final Members members;
@@ -28,6 +34,9 @@ final class NodeHealth implements NodeAlarms {
     private final Map<String, String> urls;
     private final KvProperties properties;
     private final List<Alarms> others;
+    private final VoterHealth voters;
+    private final LastingFault lasting;
+    private final GuardedScheduler thread = new GuardedScheduler("kv-health");
     /** The number of rejected messages that an operator has acknowledged. */
     private final AtomicLong seenMessages = new AtomicLong();
 
@@ -46,10 +55,35 @@ final class NodeHealth implements NodeAlarms {
         this.urls = Map.copyOf(urls);
         this.properties = properties;
         this.others = List.copyOf(others);
+        voters = VoterHealth.of(properties);
+        lasting = new LastingFault(properties.raft().electionTimeout());
+    }
+
+    void start() {
+        var _ = thread.scheduleWithFixedDelay(() -> observe(System.nanoTime()), OBSERVE_MILLIS, OBSERVE_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    void observe(long nowNanos) {
+        lasting.observe(nodeStatus().cutOff(), nowNanos);
+    }
+
+    @Override
+    public void close() {
+        thread.shutdown();
+    }
+
+    @Override
+    public Optional<Outage> outage() {
+        return nodeStatus().outage();
+    }
+
+    /** As far as this node knows without asking the others. */
+    Tolerance tolerance(RaftStatus status) {
+        return voters.tolerance(status, Map.of());
     }
 
     NodeStatus nodeStatus() {
-        return new NodeStatus(raft.status(), gate.state(), members.state(), properties);
+        return new NodeStatus(raft.status(), gate.state(), members.state(), properties, lasting.outage());
     }
 
     List<Election> elections() {
@@ -60,7 +94,7 @@ final class NodeHealth implements NodeAlarms {
         // Read the compact revision first. Both can rise between the reads, and it must not exceed the revision.
         long compactRevision = store.compactRevision();
         List<String> alarms = alarms(nodeStatus).stream().map(AlarmList::text).toList();
-        Map<String, Object> report = RaftReport.of(nodeStatus, urls, store.revision(), compactRevision, alarms);
+        Map<String, Object> report = RaftReport.of(nodeStatus, urls, store.revision(), compactRevision, alarms, tolerance(nodeStatus.status()));
         List<Election> elections = elections();
         if (!elections.isEmpty()) {
             report.put("lastElection", ElectionReport.summary(elections.getLast()));
@@ -75,8 +109,7 @@ final class NodeHealth implements NodeAlarms {
 
     @Override
     public Optional<String> notReady() {
-        NodeStatus nodeStatus = nodeStatus();
-        return nodeStatus.stuck().or(nodeStatus::outOfService);
+        return outage().map(Outage::reason);
     }
 
     List<Alarm> alarms(NodeStatus nodeStatus) {
@@ -110,33 +143,26 @@ final class NodeHealth implements NodeAlarms {
     }
 
     private static Status clusterStatus(NodeStatus nodeStatus) {
-        boolean out = nodeStatus.stuck().isPresent() || nodeStatus.removed().isPresent() || nodeStatus.damage().isPresent();
-        if (out || !nodeStatus.hasFreshLeader()) {
+        if (!nodeStatus.hasFreshLeader()) {
             return Status.DOWN;
         }
-        return nodeStatus.outOfService().isPresent() ? Status.OUT_OF_SERVICE : Status.UP;
+        return nodeStatus.outage().map(outage -> switch (outage.kind()) {
+            case STUCK, DAMAGED, REMOVED, STALLED, CUT_OFF, NO_LEADER -> Status.DOWN;
+            case STARTING, JOINING, CATCHING_UP, AWAITING_PROMOTION, STOPPING -> Status.OUT_OF_SERVICE;
+        }).orElse(Status.UP);
     }
 
     /** Whether this node should receive client requests. */
     Health readiness() {
-        NodeStatus nodeStatus = nodeStatus();
-        if (nodeStatus.stuck().isPresent()) {
-            return answer(Status.DOWN, nodeStatus.stuck());
-        }
-        Optional<String> reason = nodeStatus.outOfService().or(() -> leaderMissing(nodeStatus));
-        return answer(reason.isPresent() ? Status.OUT_OF_SERVICE : Status.UP, reason);
+        Optional<Outage> outage = outage();
+        Status status = outage.map(found -> found.kind() == Outage.Kind.STUCK ? Status.DOWN : Status.OUT_OF_SERVICE).orElse(Status.UP);
+        return answer(status, outage.map(Outage::reason));
     }
 
     /** DOWN only if a restart would help. Does not depend on a quorum, a leader or disk space. */
     Health liveness() {
         Optional<String> stuck = nodeStatus().stuck();
         return answer(stuck.isPresent() ? Status.DOWN : Status.UP, stuck);
-    }
-
-    private Optional<String> leaderMissing(NodeStatus nodeStatus) {
-        boolean missing = properties.health().readiness().requireLeader()
-                && !nodeStatus.hasFreshLeader() && !nodeStatus.isElecting();
-        return missing ? Optional.of(NoLeader.explain(nodeStatus)) : Optional.empty();
     }
 
     private static Health answer(Status status, Optional<String> reason) {

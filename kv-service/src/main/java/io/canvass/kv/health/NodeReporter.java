@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.Optional;
 
 import io.canvass.kv.disk.FreeSpace;
+import io.canvass.kv.overview.Tolerance;
 import io.canvass.kv.replica.RaftAccess;
 import io.canvass.kv.replica.Reporter;
 import io.canvass.kv.store.KvReader;
@@ -52,6 +53,11 @@ final class NodeReporter implements Reporter {
                 .setRequests(requests.now());
         if (report.getLeader().isEmpty()) {
             report.setNoLeader(report.getHalted() ? "the replica has halted" : NoLeader.explain(node));
+        }
+        Tolerance tolerance = health.tolerance(status);
+        report.addAllVoters(tolerance.voters());
+        if (status.leads()) {
+            report.putAllVoterFaults(tolerance.faults());
         }
         disk().ifPresent(report::setDisk);
         status.peers().forEach(peer -> report.addLinks(link(node, peer)));

@@ -10,12 +10,20 @@ import io.canvass.kv.members.MemberState;
 import io.canvass.kv.members.Removal;
 import io.canvass.kv.replica.NodeGate;
 import io.canvass.kv.service.DurationText;
+import io.canvass.raft.core.VoteRefusal;
 import io.canvass.raft.runtime.RaftStatus;
 
-/** Interprets the replica's status for the health probes. See the probe table in docs/operate/monitoring.md. */
-record NodeStatus(RaftStatus status, NodeGate.State gate, MemberState membership, KvProperties properties) {
+/**
+ * Interprets the replica's status for the health probes. See the probe table in docs/operate/monitoring.md.
+ *
+ * @param lasting see {@link LastingFault}
+ */
+record NodeStatus(RaftStatus status, NodeGate.State gate, MemberState membership, KvProperties properties, Optional<Outage> lasting) {
     /** Election timeouts without a leader before readiness fails, so that a normal election does not affect it. */
     private static final int GRACE_TIMEOUTS = 3;
+
+    /** The same while a majority answers, so that a failover that takes several rounds does not affect it either. */
+    private static final int MAJORITY_GRACE_TIMEOUTS = 7;
 
     /** Whether this node heard from the leader within one election timeout. A leader must have heard from a quorum. */
     boolean hasFreshLeader() {
@@ -50,22 +58,51 @@ record NodeStatus(RaftStatus status, NodeGate.State gate, MemberState membership
         return Optional.empty();
     }
 
-    /** Returns why the node is running but not in service, if that is the case. */
-    Optional<String> outOfService() {
-        if (damage().isPresent()) {
-            return damage().map(what -> "The node's data is damaged: " + what);
-        }
-        return switch (gate) {
-            case STARTING -> Optional.of("The node is starting");
-            case DRAINING -> Optional.of("The node is stopping");
-            case OPEN -> {
-                Optional<String> noMember = removed().or(this::joins);
-                if (noMember.isPresent()) {
-                    yield noMember;
-                }
-                yield status.caughtUp() ? becomesVoter() : Optional.of(behind());
-            }
-        };
+    /** Why the node is out of service; empty if it is in service. The reasons that shed clients come first. */
+    Optional<Outage> outage() {
+        return as(Outage.Kind.STUCK, stuck())
+                .or(() -> as(Outage.Kind.DAMAGED, damage().map(what -> "The node's data is damaged: " + what)))
+                .or(() -> as(Outage.Kind.STARTING, atGate(NodeGate.State.STARTING, "The node is starting")))
+                .or(() -> as(Outage.Kind.REMOVED, removed()))
+                .or(() -> as(Outage.Kind.JOINING, joins()))
+                .or(() -> status.caughtUp() ? lasting : Optional.of(new Outage(Outage.Kind.CATCHING_UP, behind())))
+                .or(() -> as(Outage.Kind.STOPPING, atGate(NodeGate.State.DRAINING, "The node is stopping")))
+                .or(() -> as(Outage.Kind.AWAITING_PROMOTION, becomesVoter()))
+                .or(() -> as(Outage.Kind.NO_LEADER, leaderMissing()));
+    }
+
+    private static Optional<Outage> as(Outage.Kind kind, Optional<String> reason) {
+        return reason.map(text -> new Outage(kind, text));
+    }
+
+    private Optional<String> atGate(NodeGate.State state, String reason) {
+        return gate == state ? Optional.of(reason) : Optional.empty();
+    }
+
+    private boolean isLeaderOverdue() {
+        return properties.health().readiness().requireLeader() && !hasFreshLeader() && !isElecting();
+    }
+
+    private Optional<String> leaderMissing() {
+        return isLeaderOverdue() && !mayElectSoon() ? Optional.of("The node has no leader: " + NoLeader.explain(this)) : Optional.empty();
+    }
+
+    /** Candidates send nothing to an observer, so it counts its connections. */
+    private boolean mayElectSoon() {
+        long answering = status.peers().stream()
+                .filter(peer -> peer.voter() && peer.connected())
+                .filter(peer -> !status.voter() || (peer.contactAgeMillis() >= 0 && peer.contactAgeMillis() < graceMillis()))
+                .count();
+        return !status.leads() && contactKnown() && contactMillis() < MAJORITY_GRACE_TIMEOUTS * electionTimeoutMillis()
+                && answering + (status.voter() ? 1 : 0) >= status.quorum().needed();
+    }
+
+    /** Present if this node has lost a leader that another voter still hears. */
+    Optional<Outage> cutOff() {
+        return status.preVote().lastRound()
+                .filter(last -> isLeaderOverdue() && NoLeader.explainsNow(last, this))
+                .filter(last -> last.round().refusedBy().containsValue(VoteRefusal.LEADER_ALIVE))
+                .map(_ -> new Outage(Outage.Kind.CUT_OFF, "The node is cut off from a leader that other voters still hear"));
     }
 
     /** Returns an explanation if the node no longer belongs to its cluster. */

@@ -26,7 +26,7 @@ final class RaftMeters implements MeterBinder {
             "STARTING", "UNATTACHED", "VOTED", "PROSPECTIVE", "CANDIDATE", "LEADER", "FOLLOWER", "RESIGNED", "REMOVED");
 
     private static final String OTHER_ALARM = "other";
-    private static final List<String> ALARMS = List.of("corrupt", "states_differ", "disk_low", OTHER_ALARM);
+    private static final List<String> ALARMS = List.of("corrupt", "states_differ", "disk_low", "not_serving", OTHER_ALARM);
 
     private final RaftAccess raft;
     private final NodeHealth node;
@@ -46,6 +46,7 @@ final class RaftMeters implements MeterBinder {
     public void bindTo(MeterRegistry registry) {
         bindReplica(registry);
         bindRoles(registry);
+        bindVerdicts(registry);
         bindElections(registry);
         bindWrites(registry);
         sizes.bytes().keySet().forEach(store -> Gauge.builder("kv.storage.bytes", sizes, s -> s.bytes().getOrDefault(store, 0L))
@@ -100,6 +101,17 @@ final class RaftMeters implements MeterBinder {
     private static double contactMillis(RaftAccess raft) {
         long millis = raft.status().leaderContactAgeMillis();
         return millis < 0 ? Double.NaN : millis;
+    }
+
+    private void bindVerdicts(MeterRegistry registry) {
+        for (Outage.Kind kind : Outage.Kind.values()) {
+            Gauge.builder("kv.node.outage", node, n -> n.outage().filter(outage -> outage.kind() == kind).isPresent() ? 1 : 0)
+                    .tag("reason", lower(kind.name()))
+                    .description("1 for the reason why this node is not ready")
+                    .register(registry);
+        }
+        gauge(registry, "kv.raft.failure.tolerance", "How many more voters may fail. Only the leader knows the other voters' health",
+                r -> node.tolerance(r.status()).failures());
     }
 
     private void bindRoles(MeterRegistry registry) {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
+import io.canvass.kv.overview.Tolerance;
 import io.canvass.kv.replica.NodeGate;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.RoleName;
@@ -23,7 +24,7 @@ final class RaftReport {
      * @param alarms each as "CODE: detail"
      */
     static Map<String, Object> of(
-            NodeStatus nodeStatus, Map<String, String> urls, long revision, long compactRevision, List<String> alarms) {
+            NodeStatus nodeStatus, Map<String, String> urls, long revision, long compactRevision, List<String> alarms, Tolerance tolerance) {
         RaftStatus status = nodeStatus.status();
         Map<String, Object> report = new LinkedHashMap<>();
         report.put("nodeId", status.self().nodeId());
@@ -42,7 +43,7 @@ final class RaftReport {
         }
         report.put("preVote", preVote(status.preVote()));
         report.put("log", log(status.log()));
-        report.put("quorum", quorum(status.quorum()));
+        report.put("quorum", quorum(status.quorum(), tolerance));
         report.put("peers", status.peers().stream().map(peer -> peer(status, peer)).toList());
         report.put("revision", revision);
         report.put("compactRevision", compactRevision);
@@ -124,13 +125,13 @@ final class RaftReport {
         return Math.max(0, log.commitIndex() - log.appliedIndex());
     }
 
-    private static Map<String, Object> quorum(RaftStatus.Quorum quorum) {
+    private static Map<String, Object> quorum(RaftStatus.Quorum quorum, Tolerance tolerance) {
         Map<String, Object> report = new LinkedHashMap<>();
         report.put("voters", quorum.voters());
         report.put("observers", quorum.observers());
         report.put("needed", quorum.needed());
         report.put("reachable", quorum.reachable());
-        report.put("failureTolerance", quorum.failureTolerance());
+        report.put("failureTolerance", tolerance.failures());
         return report;
     }
 
@@ -164,6 +165,7 @@ final class RaftReport {
         checks.put("votingMember", status.voter() ? OK : "The node replicates the log but does not vote");
         checks.put("notRemoved", nodeStatus.removed().orElse(OK));
         checks.put("noCorruption", nodeStatus.damage().orElse(OK));
+        checks.put("makesProgress", nodeStatus.lasting().map(Outage::reason).orElse(OK));
         return checks;
     }
 }

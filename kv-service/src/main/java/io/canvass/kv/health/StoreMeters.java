@@ -1,5 +1,6 @@
 package io.canvass.kv.health;
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
@@ -7,6 +8,7 @@ import io.canvass.kv.replica.Replica;
 import io.canvass.kv.store.KvStore;
 import io.canvass.kv.store.ResultUsage;
 import io.canvass.kv.store.StoreException;
+import io.canvass.kv.tasks.GuardedScheduler;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -15,18 +17,28 @@ import org.springframework.stereotype.Component;
 
 /** Metrics for the store's size, revision and history compaction. */
 @Component
-final class StoreMeters implements MeterBinder, StorageSizes {
-    private final Replica replica;
+final class StoreMeters implements MeterBinder, StorageSizes, AutoCloseable {
+
+    /** A scrape waits this long for each of five figures, but only once while the disk hangs. */
+    private static final Duration PATIENCE = Duration.ofMillis(150);
+    private final GuardedScheduler thread = new GuardedScheduler("kv-store-meters");
+    private final DiskReading<Map<String, Long>> sizes;
     private final KvStore store;
 
     public StoreMeters(Replica replica, KvStore store) {
-        this.replica = replica;
+        this.sizes = new DiskReading<>(
+                () -> Map.of("raft", replica.logSizeBytes(), "state", store.sizeBytes()), Map.of("raft", 0L, "state", 0L), thread, PATIENCE);
         this.store = store;
     }
 
     @Override
     public Map<String, Long> bytes() {
-        return Map.of("raft", replica.logSizeBytes(), "state", store.sizeBytes());
+        return sizes.get();
+    }
+
+    @Override
+    public void close() {
+        thread.shutdown();
     }
 
     @Override
@@ -34,7 +46,7 @@ final class StoreMeters implements MeterBinder, StorageSizes {
         gauge(registry, "kv.store.keys", "Number of keys", KvStore::keyCount);
         gauge(registry, "kv.store.revision", "Current revision", KvStore::revision);
         gauge(registry, "kv.store.compact.revision", "Revision below which history is compacted", KvStore::compactRevision);
-        gauge(registry, "kv.store.reclaim.lag", "Compacted revisions not yet removed from this node's disk", StoreMeters::lag);
+        gauge(registry, "kv.store.reclaim.lag", "Compacted revisions not yet removed from this node's disk", fromDisk(StoreMeters::lag));
         gauge(registry, "kv.idempotency.results", "Number of stored idempotency results", usage(ResultUsage::stored));
         gauge(registry, "kv.idempotency.large.bytes", "Size of the whole copies of large idempotency results",
                 usage(ResultUsage::largeBytes));
@@ -43,28 +55,27 @@ final class StoreMeters implements MeterBinder, StorageSizes {
                 .register(registry);
     }
 
+    private ToDoubleFunction<KvStore> usage(ToDoubleFunction<ResultUsage> part) {
+        return fromDisk(state -> part.applyAsDouble(ResultUsage.of(state)));
+    }
+
     /** The function returns NaN if the state cannot be read. */
-    private static ToDoubleFunction<KvStore> usage(ToDoubleFunction<ResultUsage> part) {
-        return store -> {
+    private ToDoubleFunction<KvStore> fromDisk(ToDoubleFunction<KvStore> figure) {
+        DiskReading<Double> reading = new DiskReading<>(() -> {
             try {
-                return part.applyAsDouble(ResultUsage.of(store));
+                return figure.applyAsDouble(store);
             } catch (StoreException e) {
                 return Double.NaN;
             }
-        };
+        }, Double.NaN, thread, PATIENCE);
+        return _ -> reading.get();
     }
 
     private void gauge(MeterRegistry registry, String name, String description, ToDoubleFunction<KvStore> value) {
         Gauge.builder(name, store, value).description(description).register(registry);
     }
 
-    /** Returns NaN if the state cannot be read. */
     private static double lag(KvStore store) {
-        long compacted = store.compactRevision();
-        try {
-            return Math.max(0, compacted - store.reclaimedRevision());
-        } catch (StoreException e) {
-            return Double.NaN;
-        }
+        return Math.max(0, store.compactRevision() - store.reclaimedRevision());
     }
 }

@@ -1,12 +1,14 @@
 package io.canvass.kv.overview;
 
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
+import io.canvass.proto.kv.v1.AlarmsResponse;
 import io.canvass.proto.kv.v1.StatusReport;
 
 /** What the members' status reports say about the cluster as a whole. */
@@ -50,39 +52,81 @@ public record Overview(Survey survey) {
     }
 
     public int observers() {
-        return survey.members().size() - voters();
+        return (int) survey.members().stream().filter(member -> member.standing() == Survey.Standing.OBSERVER).count();
     }
 
     public int needed() {
-        return voters() / 2 + 1;
+        return tolerance().needed();
     }
 
-    /** The voters that the leader hears or, without its report, those that answered and still run. */
+    /** The voters that the leader hears or, without its report, those that answered and can vote. */
     public int reachable() {
         return leadersReport().map(StatusReport::getReachable).orElseGet(() -> voters() - missing().size());
     }
 
     private List<String> missing() {
         return allVoters().stream()
-                .filter(voter -> !voter.answer().isReachable() || report(voter).filter(StatusReport::getHalted).isPresent())
-                .map(Survey.Member::id)
+                .filter(voter -> !voter.answer().isReachable() || cannotVote(voter).isPresent())
+                .map(voter -> voter.id() + (voter.standing() == Survey.Standing.LOST_DISK ? " (returned with an empty disk)" : ""))
                 .toList();
     }
 
-    /** How many more voters may fail; negative if the majority is lost. */
-    public int failureTolerance() {
-        return reachable() - needed();
+    private static Optional<String> cannotVote(Survey.Member voter) {
+        if (voter.standing() == Survey.Standing.LOST_DISK) {
+            return Optional.of(voter.id() + " has returned with an empty disk, and cannot vote until it is replaced");
+        }
+        return report(voter)
+                .filter(report -> report.getHalted() || report.getRole().equals("REMOVED"))
+                .map(report -> voter.id() + (report.getHalted() ? " has halted" : " has left the cluster"));
+    }
+
+    public Tolerance tolerance() {
+        Map<String, String> faults = new HashMap<>();
+        allVoters().forEach(voter -> faultOf(voter).ifPresent(fault -> faults.put(voter.id(), fault)));
+        return new Tolerance(allVoters().stream().map(Survey.Member::id).toList(), faults);
+    }
+
+    private Optional<String> faultOf(Survey.Member voter) {
+        AlarmsResponse own = voter.answer().response();
+        // Without a leader no voter is ready, although each may be able to elect one.
+        String notReady = leader().isPresent() ? own.getNotReady() : "";
+        return cannotVote(voter)
+                .or(() -> Tolerance.reportedFault(voter.id(), own.getAlarmsList(), notReady))
+                .or(() -> leadersReport().map(report -> report.getVoterFaultsMap().get(voter.id())))
+                .or(() -> isInContact(voter) ? Optional.empty() : Optional.of(voter.id() + " cannot be reached"));
+    }
+
+    /** The leader's link decides, because the fault may be with the node that asked. */
+    private boolean isInContact(Survey.Member voter) {
+        return leadersReport().stream()
+                .flatMap(report -> report.getLinksList().stream())
+                .filter(link -> link.getTo().equals(voter.id()))
+                .map(link -> link.getState().equals("up"))
+                .findFirst()
+                .orElseGet(voter.answer()::isReachable);
+    }
+
+    /** A phrase that says why the leader rejects writes that need space; empty if it accepts them. */
+    public Optional<String> writesRejected() {
+        return leader().flatMap(id -> survey.members().stream()
+                .filter(member -> member.id().equals(id))
+                .flatMap(member -> member.answer().response().getAlarmsList().stream()
+                        .filter(alarm -> alarm.getCode().equals("DISK_LOW"))
+                        .map(_ -> report(member).filter(report -> report.getDisk().getLow()).isPresent()
+                                ? "the disk of the leader, " + id + ", is nearly full"
+                                : "too few voters have free disk space"))
+                .findFirst());
     }
 
     /** A phrase that says why there is no leader. It begins with a plain word, never with a node ID. */
     public String noLeader() {
-        if (failureTolerance() < 0) {
+        if (reachable() < needed()) {
             return "only " + reachable() + " of " + voters() + " voters can be reached from " + survey.node() + ", and " + needed()
                     + (needed() == 1 ? " is" : " are") + " needed. Missing: " + String.join(", ", missing());
         }
         // The voter with the longest log is the most likely to win, so its obstacles matter most.
         return allVoters().stream()
-                .flatMap(voter -> report(voter).filter(report -> !report.getHalted()).stream().map(report -> Map.entry(voter.id(), report)))
+                .flatMap(voter -> report(voter).filter(_ -> cannotVote(voter).isEmpty()).stream().map(report -> Map.entry(voter.id(), report)))
                 .max(Comparator.comparingLong(voter -> voter.getValue().getLastIndex()))
                 .map(voter -> "a majority is running, but has not elected a leader yet. " + voter.getKey() + " reports: "
                         + voter.getValue().getNoLeader())

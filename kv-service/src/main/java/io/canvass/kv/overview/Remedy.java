@@ -9,7 +9,10 @@ public record Remedy(String text, String runbook) {
     /** Any code is accepted, because a member may run a later release. */
     public static Remedy of(String alarmCode) {
         return switch (alarmCode) {
-            case "DISK_LOW" -> runbook("Free some space on the disk or enlarge it, or delete keys and compact the history.", "full-disk");
+            case "DISK_LOW" -> runbook("Free some space on the disk or enlarge it, or delete keys and compact the history. If the full node"
+                    + " leads, first transfer leadership to a voter with space.", "full-disk");
+            case "NOT_SERVING" -> runbook("Wait for a node that catches up. Stop a removed node, and replace a voter that lost its disk."
+                    + " Otherwise check the node's disk, and its network to the other voters.", "alerts");
             case "DISK_UNKNOWN", "DISK_SLOW" -> new Remedy(
                     "Check the disk and the kernel's log. If this node leads, transfer leadership.", "docs/operate/disks.md");
             case "STUCK" -> runbook("Keep the node's log, fix the cause that it names, and restart the node.", "alerts");

@@ -17,7 +17,21 @@ public record Survey(String clusterId, String node, long nowMillis, List<Member>
     }
 
     /** @param url empty if it is unknown */
-    public record Member(String id, boolean voter, String address, String url, Answer answer) {}
+    public record Member(String id, Standing standing, String address, String url, Answer answer) {
+
+        public boolean voter() {
+            return standing == Standing.VOTER || standing == Standing.LOST_DISK;
+        }
+    }
+
+    public enum Standing {
+        VOTER,
+        /** A voter whose node runs on another data directory. The node answers, but cannot vote. */
+        LOST_DISK,
+        OBSERVER,
+        /** The node that asked, if it has not joined yet or was removed. */
+        OUTSIDE
+    }
 
     /**
      * @param response empty if the member is unreachable. Earlier releases send their alarms at most

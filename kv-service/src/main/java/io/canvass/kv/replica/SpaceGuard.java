@@ -74,7 +74,8 @@ public final class SpaceGuard {
 
     List<Alarm> alarms() {
         List<Alarm> alarms = new ArrayList<>(own.alarms());
-        voters.ifPresent(why -> alarms.add(Alarms.of("DISK_LOW", why + "; writes that need space are rejected")));
+        voters.ifPresent(why -> alarms.add(Alarms.of("DISK_LOW", why + "; writes that need space are rejected")
+                .toBuilder().setAboutOthers(true).build()));
         return alarms;
     }
 }

@@ -91,6 +91,7 @@ final class Preflight {
 
     List<Check> check(JsonNode cluster) throws InterruptedException {
         leader(cluster);
+        tolerance(cluster);
         replicas(cluster);
         for (JsonNode member : cluster.path("members")) {
             if (isRetiring(member)) {
@@ -146,6 +147,14 @@ final class Preflight {
             add(Verdict.FAILED, "leader", leader + "; a membership change is in progress");
         } else {
             add(Verdict.OK, "leader", leader + " in epoch " + cluster.path("epoch").asLong());
+        }
+    }
+
+    /** Only a warning, because each voter's own checks decide, and the rollout may be the repair. */
+    private void tolerance(JsonNode cluster) {
+        List<String> faults = cluster.path("members").findValuesAsString("fault");
+        if (!faults.isEmpty() && cluster.path("failureTolerance").asInt(0) < 1) {
+            add(Verdict.WARNING, "tolerance", "writes fail while a healthy voter restarts: " + String.join(" ", faults));
         }
     }
 

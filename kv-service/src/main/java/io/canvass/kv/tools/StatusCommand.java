@@ -78,6 +78,9 @@ final class StatusCommand implements Callable<Integer> {
         table.print(out);
         out.println();
         MemberTable.print(out, json.path("members"));
+        json.path("members").valueStream()
+                .filter(member -> member.has("fault"))
+                .forEach(member -> out.println("Not counted in MAY FAIL: " + MemberTable.text(member, "fault")));
         if (!json.path("configuration").path("committed").asBoolean(true)) {
             out.println("A membership change is in progress: the configuration at index "
                     + MemberTable.text(json.path("configuration"), "index") + " is not committed yet.");

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
+import io.canvass.kv.replica.Alarms;
 import io.canvass.kv.replica.Statuses;
 import io.canvass.kv.replica.Uuids;
 import io.canvass.proto.kv.v1.AddMember;
@@ -165,6 +166,30 @@ class LeaderAdminTest {
                     .isEqualTo(fault + "; stopping kv-2 leaves 1 of 3 voters up to date (kv-1), and 2 are needed");
             assertThat(ask(request(AdminRequest.KindCase.SAFE_TO_STOP, "kv-0")).getRefusal()).isEqualTo(Refusal.NONE);
         });
+    }
+
+    @Test
+    void aVoterWithAFullDiskIsNeitherCountedNorMadeTheLeader() {
+        told = List.of(new ClusterAlarms.Member("kv-0", List.of(Alarms.of("DISK_LOW", "it is full")), List.of(), ""));
+
+        assertThat(ask(AdminRequest.newBuilder().setDescribe(DescribeCluster.getDefaultInstance())).getCluster().getFailureTolerance()).isZero();
+        AdminReply refused = ask(transfer("kv-0"));
+        assertThat(refused.getRefusal()).isEqualTo(Refusal.TRANSFER_FAILED);
+        assertThat(refused.getDetail()).isEqualTo("kv-0 has the alarm DISK_LOW (it is full)");
+
+        raft.transfersBy(CompletableFuture.completedFuture(null), Situations.led());
+        ask(transfer(""));
+        assertThat(raft.asked()).as("although kv-0 has the longer log").containsExactly("transfer to kv-2");
+    }
+
+    @Test
+    void withoutAHealthySuccessorATransferNamesEachFault() {
+        raft.status(Situations.leader(peer(0, 5120), lost(2)));
+        told = List.of(new ClusterAlarms.Member("kv-0", List.of(), List.of(), "The node is stopping", ""));
+
+        assertThat(ask(transfer("")).getDetail()).isEqualTo(
+                "No other voter can take over: kv-0 is not ready (The node is stopping); kv-2 is not connected (Connection refused)");
+        assertThat(raft.asked()).isEmpty();
     }
 
     @Test

@@ -190,7 +190,7 @@ class RoutedAdminTest {
 
     private RoutedAdmin admin(NodeGate gate) {
         return new RoutedAdmin(
-                kv1, gate, new LeaderAdmin(kv1, Map.of(), Situations.HEALTH, Situations.NO_FAULTS), peers, Map.of());
+                kv1, gate, new LeaderAdmin(kv1, Map.of(), Situations.HEALTH, Situations.NO_FAULTS), peers);
     }
 
     private static AdminService service(FakeLeader raft, UUID cluster) {

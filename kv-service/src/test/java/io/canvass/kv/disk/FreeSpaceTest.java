@@ -43,6 +43,15 @@ class FreeSpaceTest {
     }
 
     @Test
+    void twoDirectoriesOnOneFullDiskRaiseOneAlarm() {
+        try (FreeSpace space = new FreeSpace(
+                List.of(Path.of("raft"), Path.of("state")), RESERVE, Duration.ofSeconds(1), _ -> new FreeSpace.Capacity(1, TOTAL), () -> 0)) {
+            space.measure();
+            assertThat(AlarmTexts.of(space.alarms())).singleElement().asString().contains("raft", "state");
+        }
+    }
+
+    @Test
     void anAlarmNamesTheDirectoryAndTheNumbers() {
         FreeSpace space = space(RESERVE);
         assertThat(shortAt(space, 12)).isTrue();

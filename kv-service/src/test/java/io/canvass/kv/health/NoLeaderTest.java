@@ -71,7 +71,7 @@ class NoLeaderTest {
     }
 
     private static String explain(Statuses status) {
-        return NoLeader.explain(new NodeStatus(status.get(), Gates.open().state(), new MemberState.Member(), HealthSettings.DEFAULTS));
+        return NoLeader.explain(new NodeStatus(status.get(), Gates.open().state(), new MemberState.Member(), HealthSettings.DEFAULTS, Optional.empty()));
     }
 
     private static RaftStatus.PreVote round(Phase phase, Ending ending, long ageMillis, Map<String, VoteRefusal> refusedBy) {

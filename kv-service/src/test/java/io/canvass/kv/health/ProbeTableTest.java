@@ -3,6 +3,7 @@ package io.canvass.kv.health;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
@@ -47,7 +48,10 @@ class ProbeTableTest {
                 row("follower, contact as old as T", Statuses.follower().leader(Statuses.replica(0), T), UP, UP, UP),
                 row("follower, contact older than T", Statuses.follower().leader(Statuses.replica(0), T + 1), UP, UP, DOWN),
                 row("election in progress", Statuses.follower().role(RoleName.PROSPECTIVE).noLeader(3 * T - 1), UP, UP, DOWN),
-                row("no leader for longer", Statuses.follower().role(RoleName.PROSPECTIVE).noLeader(3 * T), UP, OUT, DOWN),
+                row("no leader, and no majority answers", Statuses.follower().role(RoleName.PROSPECTIVE).noLeader(3 * T)
+                        .peers(Statuses.peer(0, 3 * T, true), Statuses.peer(2, 10, false)), UP, OUT, DOWN),
+                row("a long failover", Statuses.follower().role(RoleName.PROSPECTIVE).noLeader(7 * T - 1), UP, UP, DOWN),
+                row("no leader for longer", Statuses.follower().role(RoleName.PROSPECTIVE).noLeader(7 * T), UP, OUT, DOWN),
                 row("never heard a leader", Statuses.follower().role(RoleName.UNATTACHED).noLeader(-1), UP, OUT, DOWN),
                 row("leader cut off from its quorum", Statuses.leader().leader(Statuses.replica(1), 4 * T), UP, OUT, DOWN),
                 row("observer that joins", Statuses.follower().observer().configuration(with(Promotion.AUTO), 40, true), UP, OUT,
@@ -176,7 +180,7 @@ class ProbeTableTest {
     void aHaltExplainedByAnotherAlarmIsNotReportedAsCorrupt() {
         String why = "Another process runs on a copy of this node's data directory";
         RaftStatus halted = Statuses.follower().damaged(why).get();
-        NodeStatus nodeStatus = new NodeStatus(halted, Gates.open().state(), new MemberState.Member(), DEFAULTS);
+        NodeStatus nodeStatus = new NodeStatus(halted, Gates.open().state(), new MemberState.Member(), DEFAULTS, Optional.empty());
         assertThat(AlarmList.of(nodeStatus, 0, List.of(Alarms.of("DUPLICATE_NODE", why))))
                 .map(Alarm::getCode)
                 .containsExactly("DUPLICATE_NODE");

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
+import io.canvass.kv.admin.VoterHealth;
 import io.canvass.kv.members.MemberState;
 import io.canvass.kv.replica.Gates;
 import io.canvass.kv.replica.NodeGate;
@@ -75,7 +76,7 @@ class RaftReportTest {
                     "observers" : 0,
                     "needed" : 2,
                     "reachable" : 3,
-                    "failureTolerance" : 1
+                    "failureTolerance" : 0
                   },
                   "peers" : [ {
                     "id" : "kv-0",
@@ -93,7 +94,8 @@ class RaftReportTest {
                     "caughtUp" : "ok",
                     "votingMember" : "ok",
                     "notRemoved" : "ok",
-                    "noCorruption" : "ok"
+                    "noCorruption" : "ok",
+                    "makesProgress" : "ok"
                   }
                 }""");
     }
@@ -145,9 +147,10 @@ class RaftReportTest {
 
     private static Map<String, Object> report(Statuses status, NodeGate gate) {
         NodeStatus nodeStatus =
-                new NodeStatus(status.get(), gate.state(), new MemberState.Member(), HealthSettings.DEFAULTS);
+                new NodeStatus(status.get(), gate.state(), new MemberState.Member(), HealthSettings.DEFAULTS, Optional.empty());
         return RaftReport.of(nodeStatus, URLS, EmptyStore.REVISION, EmptyStore.COMPACT_REVISION,
-                AlarmList.of(nodeStatus, 0, List.of()).stream().map(AlarmList::text).toList());
+                AlarmList.of(nodeStatus, 0, List.of()).stream().map(AlarmList::text).toList(),
+                VoterHealth.of(HealthSettings.DEFAULTS).tolerance(status.get(), Map.of()));
     }
 
     private static String json(Statuses status, NodeGate gate) {

@@ -64,7 +64,7 @@ class OverviewApiTest extends ApiTest {
         try (CanvassClient client = client()) {
             ClusterReport report = client.admin().report();
             assertThat(report.leader()).contains("kv-1");
-            assertThat(report.failureTolerance()).isZero();
+            assertThat(report.failureTolerance()).as("one voter is full, and one is down").isEqualTo(-1);
             assertThat(report.members()).map(ClusterReport.Member::reachable).containsExactly(true, true, false);
             ClusterReport.Report first = report.members().getFirst().report().orElseThrow();
             assertThat(first.disk()).contains(new ClusterReport.Disk(5, 9, 0, false));
@@ -78,11 +78,32 @@ class OverviewApiTest extends ApiTest {
     void aDeposedLeadersLastReportDoesNotHideTheNewLeader() {
         JsonNode status = status(
                 reporting(1, report("LEADER", 7, "kv-1").setReachable(3)),
-                reporting(2, report("LEADER", 8, "kv-2").setReachable(2)),
+                reporting(2, report("LEADER", 8, "kv-2").setReachable(2).addLinks(StatusReport.Link.newBuilder().setTo("kv-1").setState("silent"))),
                 reporting(3, report("FOLLOWER", 8, "kv-2")));
 
         assertThat(status.path("leader").asString()).isEqualTo("kv-2");
         assertThat(status.path("failureTolerance").asInt()).isZero();
+    }
+
+    @Test
+    void aFullDiskLowersTheToleranceAndOnTheLeaderRejectsWrites() {
+        Alarm low = Alarm.newBuilder().setCode("DISK_LOW").setDetail("it is full").build();
+        StatusReport.Builder leads = report("LEADER", 7, "kv-1").setReachable(3);
+        StatusReport.Builder follows = report("FOLLOWER", 7, "kv-1");
+        Survey.Member full = member(2, AlarmsResponse.newBuilder().setStatus(follows).addAlarms(low));
+
+        JsonNode follower = status(reporting(1, leads), full, reporting(3, follows));
+        assertThat(follower.path("failureTolerance").asInt()).isZero();
+        assertThat(follower.findValuesAsString("fault")).containsExactly("kv-2 has the alarm DISK_LOW (it is full).");
+        assertThat(follower.has("writesRejected")).isFalse();
+
+        JsonNode tooFew = status(member(1, AlarmsResponse.newBuilder().setStatus(leads).addAlarms(low.toBuilder().setAboutOthers(true))), full, down(3));
+        assertThat(tooFew.path("failureTolerance").asInt()).isEqualTo(-1);
+        assertThat(tooFew.path("writesRejected").asString()).isEqualTo("Too few voters have free disk space.");
+
+        leads.getDiskBuilder().setLow(true);
+        JsonNode leader = status(member(1, AlarmsResponse.newBuilder().setStatus(leads).addAlarms(low)), reporting(2, follows), reporting(3, follows));
+        assertThat(leader.path("writesRejected").asString()).isEqualTo("The disk of the leader, kv-1, is nearly full.");
     }
 
     @Test

@@ -28,7 +28,7 @@ final class Reports {
     }
 
     private static Survey.Member member(int number, Survey.Answer answer) {
-        return new Survey.Member("kv-" + number, true, "host:" + number, "", answer);
+        return new Survey.Member("kv-" + number, Survey.Standing.VOTER, "host:" + number, "", answer);
     }
 
     static ElectionsReport.Builder following(String leader) {

@@ -20,9 +20,7 @@ import io.canvass.kv.security.Call;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.service.Admission;
 import io.canvass.kv.service.CommandLimits;
-import io.canvass.kv.service.Consistency;
 import io.canvass.kv.service.ReadBarrier;
-import io.canvass.kv.service.Refusal;
 import io.canvass.kv.tasks.GuardedScheduler;
 import io.canvass.kv.tracing.Spans;
 import io.grpc.Metadata;
@@ -57,6 +55,7 @@ public final class Exchanges implements AutoCloseable {
 
     private final Security security;
     private final ReadBarrier reads;
+    private final Shedding shedding;
     private final Spans spans;
     private final int maxCalls;
     private final LeaderRequirement leader;
@@ -77,6 +76,7 @@ public final class Exchanges implements AutoCloseable {
             Failures failures,
             Security security,
             ReadBarrier reads,
+            Shedding shedding,
             ObjectProvider<Spans> spans,
             EtcdCapacity capacity,
             KvProperties settings) {
@@ -86,6 +86,7 @@ public final class Exchanges implements AutoCloseable {
         this.failures = failures;
         this.security = security;
         this.reads = reads;
+        this.shedding = shedding;
         this.spans = spans.getIfAvailable(() -> Spans.OFF);
         maxCalls = capacity.calls();
         leader = new LeaderRequirement(settings.raft().electionTimeout(), System.nanoTime());
@@ -218,16 +219,8 @@ public final class Exchanges implements AutoCloseable {
 
     /** The status with which all streams must end; null if they may continue. */
     private @Nullable Status ending() {
-        if (stopping) {
-            return EtcdError.STOPPED.status();
-        }
-        try {
-            reads.awaitFreshness(Consistency.LOCAL);
-            return null;
-        } catch (Refusal _) {
-            // Also on a damaged node, because clients resume elsewhere only after UNAVAILABLE.
-            return EtcdError.STOPPED.status();
-        }
+        // Also on a damaged node, because clients resume elsewhere only after UNAVAILABLE.
+        return stopping || shedding.isOn() ? EtcdError.STOPPED.status() : null;
     }
 
     @Override

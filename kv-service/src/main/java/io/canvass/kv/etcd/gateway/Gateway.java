@@ -6,17 +6,21 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.etcd.call.EtcdError;
 import io.canvass.kv.etcd.call.Exchanges;
 import io.canvass.kv.etcd.call.RequestLimits;
 import io.canvass.kv.etcd.call.Services;
+import io.canvass.kv.etcd.call.Shedding;
 import io.canvass.kv.etcd.call.Statuses;
 import io.canvass.kv.etcd.cluster.Unimplemented;
 import io.canvass.kv.etcd.gateway.Probes.Answer;
 import io.canvass.kv.security.OriginRule;
+import io.canvass.proto.etcd.MaintenanceGrpc;
 import io.grpc.Metadata;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
@@ -47,18 +51,23 @@ public final class Gateway {
             + " a page that this node does not trust. Nothing was done. To allow it, add the page's origin to"
             + " kv.security.trusted-origins.");
 
+    /** Operators can still make these calls while the node sheds its clients. */
+    private static final Set<String> DIAGNOSTIC =
+            Set.of(MaintenanceGrpc.getStatusMethod().getFullMethodName(), MaintenanceGrpc.getAlarmMethod().getFullMethodName());
+
     private final Map<String, ServerMethodDefinition<Object, Object>> methods = new HashMap<>();
     private final Paths paths;
     private final Unimplemented unimplemented;
     private final Exchanges exchanges;
     private final Probes probes;
+    private final Shedding shedding;
     private final RequestLimits limits;
     private final OriginRule origins;
     private final Duration headTimeout;
     private volatile boolean draining;
 
     @SuppressWarnings("unchecked") // A handler gets only messages of its own type.
-    Gateway(Services services, Unimplemented unimplemented, Exchanges exchanges, Probes probes, KvProperties settings) {
+    Gateway(Services services, Unimplemented unimplemented, Exchanges exchanges, Probes probes, Shedding shedding, KvProperties settings) {
         for (ServerMethodDefinition<?, ?> method : services.methods()) {
             methods.put(method.getMethodDescriptor().getFullMethodName(), (ServerMethodDefinition<Object, Object>) method);
         }
@@ -66,6 +75,7 @@ public final class Gateway {
         this.unimplemented = unimplemented;
         this.exchanges = exchanges;
         this.probes = probes;
+        this.shedding = shedding;
         limits = RequestLimits.of(settings);
         origins = OriginRule.of(settings.security());
         headTimeout = settings.request().headTimeout();
@@ -137,6 +147,9 @@ public final class Gateway {
             refuse(conversation, CROSS_ORIGIN);
         } else if (method == null) {
             refuse(conversation, unimplemented.statusOf(name).orElseThrow());
+        } else if (shedding.isOn() && !DIAGNOSTIC.contains(name)) {
+            conversation.closeAfterResponse();
+            refuse(conversation, EtcdError.STOPPED.status());
         } else {
             long bodyBytes = HttpUtil.isTransferEncodingChunked(request) ? -1 : HttpUtil.getContentLength(request, 0L);
             new JsonCall(conversation, method).start(exchanges, metadata(headers), limits, bodyBytes);

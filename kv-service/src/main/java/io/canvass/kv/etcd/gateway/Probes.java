@@ -3,6 +3,7 @@ package io.canvass.kv.etcd.gateway;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
+import io.canvass.kv.etcd.call.Shedding;
 import io.canvass.kv.etcd.cluster.NodeChecks;
 import io.canvass.kv.etcd.cluster.NodeReports;
 import io.canvass.kv.service.ReadBarrier;
@@ -15,6 +16,7 @@ final class Probes {
 
     private final NodeChecks checks;
     private final ReadBarrier reads;
+    private final Shedding shedding;
 
     record Answer(int status, String type, String text) {
         static Answer plain(int status, String line) {
@@ -22,9 +24,10 @@ final class Probes {
         }
     }
 
-    Probes(NodeChecks checks, ReadBarrier reads) {
+    Probes(NodeChecks checks, ReadBarrier reads, Shedding shedding) {
         this.checks = checks;
         this.reads = reads;
+        this.shedding = shedding;
     }
 
     /** @param path one of {@link #PATHS} */
@@ -44,6 +47,9 @@ final class Probes {
         }
         if (reads.view().leaderId().isEmpty()) {
             return now(unhealthy("RAFT NO LEADER"));
+        }
+        if (shedding.isOn()) {
+            return now(unhealthy("NOT SERVING"));
         }
         return reads.begin().handle((_, failure) -> failure == null ? healthy() : unhealthy("RANGE ERROR"));
     }

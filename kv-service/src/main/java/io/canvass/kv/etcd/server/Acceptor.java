@@ -27,6 +27,7 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
 
     private final Loops loops;
     private final Connections connections;
+    private final GrpcAdmission admission;
     private final Backlog backlog;
     private final Optional<ServerTls> tls;
     private final BiConsumer<Connection, ChannelHandlerContext> watchGrpc;
@@ -36,12 +37,14 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
     Acceptor(
             Loops loops,
             Connections connections,
+            GrpcAdmission admission,
             Backlog backlog,
             Optional<ServerTls> tls,
             BiConsumer<Connection, ChannelHandlerContext> watchGrpc,
             BiConsumer<Connection, Channel> serveHttp) {
         this.loops = loops;
         this.connections = connections;
+        this.admission = admission;
         this.backlog = backlog;
         this.tls = tls;
         this.watchGrpc = watchGrpc;
@@ -50,8 +53,18 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelActive(ChannelHandlerContext listener) {
-        Future<?> _ = listener.executor().scheduleWithFixedDelay(connections::sweep, SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
+        Future<?> _ = listener.executor().scheduleWithFixedDelay(this::sweep, SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
         listener.fireChannelActive();
+    }
+
+    private void sweep() {
+        connections.sweep();
+        admission.sweep();
+    }
+
+    private void remove(Connection connection) {
+        connections.remove(connection);
+        admission.remove(connection);
     }
 
     @Override
@@ -63,34 +76,40 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
             channel.unsafe().closeForcibly();
             return;
         }
-        ChannelFuture _ = channel.closeFuture().addListener(_ -> listener.executor().execute(() -> connections.remove(connection)));
+        ChannelFuture _ = channel.closeFuture().addListener(_ -> listener.executor().execute(() -> remove(connection)));
         channel.config().setOption(ChannelOption.TCP_NODELAY, true);
         channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
         channel.config().setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(LEAST_READ_BYTES, LEAST_READ_BYTES, MAX_READ_BYTES));
         channel.pipeline().addLast(connection);
         tls.ifPresent(on -> channel.pipeline().addLast(on.newHandler()));
         channel.pipeline().addLast(new ProtocolSwitch(
-                connection, then -> handToGrpc(listener, channel, connection, then), () -> serveHttp.accept(connection, channel)));
+                connection, then -> offerToGrpc(listener, channel, connection, then), () -> serveHttp.accept(connection, channel)));
         ChannelFuture _ = loops.workers().register(channel);
     }
 
-    private void handToGrpc(ChannelHandlerContext listener, Channel channel, Connection connection, Runnable then) {
+    private void offerToGrpc(ChannelHandlerContext listener, Channel channel, Connection connection, Runnable then) {
         listener.executor().execute(() -> {
-            if (!listener.channel().isActive() || !channel.isActive()) {
+            if (channel.isActive()) {
+                admission.offer(connection, () -> handToGrpc(listener, channel, connection, then));
+            }
+        });
+    }
+
+    private void handToGrpc(ChannelHandlerContext listener, Channel channel, Connection connection, Runnable then) {
+        if (!listener.channel().isActive() || !channel.isActive()) {
+            connection.close();
+            return;
+        }
+        listener.fireChannelRead(channel);
+        // gRPC has queued a task that adds its handlers, so this one runs after it.
+        connection.onLoop(() -> {
+            ChannelHandlerContext grpc = channel.pipeline().context(Http2ConnectionHandler.class);
+            if (grpc == null) {
                 connection.close();
                 return;
             }
-            listener.fireChannelRead(channel);
-            // gRPC has queued a task that adds its handlers, so this one runs after it.
-            connection.onLoop(() -> {
-                ChannelHandlerContext grpc = channel.pipeline().context(Http2ConnectionHandler.class);
-                if (grpc == null) {
-                    connection.close();
-                    return;
-                }
-                watchGrpc.accept(connection, grpc);
-                then.run();
-            });
+            watchGrpc.accept(connection, grpc);
+            then.run();
         });
     }
 }

@@ -2,16 +2,20 @@ package io.canvass.kv.etcd.server;
 
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 
 import javax.net.ssl.SSLPeerUnverifiedException;
 
 import io.canvass.kv.etcd.call.Backlog;
 import io.canvass.kv.etcd.gateway.HttpPeer;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
@@ -146,6 +150,15 @@ final class Connection extends ChannelInboundHandlerAdapter implements HttpPeer 
         } catch (RejectedExecutionException _) {
             // The port has closed, with all its connections.
         }
+    }
+
+    /** Makes the HTTP/2 handler send GOAWAY, and close the connection after its last call or at the limit. Any thread may call it. */
+    void sendAway(Duration limit) {
+        onLoop(() -> {
+            Future<?> deadline = channel.eventLoop().schedule(this::close, limit.toNanos(), TimeUnit.NANOSECONDS);
+            ChannelFuture _ = channel.closeFuture().addListener(_ -> deadline.cancel(false));
+            ChannelFuture _ = channel.close();
+        });
     }
 
     /** Closes the socket at once. The handlers of gRPC and TLS would first wait for the client. */

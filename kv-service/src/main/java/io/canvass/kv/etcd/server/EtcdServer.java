@@ -16,6 +16,7 @@ import io.canvass.kv.etcd.call.EtcdPort;
 import io.canvass.kv.etcd.call.Exchanges;
 import io.canvass.kv.etcd.call.RequestLimits;
 import io.canvass.kv.etcd.call.Services;
+import io.canvass.kv.etcd.call.Shedding;
 import io.canvass.kv.etcd.cluster.Unimplemented;
 import io.canvass.kv.etcd.gateway.Gateway;
 import io.grpc.InsecureServerCredentials;
@@ -32,7 +33,7 @@ import org.springframework.boot.web.server.context.WebServerApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.stereotype.Component;
 
-/** Opens the etcd port when the node can serve, and drains it alongside the HTTP port. */
+/** Opens the etcd port when the node has started, and drains it alongside the HTTP port. */
 @Component
 final class EtcdServer implements SmartLifecycle {
     private static final Logger LOG = LoggerFactory.getLogger(EtcdServer.class);
@@ -56,6 +57,7 @@ final class EtcdServer implements SmartLifecycle {
     private final ServerProperties http;
     private final EtcdPort port;
     private final Exchanges exchanges;
+    private final Shedding shedding;
     private final Backlog backlog;
     private final CallMeters meters;
     private final Connections connections;
@@ -77,6 +79,7 @@ final class EtcdServer implements SmartLifecycle {
             Unimplemented unimplemented,
             Gateway gateway,
             Exchanges exchanges,
+            Shedding shedding,
             Backlog backlog,
             CallMeters meters) {
         this.settings = settings;
@@ -84,6 +87,7 @@ final class EtcdServer implements SmartLifecycle {
         this.port = port;
         this.gateway = gateway;
         this.exchanges = exchanges;
+        this.shedding = shedding;
         this.backlog = backlog;
         this.meters = meters;
         connections = new Connections(capacity.connections(), settings.request().headTimeout(), backlog, meters);
@@ -137,6 +141,7 @@ final class EtcdServer implements SmartLifecycle {
         channel.pipeline().addLast(new Acceptor(
                 loops,
                 connections,
+                new GrpcAdmission(shedding, settings.request().timeout().plus(LAST_CALLS)),
                 backlog,
                 tls,
                 (connection, grpc) -> new GrpcConnection(connection, grpc, backlog, meters, limits.grpcBytes()).install(),

@@ -71,6 +71,7 @@ final class ClusterJson {
             json.writeEndObject();
         }
         contact(json, member);
+        ReportFields.known(json, "fault", ReportFields.ended(member.getFault()));
     }
 
     /** Writes which node provided the description. */

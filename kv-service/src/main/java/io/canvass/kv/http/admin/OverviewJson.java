@@ -3,6 +3,7 @@ package io.canvass.kv.http.admin;
 import io.canvass.kv.overview.Overview;
 import io.canvass.kv.overview.Remedy;
 import io.canvass.kv.overview.Survey;
+import io.canvass.kv.overview.Tolerance;
 import io.canvass.proto.kv.v1.Alarm;
 import io.canvass.proto.kv.v1.StatusReport;
 import tools.jackson.core.JsonGenerator;
@@ -27,16 +28,18 @@ final class OverviewJson {
         json.writeNumberProperty("needed", overview.needed());
         json.writeNumberProperty("reachable", overview.reachable());
         json.writeEndObject();
-        json.writeNumberProperty("failureTolerance", overview.failureTolerance());
+        Tolerance tolerance = overview.tolerance();
+        json.writeNumberProperty("failureTolerance", tolerance.failures());
+        overview.writesRejected().ifPresent(why -> json.writeStringProperty("writesRejected", ReportFields.sentence(why)));
         json.writeArrayPropertyStart("members");
-        survey.members().forEach(member -> member(json, overview, member));
+        survey.members().forEach(member -> member(json, overview, tolerance, member));
         json.writeEndArray();
         json.writeArrayPropertyStart("alarms");
         survey.members().forEach(member -> member.answer().response().getAlarmsList().forEach(alarm -> alarm(json, member.id(), alarm)));
         json.writeEndArray();
     }
 
-    private static void member(JsonGenerator json, Overview overview, Survey.Member member) {
+    private static void member(JsonGenerator json, Overview overview, Tolerance tolerance, Survey.Member member) {
         Survey.Answer answer = member.answer();
         json.writeStartObject();
         json.writeStringProperty("id", member.id());
@@ -44,6 +47,7 @@ final class OverviewJson {
         json.writeStringProperty("address", member.address());
         ReportFields.orNull(json, "url", member.url());
         overview.lag(member).ifPresent(lag -> json.writeNumberProperty("lag", lag));
+        tolerance.faultOf(member.id()).ifPresent(fault -> json.writeStringProperty("fault", ReportFields.ended(fault)));
         ReportFields.known(json, "notReady", ReportFields.sentence(answer.response().getNotReady()));
         Overview.report(member).ifPresentOrElse(report -> {
             json.writeStringProperty("state", "reporting");

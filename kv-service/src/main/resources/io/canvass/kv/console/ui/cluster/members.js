@@ -42,6 +42,7 @@ export function membersTable(status) {
  */
 function row(member, status) {
     const role = roleOf(member, status);
+    const problem = member.state === 'unreachable' ? undefined : member.notReady ?? member.fault;
     const url = member.id === status.node ? undefined : consoleUrl(member);
     return html`
         <tr>
@@ -52,7 +53,7 @@ function row(member, status) {
             </th>
             <td class="role">
                 <span class="badge ${role.tone}">${icon(role.icon)}${text(role.label)}</span>
-                ${member.notReady ? html`<div class="note">${text(member.notReady)}</div>` : nothing}
+                ${problem ? html`<div class="note">${text(problem)}</div>` : nothing}
             </td>
             <td class="numeric" data-label="Epoch">${member.epoch === undefined ? UNKNOWN : number(member.epoch)}</td>
             <td class="numeric" data-label="Lag">${member.lag === undefined ? UNKNOWN : number(member.lag)}</td>

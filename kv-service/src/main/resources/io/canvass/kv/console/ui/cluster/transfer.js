@@ -16,7 +16,7 @@ const TITLE = 'Transfer leadership';
  */
 export function successors({ leader, members }) {
     return members
-        .filter(({ id, voter, state }) => leader !== null && id !== leader && voter && state !== 'unreachable')
+        .filter(({ id, voter, state, fault }) => leader !== null && id !== leader && voter && state !== 'unreachable' && !fault)
         .sort((one, other) => (one.lag ?? Number.MAX_VALUE) - (other.lag ?? Number.MAX_VALUE));
 }
 

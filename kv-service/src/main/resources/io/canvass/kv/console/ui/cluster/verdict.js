@@ -58,11 +58,17 @@ export function alarms(status) {
  * @returns {Verdict}
  */
 function judge(status) {
-    if (status.failureTolerance < 0) {
+    if (status.quorum.reachable < status.quorum.needed) {
         return lostMajority(status);
     }
     if (status.leader === null) {
         return { tone: 'danger', title: 'No leader', detail: `${status.noLeader ?? ''} Writes wait until one is elected.`.trim() };
+    }
+    if (status.writesRejected) {
+        return noSpace(status, status.writesRejected);
+    }
+    if (status.failureTolerance < 0) {
+        return { tone: 'danger', title: 'Too few voters are healthy', detail: `Writes may wait or fail. ${faults(status.members)}` };
     }
     const [title, ...others] = troubles(status);
     const detail = [...others.map((trouble) => `${trouble}.`), tolerance(status)].join(' ');
@@ -71,9 +77,31 @@ function judge(status) {
 
 /**
  * @param {Status} status
+ * @param {string} why
  * @returns {Verdict}
  */
-function lostMajority({ leader, noLeader, members, node, quorum, failureTolerance }) {
+function noSpace({ failureTolerance }, why) {
+    const cure = failureTolerance >= 0
+        ? 'Transfer leadership to a voter with space. Then free space on the full disk.'
+        : 'Free space on the full disks, and bring back any missing voter.';
+    return {
+        tone: 'danger',
+        title: 'Writes are rejected',
+        detail: `${why} Reads and deletes still work.`,
+        remedy: html`<b>What to do:</b> ${cure} See <code>docs/runbooks/full-disk.md</code>.`,
+    };
+}
+
+/** @param {Status['members']} members */
+function faults(members) {
+    return members.flatMap(({ fault }) => fault ?? []).join(' ');
+}
+
+/**
+ * @param {Status} status
+ * @returns {Verdict}
+ */
+function lostMajority({ leader, noLeader, members, node, quorum }) {
     const missing = members.filter(({ voter, state }) => voter && state === 'unreachable').map(({ id }) => id);
     // From one node, a partition looks the same as a failure of the others.
     const elsewhere = html`
@@ -84,7 +112,7 @@ function lostMajority({ leader, noLeader, members, node, quorum, failureToleranc
         detail: noLeader ?? `Writes need ${quorum.needed} of the ${quorum.voters} voters.`,
         remedy: html`
             <b>What to do:</b> ${missing.length >= quorum.needed ? elsewhere : nothing}
-            Bring back ${count(-failureTolerance, 'voter')}, or repair the network.
+            Bring back ${count(quorum.needed - quorum.reachable, 'voter')} with the data intact, or repair the network.
             Only if the voters are lost permanently, see <code>docs/runbooks/lost-majority.md</code>.`,
     };
 }
@@ -98,8 +126,9 @@ function troubles({ members, alarms: raised }) {
     const broken = pairs(running).filter(([one, other]) => (linkBetween(one, other) ?? 'up') !== 'up');
     return [
         are(members.filter(({ state }) => state === 'unreachable'), 'unreachable'),
-        raised.length > 0 ? `${count(raised.length, 'alarm needs', 'alarms need')} attention` : '',
         are(running.filter(({ notReady }) => notReady), 'not ready'),
+        are(running.filter(({ notReady, fault }) => fault && !notReady), 'not healthy'),
+        raised.length > 0 ? `${count(raised.length, 'alarm needs', 'alarms need')} attention` : '',
         broken.length > 0 ? `${count(broken.length, 'link is', 'links are')} broken` : '',
     ].filter(Boolean);
 }
@@ -113,9 +142,9 @@ function are(members, state) {
 }
 
 /** @param {Status} status */
-function tolerance({ failureTolerance, quorum }) {
+function tolerance({ failureTolerance, quorum, members }) {
     if (failureTolerance > 0) {
-        const more = quorum.reachable < quorum.voters ? 'more ' : '';
+        const more = members.some(({ fault }) => fault) ? 'more ' : '';
         return `The cluster survives ${count(failureTolerance, `${more}failure`)}.`;
     }
     return quorum.voters < 3

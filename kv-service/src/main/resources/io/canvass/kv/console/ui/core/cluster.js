@@ -11,7 +11,8 @@ import { State } from './state.js';
  * @property {string} [noLeader] why there is no leader
  * @property {number} epoch
  * @property {{voters: number, observers: number, needed: number, reachable: number}} quorum
- * @property {number} failureTolerance negative if the majority is lost
+ * @property {number} failureTolerance negative if the healthy voters are not a majority
+ * @property {string} [writesRejected] why the leader rejects writes that need space
  * @property {Member[]} members
  * @property {Alarm[]} alarms
  */
@@ -28,6 +29,7 @@ import { State } from './state.js';
  * @property {string} [role]
  * @property {number} [epoch]
  * @property {string} [notReady]
+ * @property {string} [fault] why this voter does not count towards the tolerance
  * @property {string} [version]
  * @property {string} [startedAt]
  * @property {{freeBytes: number, totalBytes: number, usedBytes: number, low: boolean}} [disk]
