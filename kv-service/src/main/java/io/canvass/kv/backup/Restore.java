@@ -91,6 +91,7 @@ public final class Restore {
         boolean built = false;
         if (!existed) {
             Files.createDirectory(dataDir);
+            Directories.syncParentOf(dataDir);
         }
         Files.createDirectory(restoring);
         Restored restored;

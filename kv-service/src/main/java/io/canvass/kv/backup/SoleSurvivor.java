@@ -10,14 +10,27 @@ import io.canvass.kv.store.Commands;
 import io.canvass.kv.store.StateCopies;
 import io.canvass.kv.store.StoreState;
 import io.canvass.raft.core.Configuration;
+import io.canvass.raft.core.LogPosition;
 import io.canvass.raft.storage.OfflineRaftStore;
 
 /** Turns a stopped node into a single-node cluster, after its cluster has permanently lost its majority. */
 public final class SoleSurvivor {
     private final Path dataDir;
+    private final DamagedEnd damagedEnd;
+
+    /** What to do if the log's last record is damaged. */
+    public enum DamagedEnd {
+        REFUSE,
+        DROP
+    }
 
     public SoleSurvivor(Path dataDir) {
+        this(dataDir, DamagedEnd.REFUSE);
+    }
+
+    public SoleSurvivor(Path dataDir, DamagedEnd damagedEnd) {
         this.dataDir = dataDir;
+        this.damagedEnd = damagedEnd;
     }
 
     /**
@@ -33,9 +46,19 @@ public final class SoleSurvivor {
                     .toList();
         }
 
+        private LogPosition applied() {
+            return new LogPosition(state.appliedEpoch(), state.appliedIndex());
+        }
+
+        /** The last entry that the recovery keeps. The state can hold entries that the log's damaged end has lost. */
+        public LogPosition lastKept() {
+            LogPosition end = log.logEnd();
+            return state.appliedIndex() > end.index() || state.appliedEpoch() > end.epoch() ? applied() : end;
+        }
+
         /** The number of entries not known to be committed. The recovery commits them. */
         public long undecidedEntries() {
-            return log.logEnd().index() - state.appliedIndex();
+            return lastKept().index() - state.appliedIndex();
         }
     }
 
@@ -45,8 +68,10 @@ public final class SoleSurvivor {
      * @throws RuntimeException if a store is missing, in use or corrupt; the message is for the operator
      */
     public Findings look() {
+        Path raft = DataPaths.raft(dataDir);
         return new Findings(
-                OfflineRaftStore.look(DataPaths.raft(dataDir)), StateCopies.look(DataPaths.state(dataDir)));
+                damagedEnd == DamagedEnd.DROP ? OfflineRaftStore.lookBeforeDamagedEnd(raft) : OfflineRaftStore.look(raft),
+                StateCopies.look(DataPaths.state(dataDir)));
     }
 
     /**
@@ -59,8 +84,11 @@ public final class SoleSurvivor {
     public UUID goOn(long raise, Clock clock) {
         Findings found = look();
         // Each unapplied entry may add one revision.
-        Revisions.requireRoom(found.state().revision() + Math.max(0, found.undecidedEntries()), raise);
+        Revisions.requireRoom(found.state().revision() + found.undecidedEntries(), raise);
         UUID clusterId = UUID.randomUUID();
+        if (damagedEnd == DamagedEnd.DROP) {
+            OfflineRaftStore.dropDamagedEnd(DataPaths.raft(dataDir), clusterId, found.applied());
+        }
         OfflineRaftStore.goOnAlone(
                 DataPaths.raft(dataDir),
                 clusterId,

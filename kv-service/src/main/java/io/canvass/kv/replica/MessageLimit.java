@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 
+import io.canvass.kv.disk.DurableFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,10 +55,8 @@ final class MessageLimit {
     }
 
     private void record(int bytes) {
-        Path unfinished = file.resolveSibling(file.getFileName() + ".writing");
         try {
-            Files.writeString(unfinished, bytes + "\n", StandardCharsets.US_ASCII);
-            Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+            DurableFile.write(file, bytes + "\n");
         } catch (IOException e) {
             LOG.warn("Cannot record the message size limit in the file {}: {}", file, e.toString());
         }

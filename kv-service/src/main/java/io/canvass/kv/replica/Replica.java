@@ -40,6 +40,7 @@ import io.canvass.raft.runtime.ReplicaQueues;
 import io.canvass.raft.runtime.RoundOutcome;
 import io.canvass.raft.runtime.StateCopy;
 import io.canvass.raft.runtime.VoteAnswer;
+import io.canvass.raft.storage.Directories;
 import io.canvass.raft.storage.Formation;
 import io.canvass.raft.storage.RaftStore;
 import io.canvass.raft.storage.RocksRaftStore;
@@ -119,6 +120,7 @@ public final class Replica implements RaftAccess, PeerAccess {
         try {
             if (!Files.isDirectory(directory)) {
                 Files.createDirectory(directory);
+                Directories.syncParentOf(directory);
             }
         } catch (IOException e) {
             throw new InvalidSettingException(

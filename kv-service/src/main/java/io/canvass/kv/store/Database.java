@@ -1,5 +1,6 @@
 package io.canvass.kv.store;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
+import io.canvass.raft.storage.RocksFiles;
 import io.canvass.raft.storage.RocksManifest;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
@@ -37,6 +39,8 @@ final class Database implements AutoCloseable {
 
     private static final List<String> HISTORY_FAMILIES = List.of("versions", "changes");
 
+    private static final String CHECK_ACCESS = " Check the disk, and the owner and permissions of the files. Then try again.";
+
     private final RocksDB rocks;
     private final List<ColumnFamilyHandle> handles;
     private final WriteOptions withoutWal = new WriteOptions().setDisableWAL(true);
@@ -60,10 +64,34 @@ final class Database implements AutoCloseable {
         this.historySpace = new HistorySpace(rocks, versions(), changes());
     }
 
-    /** Opens a fully initialised store in any supported format. */
+    /** Opens a fully initialised store in any supported format. An append to its manifest that a power cut tore is dropped. */
     static Database open(Path directory, RocksDbOptions rocksOptions) {
+        dropTornEnd(directory, () -> {
+            try (Database remaining = openReadOnly(directory, rocksOptions)) {
+                RocksFiles.requireTables(remaining.rocks);
+            } catch (RocksDBException e) {
+                throw cannotOpen(directory, e);
+            }
+        });
+        return openCopy(directory, rocksOptions);
+    }
+
+    /** Like {@link #open}, for a copy that was synced as a whole, and so cannot be torn. */
+    static Database openCopy(Path directory, RocksDbOptions rocksOptions) {
         requireComplete(directory);
         return openKnown(directory, rocksOptions);
+    }
+
+    /** @param check throws if the store is unusable without that end, which is then put back */
+    private static void dropTornEnd(Path directory, Runnable check) {
+        try (RocksManifest.Cut cut = RocksManifest.read(directory).cutTornEnd()) {
+            if (!cut.isEmpty()) {
+                check.run();
+                cut.keep();
+            }
+        } catch (IOException e) {
+            throw inaccessible(directory, e);
+        }
     }
 
     private static void requireComplete(Path directory) {
@@ -81,6 +109,7 @@ final class Database implements AutoCloseable {
 
     /** Durably creates an empty store, or finishes a creation that a crash interrupted. */
     static Database create(Path directory, RocksDbOptions rocksOptions) {
+        dropTornEnd(directory, () -> format(directory));
         boolean complete = format(directory).isPresent();
         Database database = openKnown(directory, rocksOptions);
         try {
@@ -139,21 +168,20 @@ final class Database implements AutoCloseable {
      * release's directory is not modified.
      */
     private static Optional<Long> format(Path directory) {
-        if (!Files.exists(directory.resolve("CURRENT"))) {
+        if (Files.notExists(directory.resolve("CURRENT"))) {
             return Optional.empty();
         }
-        Optional<String> damage = RocksManifest.damageIn(directory);
-        if (damage.isPresent()) {
-            throw new DamagedStateException("The state store in " + directory + " cannot be opened: it has " + damage.get() + "."
-                    + StoreException.REMEDY);
-        }
-        try (Options options = new Options()) {
-            List<String> found = RocksDB.listColumnFamilies(options, directory.toString()).stream()
-                    .map(name -> new String(name, StandardCharsets.UTF_8))
-                    .toList();
-            if (!found.contains("meta")) {
+        try {
+            Optional<String> damage = RocksManifest.read(directory).damageOfCopy();
+            if (damage.isPresent()) {
+                throw new DamagedStateException("The state store in " + directory + " cannot be opened: it has " + damage.get() + "."
+                        + StoreException.REMEDY);
+            }
+            if (!RocksFiles.columnFamilies(directory).contains("meta")) {
                 return Optional.empty();
             }
+        } catch (IOException e) {
+            throw inaccessible(directory, e);
         } catch (RocksDBException e) {
             throw cannotOpen(directory, e);
         }
@@ -181,21 +209,41 @@ final class Database implements AutoCloseable {
             byte @Nullable [] row = rocks.get(handles.getLast(), KeyLayout.FORMAT_KEY);
             return row == null ? Optional.empty() : Optional.of(KeyLayout.number(row));
         } catch (RocksDBException e) {
+            requireUnused(directory);
             throw cannotOpen(directory, e);
         }
     }
 
+    /** A read-only open takes no lock, so a file that a running store has just deleted looks like damage. */
+    private static void requireUnused(Path directory) {
+        try (Options lockOnly = new Options().setErrorIfExists(true)) {
+            RocksDB.open(lockOnly, directory.toString()).close();
+        } catch (RocksDBException e) {
+            if (isLocked(directory, e)) {
+                throw cannotOpen(directory, e);
+            }
+        }
+    }
+
+    /** RocksDB has no status code for this, but both of its messages name the lock file. So does a failure to open that file. */
+    private static boolean isLocked(Path directory, RocksDBException e) {
+        return String.valueOf(e.getMessage()).contains("LOCK: ") && Files.isWritable(directory.resolve("LOCK"));
+    }
+
     private static StoreException cannotOpen(Path directory, RocksDBException e) {
         String message = String.valueOf(e.getMessage());
-        // RocksDB has no status code for this, but both of its messages name the lock file.
-        if (message.contains("LOCK: ")) {
+        if (isLocked(directory, e)) {
             return new StoreException("The state store in " + directory + " is in use by another process or another"
                     + " store of this process. Nothing was changed. Stop the other one first.", e);
         }
         String sentence = "The state store in " + directory + " cannot be opened: " + message;
         return isDamage(e)
                 ? new DamagedStateException(sentence + "." + StoreException.REMEDY, e)
-                : new StoreException(sentence, e);
+                : new StoreException(sentence + "." + (RocksFiles.isMissingFile(e) ? StoreException.REMEDY : CHECK_ACCESS), e);
+    }
+
+    private static StoreException inaccessible(Path directory, IOException e) {
+        return new StoreException("The state store in " + directory + " cannot be opened: " + e + "." + CHECK_ACCESS, e);
     }
 
     /** Whether the error is corruption rather than an I/O failure. */

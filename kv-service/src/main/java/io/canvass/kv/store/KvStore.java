@@ -574,7 +574,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
     private Database openStaged(Path staged) {
         Optional<Database> opened = Optional.empty();
         try {
-            Database incoming = Database.open(staged, rocksOptions);
+            Database incoming = Database.openCopy(staged, rocksOptions);
             opened = Optional.of(incoming);
             long index = incoming.state(incoming.latest()).appliedIndex();
             if (index < state.get().appliedIndex()) {

@@ -73,7 +73,7 @@ final class StateDirectories {
             throw new StoreException("The file " + root.resolve(ACTIVE) + " cannot be read: " + e, e);
         }
         Path active = root.resolve(name);
-        if (!NAME.matcher(name).matches() || !Files.isDirectory(active)) {
+        if (!NAME.matcher(name).matches() || Files.notExists(active) || Files.isRegularFile(active)) {
             throw new StoreException("The file " + root.resolve(ACTIVE) + " does not name an existing state store. Nothing was changed."
                     + StoreException.REMEDY);
         }

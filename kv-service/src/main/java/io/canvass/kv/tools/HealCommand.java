@@ -13,6 +13,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.concurrent.Callable;
 
 import io.canvass.kv.config.KvProperties;
+import io.canvass.raft.storage.Damage;
 import io.canvass.raft.storage.Directories;
 import io.canvass.raft.storage.RocksRaftStore;
 import io.canvass.raft.storage.StorageException;
@@ -55,9 +56,10 @@ final class HealCommand implements Callable<Integer> {
         try {
             return RocksRaftStore.inspect(data.resolve(KvProperties.RAFT), log -> heal(data, log));
         } catch (StorageException e) {
-            throw new ToolException(ExitStatus.REFUSED, e.getMessage() + " Nothing was changed: kvctl heal repairs"
-                    + " the state, not the log. If the log is damaged, the node must be replaced."
-                    + REPLACE);
+            String advice = Damage.isCauseOf(e)
+                    ? ": kvctl heal repairs the state, not the log. If the log is damaged, the node must be replaced." + REPLACE
+                    : ".";
+            throw new ToolException(ExitStatus.REFUSED, e.getMessage() + " Nothing was changed" + advice);
         }
     }
 

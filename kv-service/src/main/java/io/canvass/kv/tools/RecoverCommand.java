@@ -9,6 +9,7 @@ import java.util.concurrent.Callable;
 
 import io.canvass.kv.backup.Revisions;
 import io.canvass.kv.backup.SoleSurvivor;
+import io.canvass.kv.backup.SoleSurvivor.DamagedEnd;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.LogPosition;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,12 @@ final class RecoverCommand implements Callable<Integer> {
     private boolean accepted;
 
     @Option(
+            names = "--drop-damaged-end",
+            description = "Drop an unreadable last record of the log, even if it was acknowledged. Damage before readable"
+                    + " records is still refused.")
+    private boolean dropDamagedEnd;
+
+    @Option(
             names = "--bump",
             paramLabel = "N",
             description = "Amount to add to the revision, so that revisions of lost writes are not reused. Default:"
@@ -52,7 +59,7 @@ final class RecoverCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        SoleSurvivor survivor = new SoleSurvivor(dataDir);
+        SoleSurvivor survivor = new SoleSurvivor(dataDir, dropDamagedEnd ? DamagedEnd.DROP : DamagedEnd.REFUSE);
         PrintWriter out = Kvctl.out(spec);
         SoleSurvivor.Findings found = Offline.call(survivor::look);
         report(out, found);
@@ -67,7 +74,7 @@ final class RecoverCommand implements Callable<Integer> {
         out.printf("Done: %s is the only voter of the new cluster %s, in epoch %d. Start it without kv.cluster.id"
                 + " or with that"
                         + " id, then add new members.%n",
-                found.log().identity().nodeId(), clusterId, found.log().hardState().epoch() + 1);
+                found.log().identity().nodeId(), clusterId, Math.max(found.log().hardState().epoch(), found.lastKept().epoch()) + 1);
         return ExitStatus.DONE;
     }
 
@@ -88,11 +95,14 @@ final class RecoverCommand implements Callable<Integer> {
     }
 
     private void warn(PrintWriter out, SoleSurvivor.Findings found) {
-        LogPosition end = found.log().logEnd();
+        LogPosition end = found.lastKept();
         out.println();
         out.println("WARNING: recovery voids the old cluster's guarantees.");
         out.printf("- Lost: every write after index %d of epoch %d, acknowledged or not. The number of lost writes is unknown.%n",
                 end.index(), end.epoch());
+        if (dropDamagedEnd) {
+            out.println("- Dropped: any unreadable end of this node's log. The report shows the log without it.");
+        }
         if (found.undecidedEntries() > 0) {
             out.printf("- Committed: entries %d to %d. This may include writes that were never acknowledged to clients.%n",
                     found.state().appliedIndex() + 1, end.index());

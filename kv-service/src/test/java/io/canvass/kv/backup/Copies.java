@@ -37,7 +37,7 @@ public final class Copies {
     public static final Instant NOW = Instant.parse("2026-01-02T03:04:05.678Z");
     public static final Clock CLOCK = Clock.fixed(NOW, ZoneOffset.UTC);
     public static final Backups.Limits LIMITS = new Backups.Limits(0, Duration.ofMinutes(5), 64 << 20);
-    static final long EPOCH = 3;
+    public static final long EPOCH = 3;
 
     private Copies() {}
 

@@ -23,6 +23,7 @@ import io.canvass.raft.runtime.RaftListener;
 import io.canvass.raft.runtime.RaftNode;
 import io.canvass.raft.runtime.RaftNodeConfig;
 import io.canvass.raft.runtime.RaftStatus;
+import io.canvass.raft.storage.Directories;
 import io.canvass.raft.storage.Formation;
 import io.canvass.raft.storage.RaftStore;
 import io.canvass.raft.storage.RocksRaftStore;
@@ -189,7 +190,7 @@ public final class ReplicaBuilder {
                     + " subdirectory, or use an empty directory.");
         }
         try {
-            Files.createDirectories(directory);
+            Directories.create(directory);
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot create " + directory, e);
         }

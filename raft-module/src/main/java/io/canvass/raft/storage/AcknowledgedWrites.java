@@ -54,7 +54,7 @@ final class AcknowledgedWrites implements AutoCloseable {
     /** A sequence number up to which all writes were synced, or {@link #UNKNOWN}. */
     static long last(Path database) throws IOException {
         Path path = database.resolve(FILE);
-        if (!Files.exists(path)) {
+        if (Files.notExists(path)) {
             return UNKNOWN;
         }
         ByteBuffer stored = ByteBuffer.wrap(Files.readAllBytes(path));

@@ -1,10 +1,12 @@
 package io.canvass.raft.storage;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -72,6 +74,17 @@ final class DataDirectory implements AutoCloseable {
         }
     }
 
+    /** @throws StorageException if permissions hide the directory's content, which would make it look empty or missing */
+    static void requireVisible(Path path) {
+        try {
+            Files.readAttributes(path.resolve(DATABASE), BasicFileAttributes.class);
+        } catch (AccessDeniedException e) {
+            throw DirectoryErrors.inaccessible(path, e);
+        } catch (IOException _) {
+            // The caller handles a missing database.
+        }
+    }
+
     Path path() {
         return path;
     }
@@ -124,6 +137,20 @@ final class DataDirectory implements AutoCloseable {
         } catch (IOException e) {
             throw DirectoryErrors.of(path, "a half-formatted database that could not be deleted (" + e + ")",
                     "an empty directory", "Delete " + unfinished + " by hand; it was never in use.", e);
+        }
+    }
+
+    /** Copies the database for a trial. {@link #newUnfinished} deletes the copy. */
+    Path copyDatabase() {
+        Path copy = newUnfinished();
+        try (Stream<Path> files = Files.list(database())) {
+            Files.createDirectory(copy);
+            for (Path file : files.toList()) {
+                Files.copy(file, copy.resolve(file.getFileName()));
+            }
+            return copy;
+        } catch (IOException e) {
+            throw DirectoryErrors.inaccessible(path, e);
         }
     }
 

@@ -3,6 +3,7 @@ package io.canvass.raft.storage;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystems;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
@@ -23,6 +24,18 @@ public final class Directories {
             try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
                 channel.force(true);
             }
+        }
+    }
+
+    /** Durably creates the directory and its missing parents. */
+    public static void create(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            Path parent = directory.toAbsolutePath().getParent();
+            if (parent != null) {
+                create(parent);
+            }
+            Files.createDirectories(directory);
+            syncParentOf(directory);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.canvass.raft.storage;
 
+import java.io.IOException;
 import java.nio.file.Path;
 
 import org.rocksdb.RocksDBException;
@@ -10,8 +11,11 @@ final class DirectoryErrors {
     private DirectoryErrors() {}
 
     static StorageException of(Path directory, String found, String expected, String whatToDo) {
-        return new StorageException("The Raft directory " + directory + " was not opened. Found: " + found
-                + ". Expected: " + expected + ". " + whatToDo);
+        return new StorageException(message(directory, found, expected, whatToDo));
+    }
+
+    private static String message(Path directory, String found, String expected, String whatToDo) {
+        return "The Raft directory " + directory + " was not opened. Found: " + found + ". Expected: " + expected + ". " + whatToDo;
     }
 
     static StorageException of(Path directory, String found, String expected, String whatToDo, Throwable cause) {
@@ -21,20 +25,24 @@ final class DirectoryErrors {
     }
 
     static StorageException unreadable(Path directory, UnreadableException e) {
-        return of(directory, e.what(), "the complete log, epoch and vote that this node has promised to keep",
-                e.whatToDo(), e);
+        String message = message(directory, e.what(), "the complete log, epoch and vote that this node has promised to keep",
+                e.whatToDo());
+        return e.isDamage() ? new DamagedLogException(message, e) : new StorageException(message, e);
+    }
+
+    static StorageException inaccessible(Path directory, IOException e) {
+        return of(directory, "a file system error (" + e + ")", "files that this process can read and write",
+                "Check the disk, and the owner and permissions of the files. Then try again.", e);
     }
 
     static StorageException unopenable(Path directory, RocksDBException e) {
         Status.Code code = codeOf(e);
-        if (code == Status.Code.Corruption) {
+        if (code == Status.Code.Corruption || RocksFiles.isMissingFile(e)) {
             return unreadable(directory, caused(UnreadableException.damaged("damage (" + e.getMessage() + ")"), e));
         }
         return of(directory, "a file system or RocksDB error (" + e.getMessage() + ")",
                 "a database that opens",
-                "Check the disk, free space, permissions and the limit of open files, then start this node again."
-                        + " If database files are lost, replace this replica as follows. " + UnreadableException.REPLACE,
-                e);
+                "Check the disk, free space, permissions and the limit of open files, then start this node again.", e);
     }
 
     private static UnreadableException caused(UnreadableException unreadable, Throwable cause) {

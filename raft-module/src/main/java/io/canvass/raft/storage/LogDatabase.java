@@ -9,12 +9,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
+import io.canvass.raft.storage.WriteAheadLog.DamagedEnd;
 import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.DBOptions;
-import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Statistics;
@@ -37,13 +37,10 @@ final class LogDatabase implements AutoCloseable {
     private final WriteOptions syncedWrites;
     private final Statistics statistics;
     private final AcknowledgedWrites acknowledged;
-    private final WalPadding padding;
 
     private LogDatabase(OwnedResources natives, Path path, Creation creation) throws RocksDBException {
         this.natives = natives;
-        Cache cache = natives.own(LogDatabaseOptions.blockCache());
-        ColumnFamilyOptions metaOptions = natives.own(LogDatabaseOptions.meta(cache));
-        ColumnFamilyOptions logOptions = natives.own(LogDatabaseOptions.log(cache));
+        List<ColumnFamilyDescriptor> families = families(natives);
         this.statistics = natives.own(new Statistics());
         DBOptions options = natives.own(LogDatabaseOptions.database(statistics));
         if (creation == Creation.NEW) {
@@ -52,14 +49,18 @@ final class LogDatabase implements AutoCloseable {
         this.syncedWrites = natives.own(LogDatabaseOptions.syncedWrites());
         LogDatabaseOptions.requireDurable(options, syncedWrites);
         List<ColumnFamilyHandle> handles = new ArrayList<>();
-        this.db = natives.own(RocksDB.open(options, path.toString(),
-                List.of(descriptor(DEFAULT, metaOptions), descriptor(META, metaOptions), descriptor(LOG, logOptions)),
-                handles));
+        this.db = natives.own(RocksDB.open(options, path.toString(), families, handles));
         handles.forEach(natives::own);
         this.meta = handles.get(1);
         this.log = handles.get(2);
         this.acknowledged = natives.own(AcknowledgedWrites.in(path));
-        this.padding = new WalPadding(path);
+    }
+
+    static List<ColumnFamilyDescriptor> families(OwnedResources natives) {
+        Cache cache = natives.own(LogDatabaseOptions.blockCache());
+        ColumnFamilyOptions metaOptions = natives.own(LogDatabaseOptions.meta(cache));
+        ColumnFamilyOptions logOptions = natives.own(LogDatabaseOptions.log(cache));
+        return List.of(descriptor(DEFAULT, metaOptions), descriptor(META, metaOptions), descriptor(LOG, logOptions));
     }
 
     private enum Creation {
@@ -78,13 +79,16 @@ final class LogDatabase implements AutoCloseable {
      * @throws UnreadableException if it is corrupt or has a newer format
      */
     static LogDatabase open(Path path) throws RocksDBException, UnreadableException {
-        Optional<String> damage = RocksManifest.damageIn(path);
-        if (damage.isPresent()) {
-            throw UnreadableException.damaged(damage.get());
+        return open(path, DamagedEnd.REFUSE);
+    }
+
+    static LogDatabase open(Path path, DamagedEnd damagedEnd) throws RocksDBException, UnreadableException {
+        long expected;
+        try {
+            expected = checkFiles(path, damagedEnd);
+        } catch (IOException e) {
+            throw DirectoryErrors.inaccessible(path, e);
         }
-        requireOwnColumnFamilies(path);
-        requireWriteAheadLog(path);
-        long expected = checkWriteAheadLog(path);
         LogDatabase database = open(path, Creation.EXISTING);
         long found = database.db.getLatestSequenceNumber();
         if (found < expected) {
@@ -95,25 +99,19 @@ final class LogDatabase implements AutoCloseable {
         return database;
     }
 
-    /** Returns the highest sequence number that the database must contain. */
-    private static long checkWriteAheadLog(Path path) throws UnreadableException {
-        try {
-            return WriteAheadLog.check(path);
-        } catch (IOException e) {
-            throw DirectoryErrors.of(path, "a write-ahead log that cannot be read or truncated (" + e
-                    + ")", "a database that opens",
-                    "Check the disk and the permissions of its files, then start this node again.", e);
+    /** Removes unfinished writes, and returns the highest sequence number that the database must contain. */
+    private static long checkFiles(Path path, DamagedEnd damagedEnd) throws IOException, RocksDBException, UnreadableException {
+        RocksManifest manifest = RocksManifest.read(path);
+        Optional<String> damage = manifest.damage();
+        if (damage.isPresent()) {
+            throw UnreadableException.damaged(damage.get());
         }
-    }
-
-    /**
-     * RocksDB creates the next WAL file before it deletes the previous one, so at least one WAL file must exist. If all
-     * are missing, RocksDB would open anyway and silently lose everything since the last flush.
-     */
-    private static void requireWriteAheadLog(Path path) throws UnreadableException {
-        String[] logs = path.toFile().list((directory, name) -> name.endsWith(".log"));
-        if (logs == null || logs.length == 0) {
-            throw UnreadableException.damaged("a database whose write-ahead log (*.log) is missing");
+        try (RocksManifest.Cut cut = manifest.cutTornEnd()) {
+            requireOwnColumnFamilies(path);
+            WriteAheadLog wal = damagedEnd == DamagedEnd.DROP ? WriteAheadLog.dropDamagedEnd(path) : WriteAheadLog.check(path);
+            long expected = wal.requireContinues(FlushedWrites.last(path));
+            cut.keep();
+            return expected;
         }
     }
 
@@ -128,12 +126,7 @@ final class LogDatabase implements AutoCloseable {
     }
 
     private static void requireOwnColumnFamilies(Path path) throws RocksDBException, UnreadableException {
-        Set<String> found = new TreeSet<>();
-        try (Options options = new Options()) {
-            for (byte[] name : RocksDB.listColumnFamilies(options, path.toString())) {
-                found.add(new String(name, StandardCharsets.UTF_8));
-            }
-        }
+        Set<String> found = new TreeSet<>(RocksFiles.columnFamilies(path));
         if (!found.containsAll(COLUMN_FAMILIES)) {
             throw UnreadableException.damaged("a database with the column families " + found + ", not "
                     + new TreeSet<>(COLUMN_FAMILIES));
@@ -179,7 +172,6 @@ final class LogDatabase implements AutoCloseable {
     void write(WriteBatch batch) throws RocksDBException {
         db.write(syncedWrites, batch);
         acknowledged.note(db.getLatestSequenceNumber());
-        padding.wrote(batch.getDataSize());
     }
 
     /** The number of WAL syncs since the database was opened. */

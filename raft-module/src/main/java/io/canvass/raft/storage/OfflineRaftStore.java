@@ -16,6 +16,7 @@ import io.canvass.raft.core.LogBase;
 import io.canvass.raft.core.LogPosition;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.core.Token;
+import io.canvass.raft.storage.WriteAheadLog.DamagedEnd;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
@@ -49,17 +50,68 @@ public final class OfflineRaftStore {
         RocksLibrary.load();
         try (OwnedResources resources = new OwnedResources()) {
             DataDirectory directory = claimFormatted(raftDirectory, resources);
-            LogDatabase database = resources.own(LogDatabase.open(directory.database()));
-            StoredMeta meta = StoredMeta.read(database);
-            LogScan log = LogScan.run(database, meta.logBegin());
-            DirectoryCheck.requireConsistent(meta, log);
-            DirectoryCheck.requireReadableConfigurations(log);
-            return new Contents(meta.identity(), meta.hardState(), meta.logBegin(), log.shape().end(),
-                    latestConfiguration(meta, log));
+            return contents(resources.own(LogDatabase.open(directory.database())));
         } catch (UnreadableException e) {
             throw DirectoryErrors.unreadable(raftDirectory, e);
         } catch (RocksDBException e) {
             throw DirectoryErrors.unopenable(raftDirectory, e);
+        }
+    }
+
+    /**
+     * Like {@link #look}, but returns what {@link #dropDamagedEnd} would leave. It needs free space for a temporary copy of the log.
+     *
+     * @throws StorageException also if the damage is not at the end of the write-ahead log
+     */
+    public static Contents lookBeforeDamagedEnd(Path raftDirectory) {
+        RocksLibrary.load();
+        try (OwnedResources resources = new OwnedResources()) {
+            DataDirectory directory = claimFormatted(raftDirectory, resources);
+            try (LogDatabase copy = LogDatabase.open(directory.copyDatabase(), DamagedEnd.DROP)) {
+                return contents(copy);
+            } finally {
+                directory.newUnfinished();
+            }
+        } catch (UnreadableException e) {
+            throw DirectoryErrors.unreadable(raftDirectory, e);
+        } catch (RocksDBException e) {
+            throw DirectoryErrors.unopenable(raftDirectory, e);
+        }
+    }
+
+    private static Contents contents(LogDatabase database) throws RocksDBException, UnreadableException {
+        StoredMeta meta = StoredMeta.read(database);
+        LogScan log = LogScan.run(database, meta.logBegin());
+        DirectoryCheck.requireConsistent(meta, log);
+        DirectoryCheck.requireReadableConfigurations(log);
+        return new Contents(meta.identity(), meta.hardState(), meta.logBegin(), log.shape().end(), latestConfiguration(meta, log));
+    }
+
+    /**
+     * Drops the unreadable end of the write-ahead log, even if it was acknowledged. The node may have forgotten a vote or an entry,
+     * so it also leaves its cluster. Call {@link #goOnAlone} next. After a crash, call both again.
+     *
+     * @param clusterId the new ID
+     * @param applied the state machine's position. If it has applied dropped entries, the log continues from there
+     * @throws StorageException if {@link #lookBeforeDamagedEnd} fails, the state is older than the log's first entry, or the node is not
+     *     a member; nothing is changed in these cases. Also thrown if a write fails
+     */
+    public static void dropDamagedEnd(Path raftDirectory, UUID clusterId, LogPosition applied) {
+        Contents left = lookBeforeDamagedEnd(raftDirectory);
+        memberOf(raftDirectory, left);
+        if (applied.index() < left.logBegin().index()) {
+            throw DirectoryErrors.of(raftDirectory, "a log that begins after index " + left.logBegin().index(),
+                    "a log that continues the state, which is at index " + applied.index(),
+                    "Recover from another surviving node, or restore a snapshot.");
+        }
+        StorageIdentity renamed = new StorageIdentity(clusterId, left.identity().nodeId(), left.identity().directoryId());
+        rename(raftDirectory, renamed, DamagedEnd.DROP);
+        boolean ahead = applied.index() > left.logEnd().index() || applied.epoch() > left.logEnd().epoch();
+        if (ahead && RocksRaftStore.inspect(raftDirectory).installing() == null) {
+            // The next open treats the state as an installed snapshot, and moves the log's base to it.
+            try (RocksRaftStore store = open(raftDirectory, renamed, left.logBegin().index())) {
+                store.installing(new LogBase(applied, left.configuration()));
+            }
         }
     }
 
@@ -165,7 +217,7 @@ public final class OfflineRaftStore {
         Contents settled = look(raftDirectory);
         StorageIdentity renamed = new StorageIdentity(
                 clusterId, before.identity().nodeId(), before.identity().directoryId());
-        rename(raftDirectory, renamed);
+        rename(raftDirectory, renamed, DamagedEnd.REFUSE);
         Configuration alone = Configuration.ofVoters(List.of(self.as(renamed.replica())));
         long epoch = settled.hardState().epoch() + 1;
         long index = settled.logEnd().index() + 1;
@@ -206,10 +258,10 @@ public final class OfflineRaftStore {
         }
     }
 
-    private static void rename(Path raftDirectory, StorageIdentity identity) {
+    private static void rename(Path raftDirectory, StorageIdentity identity, DamagedEnd damagedEnd) {
         try (OwnedResources resources = new OwnedResources()) {
             DataDirectory directory = claimFormatted(raftDirectory, resources);
-            LogDatabase database = resources.own(LogDatabase.open(directory.database()));
+            LogDatabase database = resources.own(LogDatabase.open(directory.database(), damagedEnd));
             try (WriteBatch batch = new WriteBatch()) {
                 put(batch, database, MetaKey.IDENTITY, MetaCodec.identity(identity));
                 database.write(batch);

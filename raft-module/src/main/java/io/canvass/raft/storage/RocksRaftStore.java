@@ -104,8 +104,13 @@ public final class RocksRaftStore implements RaftStore {
         }
     }
 
-    /** Whether the directory is already formatted. Checks only file names; {@link #open} detects corruption. */
+    /**
+     * Whether the directory is already formatted. Checks only file names; {@link #open} detects corruption.
+     *
+     * @throws StorageException if this process has no permission to find out
+     */
     public static boolean isFormatted(Path raftDirectory) {
+        DataDirectory.requireVisible(raftDirectory);
         return Files.isDirectory(raftDirectory.resolve(DataDirectory.DATABASE));
     }
 
@@ -122,6 +127,7 @@ public final class RocksRaftStore implements RaftStore {
      * @throws StorageException if the store is missing, in use or corrupt; the message says what to do
      */
     public static <T> T inspect(Path raftDirectory, Function<StoreInspection, T> use) {
+        DataDirectory.requireVisible(raftDirectory);
         if (!Files.isDirectory(raftDirectory)) {
             throw DirectoryErrors.of(raftDirectory, "no such directory", "the Raft store of a node",
                     "Check the path of the data directory, and that its volume is mounted.");

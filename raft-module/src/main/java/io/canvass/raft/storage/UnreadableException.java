@@ -28,9 +28,19 @@ final class UnreadableException extends Exception {
         return new UnreadableException(what, REPLACE);
     }
 
+    /** Like {@link #damaged}, if only the end of the write-ahead log is affected. */
+    static UnreadableException damagedEnd(String what) {
+        return new UnreadableException(what, REPLACE + " If no majority of the voters can start, see"
+                + " kvctl recover --drop-damaged-end.");
+    }
+
     /** @param what a phrase that names the release, if it is known */
     static UnreadableException newer(String what) {
         return new UnreadableException(what, UPGRADE);
+    }
+
+    boolean isDamage() {
+        return !whatToDo.equals(UPGRADE);
     }
 
     String what() {

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.Arrays;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 
 /**
@@ -17,6 +17,10 @@ final class WalBlock {
     static final int MAX_BYTES = 32 << 10;
     static final int HEADER_BYTES = 7;
 
+    /** The smallest unit that a disk writes atomically. */
+    private static final int SECTOR_BYTES = 512;
+
+    private static final int NOWHERE = -1;
     private static final int LENGTH_AT = 4;
     private static final int LENGTH_BITS = 16;
     private static final int TYPE_AT = 6;
@@ -64,10 +68,6 @@ final class WalBlock {
         return array.length;
     }
 
-    boolean isZero() {
-        return Arrays.equals(array, new byte[array.length]);
-    }
-
     boolean hasHeader(int at) {
         return at + HEADER_BYTES <= size();
     }
@@ -93,38 +93,51 @@ final class WalBlock {
     }
 
     /**
-     * Whether flipping one bit would make this fragment valid, which indicates corruption. For an incomplete write, the
-     * chance of that is about 1 in 5,000 at worst: the checksum can match by chance, or a lost sector can have held a single set bit.
+     * Whether flipping one bit would make this fragment valid, which indicates corruption. A bit in a blank sector does not
+     * count: the sector may never have been written. An incomplete write passes by chance about once in 16,000 times at worst.
      */
-    boolean isOneBitFromValid(int at) {
-        if (!hasHeader(at)) {
-            return false;
-        }
+    boolean hasFlippedBit(int at) {
+        int flipped = hasHeader(at) ? byteWithFlippedBit(at) : NOWHERE;
+        return flipped != NOWHERE && !isBlank(flipped / SECTOR_BYTES, at);
+    }
+
+    /** Whether a part of this fragment may never have reached the disk. */
+    boolean hasBlankSector(int at) {
+        int last = Math.min(end(at), size()) - 1;
+        return IntStream.rangeClosed(at / SECTOR_BYTES, last / SECTOR_BYTES).anyMatch(sector -> isBlank(sector, at));
+    }
+
+    /** Ignores the bytes before the fragment, which an earlier write may have left in its first sector. */
+    private boolean isBlank(int sector, int fragment) {
+        return IntStream.range(Math.max(fragment, sector * SECTOR_BYTES), Math.min(size(), (sector + 1) * SECTOR_BYTES))
+                .allMatch(at -> array[at] == 0);
+    }
+
+    private int byteWithFlippedBit(int at) {
         int stored = bytes.getInt(at);
         for (int bit = 0; bit < LENGTH_BITS; bit++) {
             int length = length(at) ^ (1 << bit);
             if (hasKnownType(at) && fits(at, length) && mask(checksum(at, length)) == stored) {
-                return true;
+                return at + LENGTH_AT + bit / Byte.SIZE;
             }
         }
         if (!fits(at, length(at))) {
-            return false;
+            return NOWHERE;
         }
         int checksum = checksum(at, length(at));
-        return Integer.bitCount(mask(checksum) ^ stored) == 1
-                || isChangeOfOneBit(checksum ^ unmask(stored), (length(at) + 1L) * Byte.SIZE);
-    }
-
-    /** The effect of a flipped bit on a CRC depends only on how many bits follow it. */
-    private static boolean isChangeOfOneBit(int change, long bits) {
+        if (Integer.bitCount(mask(checksum) ^ stored) == 1) {
+            return at + Integer.numberOfTrailingZeros(mask(checksum) ^ stored) / Byte.SIZE;
+        }
+        // The effect of a flipped bit on a CRC depends only on how many bits follow it.
+        int change = checksum ^ unmask(stored);
         int ofThisBit = 1;
-        for (long bit = 0; bit < bits; bit++) {
+        for (int following = 0; following < (length(at) + 1) * Byte.SIZE; following++) {
             ofThisBit = (ofThisBit >>> 1) ^ (CRC32C_POLYNOMIAL & -(ofThisBit & 1));
             if (ofThisBit == change) {
-                return true;
+                return end(at) - 1 - following / Byte.SIZE;
             }
         }
-        return false;
+        return NOWHERE;
     }
 
     private int length(int at) {

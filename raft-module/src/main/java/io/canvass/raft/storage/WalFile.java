@@ -97,23 +97,27 @@ record WalFile(Path path, long first, long next, long end, long unreadable) {
         }
     }
 
+    /** Whether the unreadable record was written completely, and then one of its bits changed. */
+    boolean hasFlippedBit() throws IOException {
+        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "r")) {
+            return WalBlock.read(file, unreadableBlock()).hasFlippedBit((int) (unreadable - unreadableBlock()));
+        }
+    }
+
     /**
-     * Returns evidence that the unreadable record was written completely and is therefore corrupt, or an empty string.
-     * Each write starts after the previous one is synced, so no record can follow an incomplete one.
+     * Whether a later write follows the unreadable record. Each write starts after the previous one is synced, so no record
+     * can follow an incomplete one.
      *
      * @param acknowledged the sequence number of a synced write; 0 if unknown
      */
-    String proofOfDamage(long acknowledged) throws IOException {
+    boolean isFollowed(long acknowledged) throws IOException {
         try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "r")) {
-            if (unreadable == file.length()) {
-                return "";
-            }
-            long begin = unreadable - unreadable % WalBlock.MAX_BYTES;
-            if (WalBlock.read(file, begin).isOneBitFromValid((int) (unreadable - begin))) {
-                return "one bit of it was changed";
-            }
-            return isFollowed(file, begin, acknowledged) ? "later writes follow it" : "";
+            return isFollowed(file, unreadableBlock(), acknowledged);
         }
+    }
+
+    private long unreadableBlock() {
+        return unreadable - unreadable % WalBlock.MAX_BYTES;
     }
 
     private boolean isFollowed(RandomAccessFile file, long firstBlock, long acknowledged) throws IOException {

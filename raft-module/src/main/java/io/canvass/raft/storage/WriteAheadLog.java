@@ -21,54 +21,131 @@ final class WriteAheadLog {
     private static final String SUFFIX = ".log";
     private static final Logger LOG = LoggerFactory.getLogger(WriteAheadLog.class);
 
-    private WriteAheadLog() {}
+    /** What to do if the log's last write was complete once, but cannot be read now. */
+    enum DamagedEnd {
+        REFUSE,
+        DROP
+    }
+
+    private final List<WalFile> files;
+    private final long acknowledged;
+
+    private WriteAheadLog(List<WalFile> files, long acknowledged) {
+        this.files = files;
+        this.acknowledged = acknowledged;
+    }
 
     /**
-     * Truncates an incomplete last write and {@linkplain WalPadding padding}. Changes nothing else.
+     * Truncates an incomplete last write, and the zeros that an earlier release kept after it. Changes nothing else.
      *
-     * @return the sequence number up to which the database must be complete
      * @throws UnreadableException if an acknowledged write cannot be read
      */
-    static long check(Path database) throws IOException, UnreadableException {
-        long acknowledged = AcknowledgedWrites.last(database);
+    static WriteAheadLog check(Path database) throws IOException, UnreadableException {
+        WriteAheadLog log = read(database, AcknowledgedWrites.last(database));
+        List<WalFile> ends = log.unreadableEnds();
+        for (WalFile file : ends) {
+            log.requireUnfinished(file);
+        }
+        long last = log.files.stream().mapToLong(WalFile::next).max().orElse(WalFile.NONE) - 1;
+        if (last >= 0) {
+            log.requireAcknowledged(last);
+        }
+        for (WalFile file : ends) {
+            file.cut();
+            LOG.info("Removed zeros or an unfinished write from the end of {}; the file now ends at byte {}", file.path(), file.end());
+        }
+        return log;
+    }
+
+    /**
+     * Truncates the unreadable end, even if it was acknowledged. {@link #check} then refuses the log until its next write, so an
+     * interrupted recovery cannot leave a replica that starts with a forgotten write.
+     *
+     * @throws UnreadableException if readable writes follow the damage; nothing is changed
+     */
+    static WriteAheadLog dropDamagedEnd(Path database) throws IOException, UnreadableException {
+        WriteAheadLog log = read(database, AcknowledgedWrites.UNKNOWN);
+        List<WalFile> ends = log.unreadableEnds();
+        try (AcknowledgedWrites writes = AcknowledgedWrites.in(database)) {
+            writes.note(Long.MAX_VALUE);
+        }
+        for (WalFile file : ends) {
+            file.cut();
+        }
+        return log;
+    }
+
+    private static WriteAheadLog read(Path database, long acknowledged) throws IOException, UnreadableException {
         List<WalFile> files = new ArrayList<>();
         for (Path path : paths(database)) {
             files.add(WalFile.read(path));
         }
+        // RocksDB creates the next file before it deletes the previous one. Without any, it would open and silently lose
+        // everything since the last flush.
+        if (files.isEmpty()) {
+            throw UnreadableException.damaged("a database whose write-ahead log (*.log) is missing");
+        }
+        return new WriteAheadLog(files, acknowledged);
+    }
+
+    /** Returns the files that have unreadable bytes after the log's last readable write. */
+    private List<WalFile> unreadableEnds() throws IOException, UnreadableException {
+        List<WalFile> ends = new ArrayList<>();
         long next = WalFile.NONE;
         for (WalFile file : files.reversed()) {
             if (!file.isReadable()) {
-                judge(file, next, acknowledged);
+                // An unreadable tail before a later file is valid only if it is an earlier release's zeros, or if an earlier
+                // startup skipped this incomplete write and reused its sequence number.
+                boolean gap = next != WalFile.NONE && (file.hasFlippedBit() || (file.next() != WalFile.NONE && next > file.next()));
+                if (gap || file.isFollowed(acknowledged)) {
+                    throw UnreadableException.damaged(damagedRecord(file, "later writes follow it"));
+                }
+                if (next == WalFile.NONE) {
+                    ends.add(file);
+                }
             }
             next = file.first() == WalFile.NONE ? next : file.first();
         }
-        long last = files.stream().mapToLong(WalFile::next).max().orElse(WalFile.NONE) - 1;
-        if (last >= 0 && last < acknowledged) {
-            throw UnreadableException.damaged("a write-ahead log that ends at sequence number " + last
+        return ends;
+    }
+
+    private void requireUnfinished(WalFile file) throws IOException, UnreadableException {
+        if (file.hasFlippedBit()) {
+            throw UnreadableException.damagedEnd(damagedRecord(file, "one bit of it was changed"));
+        }
+        if (file.next() != WalFile.NONE && acknowledged >= file.next()) {
+            throw UnreadableException.damagedEnd(damagedRecord(file, "it was acknowledged"));
+        }
+    }
+
+    private static String damagedRecord(WalFile file, String proof) {
+        return "a damaged record at byte " + file.end() + " of the write-ahead log " + file.path().getFileName()
+                + ". The record is not an unfinished write, because " + proof;
+    }
+
+    /**
+     * Checks that the SST files and this log together hold every write.
+     *
+     * @param flushed the last sequence number in the SST files
+     * @return the sequence number up to which the database must be complete
+     */
+    long requireContinues(long flushed) throws UnreadableException {
+        long last = flushed;
+        for (WalFile file : files) {
+            if (file.first() > last + 1) {
+                throw UnreadableException.damaged("a database that lacks the writes with sequence numbers " + (last + 1) + " to "
+                        + (file.first() - 1) + ", because its MANIFEST is damaged or a write-ahead log file is lost");
+            }
+            last = Math.max(last, file.next() - 1);
+        }
+        requireAcknowledged(last);
+        return last;
+    }
+
+    private void requireAcknowledged(long last) throws UnreadableException {
+        if (last < acknowledged) {
+            throw UnreadableException.damagedEnd("a write-ahead log that ends at sequence number " + last
                     + ", although sequence number " + acknowledged + " was acknowledged");
-        }
-        return Math.max(last, acknowledged);
-    }
-
-    /** @param next the first sequence number in the files after this one, or {@link WalFile#NONE} */
-    private static void judge(WalFile file, long next, long acknowledged) throws IOException, UnreadableException {
-        requireUnproven(file, file.proofOfDamage(acknowledged));
-        boolean hasRecords = file.next() != WalFile.NONE;
-        if (next != WalFile.NONE) {
-            // An unreadable tail before a later file is valid only if it is padding, or if an earlier startup skipped
-            // this incomplete write and reused its sequence number.
-            requireUnproven(file, hasRecords && next > file.next() ? "later writes follow it" : "");
-            return;
-        }
-        requireUnproven(file, hasRecords && acknowledged >= file.next() ? "it was acknowledged" : "");
-        LOG.info("Removed padding or an unfinished write from the end of {}; the file now ends at byte {}", file.path(), file.end());
-        file.cut();
-    }
-
-    private static void requireUnproven(WalFile file, String proof) throws UnreadableException {
-        if (!proof.isEmpty()) {
-            throw UnreadableException.damaged("a damaged record at byte " + file.end() + " of the write-ahead log "
-                    + file.path().getFileName() + ". The record is not an unfinished write, because " + proof);
         }
     }
 

@@ -4,13 +4,19 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 
+import io.canvass.raft.core.HardState;
+import io.canvass.raft.core.ReplicaKey;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -82,11 +88,67 @@ class DamagedManifestTest {
     }
 
     @Test
-    void zerosBeforeTheEndAreDamage() throws Exception {
-        byte[] changed = Arrays.copyOf(written, written.length + 2 * WalBlock.MAX_BYTES);
-        changed[changed.length - 1] = 1;
+    void overwrittenBytesBeforeValidRecordsAreDamage() throws Exception {
+        byte[] changed = written.clone();
+        Arrays.fill(changed, lastRecord() - 5, lastRecord(), (byte) 0x5A);
         Files.write(manifest, changed);
         assertThat(RocksManifest.damageIn(database)).isPresent();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 6, 7, 8})
+    void anAppendThatEndsInZerosIsDropped(int bytesOnDisk) throws Exception {
+        byte[] begun = Arrays.copyOfRange(written, lastRecord(), lastRecord() + bytesOnDisk);
+        Files.write(manifest, Arrays.copyOf(begun, written.length - lastRecord()), StandardOpenOption.APPEND);
+        assertOpensWithAllEntries();
+    }
+
+    @Test
+    void anAppendWithoutItsFirstSectorIsDropped() throws Exception {
+        Files.write(manifest, new byte[512 - written.length % 512], StandardOpenOption.APPEND);
+        Files.write(manifest, Arrays.copyOfRange(written, lastRecord() - 5, written.length), StandardOpenOption.APPEND);
+        assertOpensWithAllEntries();
+    }
+
+    /** The vote is only in an SST file, and nothing in the later writes shows that it is missing. */
+    @Test
+    void aLostEndNeverLosesAVote() throws Exception {
+        HardState vote = new HardState(5, ReplicaKey.ofNode("b"), ReplicaKey.NONE);
+        try (RocksRaftStore store = Stores.open(parent.resolve("raft"))) {
+            store.write(List.of(Stores.append(vote)));
+        }
+        Stores.open(parent.resolve("raft")).close();
+        String name = Files.readString(database.resolve("CURRENT")).strip();
+        byte[] whole = Files.readAllBytes(database.resolve(name));
+        WalBlock records = new WalBlock(whole);
+        for (int at = 0; at < whole.length; at = records.end(at)) {
+            assertRefusedOrKeeps(vote, name, Arrays.copyOf(whole, at));
+            assertRefusedOrKeeps(vote, name, Arrays.copyOf(Arrays.copyOf(whole, at + 8), whole.length));
+        }
+    }
+
+    private void assertRefusedOrKeeps(HardState vote, String name, byte[] damaged) throws Exception {
+        Path image = Files.createTempDirectory(parent, "image");
+        Path copy = Files.createDirectory(image.resolve(DataDirectory.DATABASE));
+        try (Stream<Path> files = Files.list(database)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, copy.resolve(file.getFileName()));
+            }
+        }
+        Files.write(copy.resolve(name), damaged);
+        try {
+            assertThat(OfflineRaftStore.look(image).hardState()).isEqualTo(vote);
+        } catch (StorageException refused) {
+            assertThat(refused).hasMessageContaining("Keep this directory as it is");
+            assertThat(copy.resolve(name)).hasBinaryContent(damaged);
+            assertThat(copy.toFile().list()).contains(database.toFile().list((_, file) -> file.endsWith(".sst")));
+        }
+    }
+
+    private void assertOpensWithAllEntries() {
+        try (RocksRaftStore store = Stores.open(parent.resolve("raft"))) {
+            assertThat(store.read(2, 3, Stores.NO_LIMIT)).containsExactly(Stores.command(2, 1, 700), Stores.command(3, 1, 700));
+        }
     }
 
     private int lastRecord() {

@@ -194,7 +194,7 @@ class DamagedStoreTest {
                 Files.delete(file);
             }
         }
-        assertRefused("a database with the column families []");
+        assertRefused("CURRENT: No such file");
     }
 
     @Test

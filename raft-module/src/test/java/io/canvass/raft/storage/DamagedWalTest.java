@@ -10,9 +10,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 import io.canvass.raft.core.HardState;
+import io.canvass.raft.core.LogPosition;
 import io.canvass.raft.core.ReplicaKey;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -144,6 +146,19 @@ class DamagedWalTest {
                 .isInstanceOf(StorageException.class)
                 .hasMessageContainingAll("write-ahead log", "one bit of it was changed", "Keep this directory as it is", "joins as a new replica");
         assertThat(Files.readAllBytes(log)).as("a refused log stays as it was").hasSize(written.length);
+    }
+
+    @Test
+    void anInterruptedRecoveryLeavesNoReplicaThatStartsWithoutItsVote() throws Exception {
+        forgetWhatWasAcknowledged();
+        flip((records.getLast() + 5L) * Byte.SIZE);
+        LogDatabase.open(database, WriteAheadLog.DamagedEnd.DROP).close();
+
+        assertThatThrownBy(() -> Stores.open(parent.resolve("raft"))).hasMessageContaining("--drop-damaged-end");
+
+        UUID cluster = new UUID(8, 8);
+        OfflineRaftStore.dropDamagedEnd(parent.resolve("raft"), cluster, LogPosition.ZERO);
+        assertThat(OfflineRaftStore.look(parent.resolve("raft")).identity().clusterId()).isEqualTo(cluster);
     }
 
     @Test

@@ -3,12 +3,11 @@ package io.canvass.raft.storage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
@@ -26,11 +25,14 @@ import org.rocksdb.FlushOptions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-/** A copy of an open store stands for what a crash leaves behind. */
+/**
+ * Commit 0abdca9a appended zeros to the write-ahead log, which RocksDB then overwrote. These tests add them in the same way. A
+ * copy of an open store stands for what a crash leaves behind.
+ */
 class PaddedWalTest {
     private static final int ENTRY_BYTES = 4000;
+    private static final int PADDING_BYTES = 256 << 10;
     private static final int SECTOR = 512;
 
     @TempDir
@@ -43,14 +45,14 @@ class PaddedWalTest {
     private BatchWriter writer;
 
     @BeforeEach
-    void writeUntilTheLogIsPadded() throws Exception {
-        assumeTrue(Set.of("ext4", "xfs", "tmpfs").contains(Files.getFileStore(parent).type()), "needs ext4, XFS or tmpfs");
+    void writeAPaddedLog() throws Exception {
         directory = parent.resolve("raft");
         Stores.open(directory).close();
         database = LogDatabase.open(directory.resolve(DataDirectory.DATABASE));
         writer = new BatchWriter(directory, database, LogScan.run(database, LogPosition.ZERO).shape(), StoredMeta.read(database));
         database.db().pauseBackgroundWork();
-        write(WalPadding.BYTES / ENTRY_BYTES + 1, ENTRY_BYTES);
+        pad();
+        write(3, ENTRY_BYTES);
         assertThat(padding()).isPositive();
     }
 
@@ -64,25 +66,32 @@ class PaddedWalTest {
     }
 
     @Test
-    void fewSmallWritesChangeTheFilesSizeAndEachIsSynced() throws Exception {
-        Set<Long> sizes = new HashSet<>();
-        long syncs = database.walSyncs();
-        for (int i = 0; i < 300; i++) {
-            write(1, ENTRY_BYTES);
-            sizes.add(Files.size(wal(directory)));
-        }
-
-        assertThat(sizes).hasSizeLessThan(12);
-        assertThat(padding()).isLessThanOrEqualTo(WalPadding.BYTES);
-        assertThat(database.walSyncs() - syncs).isEqualTo(300);
+    void aPaddedLogOpens() throws Exception {
         assertOpensWith(crash(), written);
     }
 
     @Test
-    void largeWritesGetNoPadding() throws Exception {
-        write(20, 2 * WalPadding.MAX_MEAN_WRITE_BYTES);
+    void noPaddingIsAdded() throws Exception {
+        write(PADDING_BYTES / ENTRY_BYTES + 5, ENTRY_BYTES);
 
         assertThat(padding()).isZero();
+    }
+
+    @Test
+    void anUnwrittenSectorThatHadOneSetBitIsNotAFlippedBit() throws Exception {
+        byte[] acknowledged = Files.readAllBytes(wal(directory).resolveSibling(AcknowledgedWrites.FILE));
+        byte[] bitmap = new byte[2 * WalBlock.MAX_BYTES];
+        bitmap[WalBlock.MAX_BYTES] = 4;
+        writer.write(List.of(Stores.append(Stores.epoch(1), new Entry(written.size() + 1L, 1, EntryKind.COMMAND, 0, Bytes.wrap(bitmap)))));
+        Path image = crash();
+        byte[] torn = Files.readAllBytes(wal(image));
+        Arrays.fill(torn, WalBlock.MAX_BYTES + SECTOR, torn.length, (byte) 0);
+        Files.write(wal(image), torn);
+
+        assertThatThrownBy(() -> Stores.open(image)).isInstanceOf(StorageException.class).hasMessageContaining("it was acknowledged");
+
+        Files.write(wal(image).resolveSibling(AcknowledgedWrites.FILE), acknowledged);
+        assertOpensWith(image, written);
     }
 
     @Test
@@ -93,7 +102,8 @@ class PaddedWalTest {
         try (FlushOptions options = new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true)) {
             database.db().flush(options, List.of(database.meta(), database.log()));
         }
-        write(100, ENTRY_BYTES);
+        pad();
+        write(10, ENTRY_BYTES);
         assertThat(wal(directory)).isNotEqualTo(older);
         assertThat(padding()).isPositive();
 
@@ -147,6 +157,10 @@ class PaddedWalTest {
             written.add(new Entry(written.size() + 1L, 1, EntryKind.COMMAND, 0, Bytes.wrap(data)));
             writer.write(List.of(Stores.append(Stores.epoch(1), written.getLast())));
         }
+    }
+
+    private void pad() throws IOException {
+        Files.write(wal(directory), new byte[PADDING_BYTES], StandardOpenOption.APPEND);
     }
 
     private long padding() throws IOException {
