@@ -24,22 +24,23 @@ import japicmp.model.JApiClass;
 import japicmp.output.OutputFilter;
 import japicmp.output.stdout.StdoutOutputGenerator;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-/** Compares the public types of the client, the starter and {@code canvass-test} with those of the last release, using japicmp. */
+/** Compares the public types of the client, the starter and {@code canvass-test} with those of earlier releases, using japicmp. */
 @Tag("promise")
 class CompatibilityTest {
-    private static final String RELEASE = "29cfd461";
     private static final String CLASS_PATH = System.getProperty("java.class.path");
 
-    @Test
-    void programsWrittenForTheLastReleaseStillCompileAndLink(@TempDir Path folder) throws Exception {
-        assumeTrue(git("cat-file", "-e", RELEASE + "^{commit}"), "The release is not in the Git history");
-        JApiCmpArchive released = jar(compileRelease(folder), folder);
+    @ParameterizedTest
+    @ValueSource(strings = {"29cfd461", "0abdca9a"})
+    void programsWrittenForAReleaseStillCompileAndLink(String release, @TempDir Path folder) throws Exception {
+        assumeTrue(git("cat-file", "-e", release + "^{commit}"), "The release is not in the Git history");
+        JApiCmpArchive released = jar(compileRelease(release, folder), folder);
         List<JApiCmpArchive> current = new ArrayList<>();
         for (Class<?> type : List.of(CanvassClient.class, CanvassProperties.class, CanvassServer.class)) {
             current.add(jar(location(type), folder));
@@ -60,9 +61,9 @@ class CompatibilityTest {
     }
 
     /** The release is in no Maven repository. */
-    private static Path compileRelease(Path folder) throws IOException, InterruptedException {
+    private static Path compileRelease(String release, Path folder) throws IOException, InterruptedException {
         Path archive = folder.resolve("sources.zip");
-        assertThat(git("archive", "-o", archive.toString(), RELEASE, "client/src/main", "spring-boot-starter/src/main", "test-support/src/main")).isTrue();
+        assertThat(git("archive", "-o", archive.toString(), release, "client/src/main", "spring-boot-starter/src/main", "test-support/src/main")).isTrue();
         Path classes = folder.resolve("released");
         List<String> arguments = new ArrayList<>(List.of("-proc:none", "-encoding", "UTF-8", "--release", "17", "-cp", CLASS_PATH, "-d", classes.toString()));
         try (FileSystem zip = FileSystems.newFileSystem(archive); Stream<Path> files = Files.walk(zip.getPath("/"))) {

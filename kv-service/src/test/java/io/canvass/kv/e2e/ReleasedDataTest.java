@@ -46,7 +46,7 @@ class ReleasedDataTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"state-format-3", "state-format-5"})
+    @ValueSource(strings = {"state-format-3", "state-format-5", "padded-log"})
     void aDataDirectoryOpensWholeAndAcceptsWrites(String fixture) throws IOException {
         List<Answer> answers = unpack(fixture);
         // The second start reads what this release has written in the first.
@@ -60,7 +60,7 @@ class ReleasedDataTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"state-format-3", "state-format-5"})
+    @ValueSource(strings = {"state-format-3", "state-format-5", "padded-log"})
     void aBackupRestoresWholeExceptForItsHistory(String fixture) throws IOException {
         List<Answer> answers = unpack(fixture);
         Path restored = folder.resolve("restored");

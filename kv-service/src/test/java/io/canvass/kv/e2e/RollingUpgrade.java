@@ -35,11 +35,21 @@ abstract class RollingUpgrade {
     private final List<String> older = Repository.application(olderJar());
 
     @RegisterExtension
-    private final LocalCluster cluster = LocalCluster.ofRelease(
-            () -> older, new Secured(), 3, "--kv.raft.election-timeout=3s", LocalCluster.RARE_HEARTBEATS,
-            "--kv.shutdown.lame-duck=0s", MixedLoad.QUICK_PROGRESS);
+    private final LocalCluster cluster = olderCluster();
 
     abstract Path olderJar();
+
+    /** If so, the load includes etcd clients. */
+    boolean olderServesEtcd() {
+        return false;
+    }
+
+    private LocalCluster olderCluster() {
+        LocalCluster plain = LocalCluster.ofRelease(
+                () -> older, new Secured(), 3, "--kv.raft.election-timeout=3s", LocalCluster.RARE_HEARTBEATS,
+                "--kv.shutdown.lame-duck=0s", MixedLoad.QUICK_PROGRESS);
+        return olderServesEtcd() ? plain.withEtcdPorts() : plain;
+    }
 
     @Test
     void aRollingUpgradeUnderLoadCanBeRolledBackBeforeNewFeaturesAreUsed() {
@@ -58,7 +68,9 @@ abstract class RollingUpgrade {
             // Both releases lead a mixed cluster.
             cluster.transferTo(third);
             load.awaitProgress();
-            requireOnlyOldCommandsOfEtcdClients(second, access);
+            if (!olderServesEtcd()) {
+                requireOnlyOldCommandsOfEtcdClients(second, access);
+            }
             crashAsLeader(first, older, load);
             become(second, older, load);
 
@@ -106,7 +118,9 @@ abstract class RollingUpgrade {
     }
 
     private void become(LocalNode node, List<String> release, MixedLoad load) {
-        node.serveEtcdOn(release.equals(older) ? 0 : Ports.next());
+        if (!olderServesEtcd()) {
+            node.serveEtcdOn(release.equals(older) ? 0 : Ports.next());
+        }
         node.becomes(release);
         load.awaitProgress();
         System.out.println(node + " runs the " + (release.equals(older) ? "older" : "newer") + " release; "

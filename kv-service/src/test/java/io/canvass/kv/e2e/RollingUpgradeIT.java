@@ -10,6 +10,11 @@ class RollingUpgradeIT extends RollingUpgrade {
     @Override
     Path olderJar() {
         String named = System.getProperty("canvass.previous.jar", "");
-        return named.isEmpty() ? Repository.releasedJar("29cfd461") : Path.of(named);
+        return named.isEmpty() ? Repository.releasedJar("0abdca9a") : Path.of(named);
+    }
+
+    @Override
+    boolean olderServesEtcd() {
+        return true;
     }
 }
