@@ -344,6 +344,7 @@
                 <configuration>
                   <includes>
                     <include>**/e2e/*Overload.java</include>
+                    <include>**/e2e/Timed*.java</include>
                   </includes>
                   <forkCount>1</forkCount>
                   <failIfNoTests>true</failIfNoTests>

@@ -1,13 +1,15 @@
 /*
  * Makes fsync and fdatasync fail, hang or slow down. The file named by CANVASS_FAULTY_SYNC selects the fault: "fail",
- * "hang" or "delay MILLISECONDS".
+ * "hang" or "delay MILLISECONDS". A sync that meets a fault creates the file PATH.FAULT as evidence.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #define DELAY "delay "
@@ -27,6 +29,9 @@ static char fault(useconds_t *delay) {
         text[0] = 0;
     }
     close(file);
+    char evidence[4096];
+    snprintf(evidence, sizeof evidence, "%s.%s", path, text);
+    mknod(evidence, S_IFREG | 0600, 0);
     if (strncmp(text, DELAY, strlen(DELAY)) == 0) {
         *delay = (useconds_t)atol(text + strlen(DELAY)) * 1000;
     }

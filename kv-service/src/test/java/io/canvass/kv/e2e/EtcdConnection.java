@@ -26,11 +26,15 @@ final class EtcdConnection implements AutoCloseable {
     private final AtomicLong redialedNanos = new AtomicLong(System.nanoTime());
 
     EtcdConnection(LocalNode node, Access access) {
+        this(node.id(), "127.0.0.1", node.etcdPort(), access);
+    }
+
+    EtcdConnection(String node, String address, int port, Access access) {
         name = "etcd port of " + node;
         SSLContext tls = access.tls();
         NettyChannelBuilder builder = tls == null
-                ? NettyChannelBuilder.forAddress("127.0.0.1", node.etcdPort()).usePlaintext()
-                : NettyChannelBuilder.forAddress("127.0.0.1", node.etcdPort()).overrideAuthority("localhost").sslContext(forHttp2(tls));
+                ? NettyChannelBuilder.forAddress(address, port).usePlaintext()
+                : NettyChannelBuilder.forAddress(address, port).overrideAuthority("localhost").sslContext(forHttp2(tls));
         Metadata token = new Metadata();
         if (!access.token().isEmpty()) {
             token.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), access.token());

@@ -1,11 +1,13 @@
 package io.canvass.kv.e2e;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -13,51 +15,119 @@ import java.util.stream.IntStream;
 
 import tools.jackson.databind.JsonNode;
 
+import static io.canvass.kv.e2e.Namespaces.shell;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
-/** A node in its own network namespace, on a bridge in the namespace of this JVM. Only for the JVM that {@link NetworkFaultsIT} starts. */
+/** A node in its own network namespace, on a bridge in the namespace of this JVM. Only for a JVM that {@link Namespaces} starts. */
 final class NamespacedNode {
     static final int PEER_PORT = 9080;
+
     private static final int HTTP_PORT = 8080;
     private static final String SUBNET = "192.0.2.";
     private static final int SIZE = 3;
-    private static final Duration LIMIT = Duration.ofMinutes(1);
 
+    private final int number;
     private final String id;
     private final String address;
-    private final Process process;
-    private final Http http = new Http(Duration.ofSeconds(30));
+    private final Access access;
+    private final Http http;
+    private final List<Process> helpers = new ArrayList<>();
+    /** The node, and the process that copies its output to the log, as a container runtime does. */
+    private List<Process> pipeline = List.of();
 
-    private NamespacedNode(int number, List<String> application, Duration timeout) throws IOException {
+    private NamespacedNode(int number, Access access) {
+        this.number = number;
+        this.access = access;
         id = "kv-" + number;
         address = SUBNET + number;
+        http = new Http(Duration.ofSeconds(30), access);
         shell("ip netns add %1$s && ip link add name %1$s type veth peer name eth0 netns %1$s && ip link set dev %1$s master br0 up".formatted(id));
         shell(inside("sh -c 'ip link set lo up && ip address add " + address + "/24 dev eth0 && ip link set eth0 up'"));
-        List<String> command = new ArrayList<>(List.of("nsenter", "--net=/run/netns/" + id, Repository.java()));
-        command.addAll(application);
-        command.addAll(List.of(
+    }
+
+    /** Creates the network of three nodes, without starting them. */
+    static List<NamespacedNode> create(Access admin) {
+        shell("mount -t tmpfs none /run && ip link add br0 type bridge && ip address add " + SUBNET + "254/24 dev br0 && ip link set br0 up");
+        shell("ip link set lo up");
+        return IntStream.rangeClosed(1, SIZE).mapToObj(number -> new NamespacedNode(number, admin)).toList();
+    }
+
+    /** Creates the network and starts three nodes without TLS and tokens. */
+    static List<NamespacedNode> startCluster(List<String> application, Duration timeout) {
+        List<NamespacedNode> nodes = create(Access.OPEN);
+        List<String> settings = List.of("--kv.security.insecure=true", "--kv.raft.election-timeout=" + timeout.toMillis() + "ms");
+        nodes.forEach(node -> node.start(application, settings, Map.of()));
+        return nodes;
+    }
+
+    /** A hosts file for the clients, because a certificate names its node's ID. */
+    static String hosts() {
+        return IntStream.rangeClosed(1, SIZE).mapToObj(n -> SUBNET + n + " kv-" + n + "\n").collect(Collectors.joining());
+    }
+
+    /** Does not wait for readiness. */
+    void start(List<String> application, List<String> settings, Map<String, String> environment) {
+        assertThat(isRunning()).as("%s is already running", id).isFalse();
+        ProcessBuilder node = entering(List.of(Repository.java())).redirectErrorStream(true);
+        node.command().addAll(application);
+        node.command().addAll(settings);
+        node.command().addAll(List.of(
                 "--server.address=" + address,
                 "--server.port=" + HTTP_PORT,
                 "--kv.node.id=" + id,
-                "--kv.data-dir=" + id,
-                "--kv.security.insecure=true",
+                "--kv.data-dir=" + data(),
                 "--kv.cluster.form-delay=0s",
-                "--kv.raft.election-timeout=" + timeout.toMillis() + "ms",
                 "--kv.cluster.voters=" + IntStream.rangeClosed(1, SIZE)
                         .mapToObj(n -> "kv-" + n + "@" + SUBNET + n + ":" + PEER_PORT)
                         .collect(Collectors.joining(","))));
-        process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(Path.of(id + ".log").toFile()).start();
+        node.environment().putAll(environment);
+        try {
+            pipeline = ProcessBuilder.startPipeline(
+                    List.of(node, new ProcessBuilder("cat").redirectOutput(ProcessBuilder.Redirect.appendTo(Path.of(id + ".log").toFile()))));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
-    /** Creates the network and starts three nodes in the current directory. */
-    static List<NamespacedNode> startCluster(List<String> application, Duration timeout) throws IOException {
-        assertThat(ProcessHandle.current().pid()).as("the process ID of a JVM that unshare started").isOne();
-        shell("mount -t tmpfs none /run && ip link add br0 type bridge && ip address add " + SUBNET + "254/24 dev br0 && ip link set br0 up");
-        List<NamespacedNode> nodes = new ArrayList<>();
-        for (int number = 1; number <= SIZE; number++) {
-            nodes.add(new NamespacedNode(number, application, timeout));
+    /** Starts a program in the node's namespace, which runs until {@link #stopHelpers}. */
+    void startHelper(String... command) {
+        try {
+            helpers.add(entering(List.of(command)).inheritIO().start());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        return nodes;
+    }
+
+    void stopHelpers() {
+        helpers.forEach(helper -> helper.destroyForcibly().onExit().join());
+        helpers.clear();
+    }
+
+    /** From 1. */
+    int number() {
+        return number;
+    }
+
+    /** Relative to this JVM's working directory, so that a script needs no quotes. */
+    Path folder() {
+        return Path.of(id);
+    }
+
+    Path data() {
+        return folder().resolve("data");
+    }
+
+    boolean isRunning() {
+        return !pipeline.isEmpty() && pipeline.getFirst().isAlive();
+    }
+
+    long pid() {
+        return pipeline.getFirst().pid();
+    }
+
+    long logReaderPid() {
+        return pipeline.getLast().pid();
     }
 
     String id() {
@@ -69,16 +139,35 @@ final class NamespacedNode {
     }
 
     String url() {
-        return "http://" + address + ":" + HTTP_PORT;
+        return (access.tls() == null ? "http://" + address : "https://" + id) + ":" + HTTP_PORT;
     }
 
     Health health() {
-        assertThat(process.isAlive()).as("%s is running", id).isTrue();
+        assertThat(isRunning()).as("%s is running", id).isTrue();
         return Health.of(http.get(url() + Health.PATH));
     }
 
     JsonNode get(String path) {
         return http.get(url() + path).json();
+    }
+
+    /** Sends a request as an admin. The body may be empty. */
+    Http.Reply send(String method, String path, String body) {
+        return http.send(method, url() + path, body);
+    }
+
+    /** An index of the node's log from its health report, such as {@code lastIndex}. */
+    long logIndex(String name) {
+        return get(Health.PATH).requiredAt("/details/log/" + name).asLong();
+    }
+
+    /** The sum of the Prometheus series that begin with this text. There must be one. */
+    double metric(String prefix) {
+        return send("GET", "/actuator/prometheus", "").body().lines()
+                .filter(line -> line.startsWith(prefix))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                .reduce(Double::sum)
+                .orElseThrow(() -> new AssertionError(id + " has no metric " + prefix));
     }
 
     boolean acceptsAWrite() {
@@ -116,11 +205,17 @@ final class NamespacedNode {
 
     /** One shell sends both signals, so that starting a process does not lengthen the pause. */
     void pause(Duration length) {
-        shell("kill -STOP %1$s && { read -rt %2$s <> <(:); kill -CONT %1$s; }".formatted(process.pid(), length.toMillis() / 1e3));
+        shell("kill -STOP %1$s && { read -rt %2$s <> <(:); kill -CONT %1$s; }".formatted(pid(), length.toMillis() / 1e3));
     }
 
     void kill() {
-        process.destroyForcibly();
+        pipeline.getFirst().destroyForcibly().onExit().join();
+    }
+
+    /** Sends SIGTERM, and waits for the exit. */
+    void stop() {
+        pipeline.getFirst().destroy();
+        await("the exit of " + id).atMost(LocalNode.START_LIMIT).until(() -> !isRunning());
     }
 
     String logTail() throws IOException {
@@ -133,14 +228,14 @@ final class NamespacedNode {
         return id;
     }
 
-    private String inside(String command) {
+    /** The shell command that runs this one in the node's namespace. */
+    String inside(String command) {
         return "nsenter --net=/run/netns/" + id + " " + command;
     }
 
-    /** The tools are in sbin, which is not on every user's path. */
-    private static String shell(String script) {
-        Shell.Result result = Shell.run(Path.of("").toAbsolutePath(), LIMIT, List.of("bash", "-c", "PATH=$PATH:/usr/sbin:/sbin; " + script));
-        assertThat(result.exitValue()).as("%s: %s", script, result).isZero();
-        return result.out();
+    private ProcessBuilder entering(List<String> command) {
+        ProcessBuilder builder = new ProcessBuilder("nsenter", "--net=/run/netns/" + id);
+        builder.command().addAll(command);
+        return builder;
     }
 }

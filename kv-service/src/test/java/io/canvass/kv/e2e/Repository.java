@@ -1,10 +1,12 @@
 package io.canvass.kv.e2e;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -74,6 +76,18 @@ final class Repository {
 
     static List<String> application(Path jar) {
         return Prepared.prepare(jar);
+    }
+
+    /** The flags of the image, with the jar and the startup cache of {@link #application()}. */
+    static List<String> imageApplication() throws IOException {
+        Path jar = Path.of(application().getLast());
+        Stream<String> flags = Files.readAllLines(root().resolve("docker/jvm.options")).stream()
+                .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                .flatMap(line -> Stream.of(line.split(" +")))
+                .map(flag -> flag.endsWith("=/app/native")
+                        ? flag.replace("/app/native", jar.resolveSibling("native").toString())
+                        : flag.replace("=/app/", "=" + root().resolve("docker") + "/"));
+        return Stream.concat(flags, Stream.of("-XX:AOTCache=" + jar.resolveSibling("canvass.aot"), "-jar", jar.toString())).toList();
     }
 
     /** The jar of an earlier release, built from the repository's history unless an earlier run has built it. */

@@ -63,15 +63,19 @@ final class Secured implements LocalCluster.Surroundings {
     /** Creates a replicated token for all keys and locks, without admin rights. Returns once every node accepts it. */
     static Access application(LocalCluster cluster) {
         LocalNode leader = cluster.awaitLeader();
-        try (Http admin = new Http(LocalNode.START_LIMIT, leader.access())) {
+        return application(leader.url(), cluster.urls(), leader.access());
+    }
+
+    static Access application(String leaderUrl, List<String> urls, Access ofAdmin) {
+        try (Http admin = new Http(LocalNode.START_LIMIT, ofAdmin)) {
             // A new cluster accepts roles only after it knows that all members support them.
             await("a role").atMost(LocalNode.START_LIMIT)
-                    .until(() -> admin.send("PUT", leader.url() + "/v1/auth/roles/app", ROLE).isSuccess());
-            Http.Reply made = admin.send("POST", leader.url() + "/v1/auth/tokens", "{\"name\":\"app\",\"roles\":[\"app\"]}");
+                    .until(() -> admin.send("PUT", leaderUrl + "/v1/auth/roles/app", ROLE).isSuccess());
+            Http.Reply made = admin.send("POST", leaderUrl + "/v1/auth/tokens", "{\"name\":\"app\",\"roles\":[\"app\"]}");
             assertThat(made.status()).as(made.body()).isEqualTo(201);
-            Access access = leader.access().withToken(made.json().path("token").asString());
+            Access access = ofAdmin.withToken(made.json().path("token").asString());
             try (Http app = new Http(LocalNode.START_LIMIT, access)) {
-                cluster.urls().forEach(url -> await("the token at " + url).atMost(LocalNode.START_LIMIT)
+                urls.forEach(url -> await("the token at " + url).atMost(LocalNode.START_LIMIT)
                         .until(() -> app.get(url + "/v1/auth/whoami").isSuccess()));
             }
             return access;
