@@ -75,7 +75,10 @@ final class Fault {
     private static List<Fault> ofDisk() {
         return List.of(
                 new Fault("log-hangs", Kind.DISK, victim -> victim.disk().hangSyncs(), victim -> victim.disk().hasAffectedASync()),
-                new Fault("state-hangs", Kind.DISK, victim -> victim.disk().hangReads(), Victim::hasStoppedApplying).onColdKeys(),
+                new Fault("state-hangs", Kind.DISK, victim -> victim.disk().hangReads(), Victim::hasStoppedApplying).onColdKey(Fault::put),
+                // The leader reads the previous value before it proposes this write, so its applier does not hang.
+                new Fault("state-hangs-in-request", Kind.DISK, victim -> victim.disk().hangReads(), Victim::hasStoppedApplying)
+                        .onColdKey(api -> api.swap(Victim.COLD_KEY, "new")),
                 new Fault("no-space", Kind.DISK, Victim::fillDisk, reports("DISK_LOW").or(reports("No space left")))
                         .after(Victim::moveToSmallDisk)
                         .repairedBy(Victim::leaveSmallDisk));
@@ -127,11 +130,15 @@ final class Fault {
                             victim.cluster().awaitWhole();
                         }),
                 new Fault("damaged", Kind.MEMBERSHIP, Victim::damageState, reports("CORRUPT"))
-                        .onColdKeys()
+                        .onColdKey(Fault::put)
                         .repairedBy(victim -> {
                             victim.node().kill();
                             victim.cluster().kvctl("heal", "--data-dir", victim.node().data().toString());
                         }));
+    }
+
+    private static void put(Api api) {
+        api.put(Victim.COLD_KEY, "new");
     }
 
     private static Predicate<Victim> reports(String text) {
@@ -143,8 +150,8 @@ final class Fault {
         return this;
     }
 
-    private Fault onColdKeys() {
-        trigger = Optional.of(Victim::writeColdKey);
+    private Fault onColdKey(Consumer<Api> request) {
+        trigger = Optional.of(request);
         return after(Victim::storeColdKeys);
     }
 

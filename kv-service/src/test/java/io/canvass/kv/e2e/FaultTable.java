@@ -116,7 +116,7 @@ final class FaultTable {
             row.fault().injection.accept(victim);
             row.fault().trigger.ifPresent(load::alsoSend);
             if (row.needsNewLeader()) {
-                expect("The leader was not replaced", () -> load.failedRequests() > 0 || healthy.stream().anyMatch(node -> node.health().leads()));
+                expect("The leader was not replaced", () -> healthy.stream().anyMatch(node -> node.health().leads()));
             }
             long reactedNanos = System.nanoTime();
             hold(victim);

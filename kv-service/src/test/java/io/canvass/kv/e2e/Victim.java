@@ -15,6 +15,9 @@ import static org.awaitility.Awaitility.await;
 
 /** The node that gets a {@link Fault}, and the steps that faults are made of. */
 record Victim(ZonedCluster cluster, NamespacedNode node) {
+    /** One of the keys of {@link #storeColdKeys}. */
+    static final String COLD_KEY = "cold/5/0";
+
     /** Enough keys that the middle one shares no block of a table with a key in use. */
     private static final int COLD_GROUPS = 10;
 
@@ -96,11 +99,6 @@ record Victim(ZonedCluster cluster, NamespacedNode node) {
         assertThat(node.send("GET", "/v1/kv/cold/0/0", "").status()).as("a read that waits for these writes").isEqualTo(200);
         node.stop();
         start();
-    }
-
-    /** A write that the node cannot apply without reading its disk. */
-    static void writeColdKey(Api api) {
-        api.swap("cold/" + COLD_GROUPS / 2 + "/0", "new");
     }
 
     /** Whether the node has applied nothing while the others committed more. */
