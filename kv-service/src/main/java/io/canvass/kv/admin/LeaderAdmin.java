@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 import io.canvass.kv.overview.Tolerance;
+import io.canvass.kv.replica.Impairments;
 import io.canvass.kv.replica.RaftAccess;
 import io.canvass.proto.kv.v1.AdminReply;
 import io.canvass.proto.kv.v1.AdminReply.Refusal;
@@ -62,7 +63,7 @@ final class LeaderAdmin {
     private AdminReply done(AdminRequest request, Deadline deadline) throws InterruptedException {
         ChangePlanner changes = new ChangePlanner(raft.status());
         return switch (request.getKindCase()) {
-            case DESCRIBE -> AdminReply.newBuilder().setCluster(describe(faults.askBriefly(current()))).build();
+            case DESCRIBE -> AdminReply.newBuilder().setCluster(describe(faults.askBriefly(replicating().healthy()))).build();
             case ADD -> change(changes.add(request.getAdd()), request, deadline);
             case UPDATE -> change(changes.update(request.getUpdate()), request, deadline);
             case REPLACE -> change(
@@ -203,13 +204,13 @@ final class LeaderAdmin {
         return reply(0).build();
     }
 
-    /** The voters that are current as far as replication shows. Only they are worth asking about themselves. */
-    private List<String> current() {
-        return health.tolerance(raft.status(), Map.of()).healthy();
+    /** What replication alone shows. Only the voters that pass are worth asking about themselves. */
+    private Tolerance replicating() {
+        return health.tolerance(raft.status(), Map.of());
     }
 
     private Tolerance askVoters() throws InterruptedException {
-        Tolerance before = health.tolerance(raft.status(), Map.of());
+        Tolerance before = replicating();
         Map<String, String> told = new HashMap<>(before.faults());
         told.putAll(faults.ask(before.healthy()));
         return health.tolerance(raft.status(), withImpairments(told));
@@ -221,7 +222,9 @@ final class LeaderAdmin {
     }
 
     private Map<String, String> withImpairments(Map<String, String> told) {
-        return told;
+        Map<String, String> all = new HashMap<>(Impairments.ofMembers(raft));
+        all.putAll(told);
+        return all;
     }
 
     /** The most up-to-date of the other healthy voters. */

@@ -26,7 +26,7 @@ public record VoterHealth(Duration electionTimeout, long maxLag) {
     }
 
     /**
-     * The tolerance as this replica sees it. Unless it leads, it knows only which voters are connected.
+     * The tolerance as this replica sees it. Unless it leads, it does not know their lag.
      *
      * @param reported the problems that members report themselves, by node ID
      */

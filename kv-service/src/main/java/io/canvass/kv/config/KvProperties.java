@@ -532,7 +532,7 @@ public record KvProperties(
 
     public record Health(@DefaultValue Readiness readiness, @Valid @DefaultValue Liveness liveness) {}
 
-    /** @param requireLeader Whether readiness fails after three election timeouts without a leader */
+    /** @param requireLeader Whether readiness fails after three election timeouts without a leader, or seven while a majority answers */
     public record Readiness(@DefaultValue("true") boolean requireLeader) {}
 
     /** @param stuckLimit How long the consensus loop or a disk write may hang before liveness fails */

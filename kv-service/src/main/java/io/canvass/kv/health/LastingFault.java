@@ -9,21 +9,18 @@ import org.slf4j.LoggerFactory;
 /** Turns a lack of progress into an outage once it has lasted. One thread calls {@link #observe}; any may ask. */
 final class LastingFault {
 
-    /** Nodes finish a long command, or leave a write stall, at slightly different times. */
-    private static final int STALLED_TIMEOUTS = 2;
-
-    /** The fault may be the leader's. All followers then look cut off until it has handed over. */
-    private static final int CUT_OFF_TIMEOUTS = 4;
+    /** Nodes finish a long command at slightly different times, and a leader's fault may end with its handover. */
+    private static final int PATIENCE_TIMEOUTS = 2;
 
     private static final Logger LOG = LoggerFactory.getLogger(LastingFault.class);
 
-    private final long electionTimeoutNanos;
+    private final long patienceNanos;
     private boolean suspected;
     private long sinceNanos;
     private volatile Optional<Outage> outage = Optional.empty();
 
     LastingFault(Duration electionTimeout) {
-        electionTimeoutNanos = electionTimeout.toNanos();
+        patienceNanos = PATIENCE_TIMEOUTS * electionTimeout.toNanos();
     }
 
     Optional<Outage> outage() {
@@ -36,16 +33,12 @@ final class LastingFault {
         }
         suspected = fault.isPresent();
         boolean wasOut = outage.isPresent();
-        Optional<Outage> next = fault.filter(found -> wasOut || nowNanos - sinceNanos >= patienceNanos(found));
+        Optional<Outage> next = fault.filter(_ -> nowNanos - sinceNanos >= patienceNanos);
         outage = next;
         if (next.isPresent() && !wasOut) {
             LOG.warn("{}. It is out of service until it makes progress again", next.get().reason());
         } else if (next.isEmpty() && wasOut) {
-            LOG.info("The node is no longer stalled or cut off");
+            LOG.info("The node is no longer stalled, behind or cut off");
         }
-    }
-
-    private long patienceNanos(Outage fault) {
-        return electionTimeoutNanos * (fault.kind() == Outage.Kind.CUT_OFF ? CUT_OFF_TIMEOUTS : STALLED_TIMEOUTS);
     }
 }

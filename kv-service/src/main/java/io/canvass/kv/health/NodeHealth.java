@@ -12,12 +12,14 @@ import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.members.Members;
 import io.canvass.kv.overview.Tolerance;
 import io.canvass.kv.replica.Alarms;
+import io.canvass.kv.replica.Impairments;
 import io.canvass.kv.replica.NodeAlarms;
 import io.canvass.kv.replica.NodeGate;
 import io.canvass.kv.replica.RaftAccess;
 import io.canvass.kv.store.KvReader;
 import io.canvass.kv.tasks.GuardedScheduler;
 import io.canvass.proto.kv.v1.Alarm;
+import io.canvass.raft.progress.Impairment;
 import io.canvass.raft.runtime.Election;
 import io.canvass.raft.runtime.RaftStatus;
 import org.springframework.boot.health.contributor.Health;
@@ -64,7 +66,18 @@ final class NodeHealth implements NodeAlarms, Outages, AutoCloseable {
     }
 
     void observe(long nowNanos) {
-        lasting.observe(nodeStatus().cutOff(), nowNanos);
+        NodeStatus node = nodeStatus();
+        lasting.observe(raft.impairment().filter(_ -> !isStallShared(node.status())).flatMap(node::outageBy).or(node::cutOff), nowNanos);
+    }
+
+    /** One long command stalls all appliers alike. Clients would then find no better node, so none leaves the service. */
+    private boolean isStallShared(RaftStatus status) {
+        if (!raft.impairment().equals(Optional.of(Impairment.APPLY_STALLED))) {
+            return false;
+        }
+        Map<String, Impairment> reported = raft.impairments();
+        List<RaftStatus.Peer> peers = status.peers().stream().filter(peer -> peer.voter() && peer.connected()).toList();
+        return !peers.isEmpty() && peers.stream().allMatch(peer -> reported.get(peer.key().nodeId()) == Impairment.APPLY_STALLED);
     }
 
     @Override
@@ -79,7 +92,7 @@ final class NodeHealth implements NodeAlarms, Outages, AutoCloseable {
 
     /** As far as this node knows without asking the others. */
     Tolerance tolerance(RaftStatus status) {
-        return voters.tolerance(status, Map.of());
+        return voters.tolerance(status, Impairments.ofMembers(raft));
     }
 
     NodeStatus nodeStatus() {
@@ -115,6 +128,9 @@ final class NodeHealth implements NodeAlarms, Outages, AutoCloseable {
     List<Alarm> alarms(NodeStatus nodeStatus) {
         List<Alarm> more = others.stream().flatMap(each -> each.current().stream()).toList();
         List<Alarm> alarms = AlarmList.of(nodeStatus, seenMessages.get(), more);
+        if (isStallShared(nodeStatus.status())) {
+            alarms.add(Alarms.of("DISK_SLOW", "No voter is applying entries, because of a very long command or of storage that all share"));
+        }
         alarms.addAll(remembered());
         return alarms;
     }

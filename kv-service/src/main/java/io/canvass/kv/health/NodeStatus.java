@@ -8,9 +8,11 @@ import java.util.Optional;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.members.MemberState;
 import io.canvass.kv.members.Removal;
+import io.canvass.kv.replica.Impairments;
 import io.canvass.kv.replica.NodeGate;
 import io.canvass.kv.service.DurationText;
 import io.canvass.raft.core.VoteRefusal;
+import io.canvass.raft.progress.Impairment;
 import io.canvass.raft.runtime.RaftStatus;
 
 /**
@@ -24,6 +26,9 @@ record NodeStatus(RaftStatus status, NodeGate.State gate, MemberState membership
 
     /** The same while a majority answers, so that a failover that takes several rounds does not affect it either. */
     private static final int MAJORITY_GRACE_TIMEOUTS = 7;
+
+    /** If the fault were the leader's, it would have handed over within this many election timeouts. */
+    private static final int CUT_OFF_TIMEOUTS = 6;
 
     /** Whether this node heard from the leader within one election timeout. A leader must have heard from a quorum. */
     boolean hasFreshLeader() {
@@ -97,10 +102,22 @@ record NodeStatus(RaftStatus status, NodeGate.State gate, MemberState membership
                 && answering + (status.voter() ? 1 : 0) >= status.quorum().needed();
     }
 
+    /** The outage that this impairment causes if it lasts. */
+    Optional<Outage> outageBy(Impairment impairment) {
+        Optional<String> reason = Optional.of(Impairments.describe("The node", impairment));
+        return switch (impairment) {
+            case LOG_STALLED, APPLY_STALLED, COMMIT_STALLED -> as(Outage.Kind.STALLED, reason);
+            case CUT_OFF, UNREACHABLE -> as(Outage.Kind.CUT_OFF, reason.filter(_ -> properties.health().readiness().requireLeader()));
+            case BEHIND -> as(Outage.Kind.CATCHING_UP, reason);
+            // With a full disk, the node still reads, and forwards writes.
+            case DECLARED -> Optional.empty();
+        };
+    }
+
     /** Present if this node has lost a leader that another voter still hears. */
     Optional<Outage> cutOff() {
         return status.preVote().lastRound()
-                .filter(last -> isLeaderOverdue() && NoLeader.explainsNow(last, this))
+                .filter(last -> isLeaderOverdue() && contactMillis() >= CUT_OFF_TIMEOUTS * electionTimeoutMillis() && NoLeader.explainsNow(last, this))
                 .filter(last -> last.round().refusedBy().containsValue(VoteRefusal.LEADER_ALIVE))
                 .map(_ -> new Outage(Outage.Kind.CUT_OFF, "The node is cut off from a leader that other voters still hear"));
     }

@@ -110,7 +110,7 @@ final class RaftMeters implements MeterBinder {
                     .description("1 for the reason why this node is not ready")
                     .register(registry);
         }
-        gauge(registry, "kv.raft.failure.tolerance", "How many more voters may fail. Only the leader knows the other voters' health",
+        gauge(registry, "kv.raft.failure.tolerance", "How many more voters may fail. Only the leader also knows their lag",
                 r -> node.tolerance(r.status()).failures());
     }
 

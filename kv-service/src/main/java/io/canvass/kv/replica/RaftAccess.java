@@ -11,6 +11,7 @@ import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.MemberChange;
 import io.canvass.raft.core.ReplicaKey;
+import io.canvass.raft.progress.Impairment;
 import io.canvass.raft.runtime.Applied;
 import io.canvass.raft.runtime.Election;
 import io.canvass.raft.runtime.Leadership;
@@ -54,6 +55,16 @@ public interface RaftAccess extends AutoCloseable {
     /** The same as in {@link #status}, but cheap enough to call for every request. */
     default boolean isDamaged() {
         return status().damaged();
+    }
+
+    /** Why this replica cannot do its work, if so. Cheap. */
+    default Optional<Impairment> impairment() {
+        return Optional.empty();
+    }
+
+    /** What the other members have recently reported about themselves, by node ID. Does no I/O. */
+    default Map<String, Impairment> impairments() {
+        return Map.of();
     }
 
     /** The number of voting rounds since startup, by outcome. */

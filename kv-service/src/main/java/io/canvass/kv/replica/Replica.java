@@ -27,6 +27,7 @@ import io.canvass.raft.core.LogBase;
 import io.canvass.raft.core.MemberChange;
 import io.canvass.raft.core.RaftConfig;
 import io.canvass.raft.core.ReplicaKey;
+import io.canvass.raft.progress.Impairment;
 import io.canvass.raft.runtime.Applied;
 import io.canvass.raft.runtime.Election;
 import io.canvass.raft.runtime.Leadership;
@@ -283,6 +284,16 @@ public final class Replica implements RaftAccess, PeerAccess {
     @Override
     public boolean isDamaged() {
         return node.isDamaged();
+    }
+
+    @Override
+    public Optional<Impairment> impairment() {
+        return node.impairment();
+    }
+
+    @Override
+    public Map<String, Impairment> impairments() {
+        return node.impairments();
     }
 
     @Override

@@ -3,12 +3,19 @@ package io.canvass.kv.e2e;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.etcd.RawHttp;
+import io.canvass.proto.etcd.ClusterGrpc;
+import io.canvass.proto.etcd.HealthCheckRequest;
+import io.canvass.proto.etcd.HealthCheckResponse;
+import io.canvass.proto.etcd.HealthGrpc;
 import io.canvass.proto.etcd.KVGrpc;
 import io.canvass.proto.etcd.MaintenanceGrpc;
+import io.canvass.proto.etcd.MemberListRequest;
+import io.canvass.proto.etcd.MoveLeaderRequest;
 import io.canvass.proto.etcd.PutRequest;
 import io.canvass.proto.etcd.StatusRequest;
 import io.grpc.ConnectivityState;
@@ -24,6 +31,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.util.FileSystemUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** A node that cannot serve says so, is not counted on, and sheds its etcd clients. */
@@ -79,6 +87,26 @@ class OutOfServiceIT {
         LocalNode leader = cluster.awaitLeader();
         LocalNode node = cluster.others(leader).findFirst().orElseThrow();
 
+        assertThat(leader.http().put(leader.url() + "/v1/kv/cold", "v".repeat(100_000)).status()).isEqualTo(201);
+        assertThat(get(node, "/v1/kv/cold").status()).isEqualTo(200);
+        // A restart flushes the state to disk and empties the cache.
+        node.stop();
+        node.start();
+        ManagedChannel early = channel(node.awaitReady());
+        Iterator<HealthCheckResponse> stream = HealthGrpc.newBlockingStub(early).watch(HealthCheckRequest.getDefaultInstance());
+        stream.next();
+
+        FAULTS.begin(node);
+        assertThat(leader.http().put(leader.url() + "/v1/kv/cold", "w").status()).isEqualTo(200);
+        assertOutOfService(node, "stalled", early);
+        assertThatThrownBy(() -> stream.forEachRemaining(_ -> {})).hasMessageContaining("server stopped");
+        awaitTolerance(leader, 0);
+        assertThat(transfer(leader, node).body()).contains("cannot apply entries");
+        assertThatThrownBy(() -> moveLeader(leader, node)).hasMessageContaining("cannot apply entries");
+        assertThat(cluster.others(node)).allMatch(LocalNode::isReady);
+        FAULTS.end(node);
+        awaitTolerance(leader, 1);
+
         ManagedChannel client = connect(node);
         await().atMost(LIMIT).until(() -> leader.http().delete(leader.url() + "/v1/cluster/members/" + node.id()).isSuccess());
         assertOutOfService(node, "removed", client);
@@ -107,6 +135,14 @@ class OutOfServiceIT {
 
     private static Http.Reply transfer(LocalNode leader, LocalNode to) {
         return leader.http().send("POST", leader.url() + "/v1/cluster/leader", "{\"to\":\"" + to.id() + "\"}");
+    }
+
+    private void moveLeader(LocalNode leader, LocalNode to) {
+        ManagedChannel channel = channel(leader);
+        long id = ClusterGrpc.newBlockingStub(channel).memberList(MemberListRequest.getDefaultInstance()).getMembersList().stream()
+                .filter(member -> member.getName().equals(to.id()))
+                .findFirst().orElseThrow().getID();
+        MaintenanceGrpc.newBlockingStub(channel).moveLeader(MoveLeaderRequest.newBuilder().setTargetID(id).build());
     }
 
     private static Http.Reply get(LocalNode node, String path) {

@@ -17,6 +17,7 @@ import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.MemberChange;
 import io.canvass.raft.core.ReplicaKey;
+import io.canvass.raft.progress.Impairment;
 import io.canvass.raft.runtime.Applied;
 import io.canvass.raft.runtime.Election;
 import io.canvass.raft.runtime.Leadership;
@@ -35,6 +36,8 @@ public final class FakeRaft implements RaftAccess {
     private final Queue<CompletableFuture<Long>> changeAnswers = new ArrayDeque<>();
     private final List<MemberChange> changes = new ArrayList<>();
     private final List<ReplicaKey> transfers = new ArrayList<>();
+    private volatile Optional<Impairment> impairment = Optional.empty();
+    private volatile Map<String, Impairment> impairments = Map.of();
     private volatile CompletableFuture<Void> handedOver = CompletableFuture.completedFuture(null);
     private final Map<RoundOutcome, Long> rounds = new ConcurrentHashMap<>();
     private volatile RaftStatus status;
@@ -147,6 +150,21 @@ public final class FakeRaft implements RaftAccess {
     public Leadership leadership() {
         RaftStatus now = status;
         return new Leadership(now.leader(), now.epoch(), now.leader().matches(now.self()));
+    }
+
+    public void impair(Optional<Impairment> own, Map<String, Impairment> others) {
+        impairment = own;
+        impairments = others;
+    }
+
+    @Override
+    public Optional<Impairment> impairment() {
+        return impairment;
+    }
+
+    @Override
+    public Map<String, Impairment> impairments() {
+        return impairments;
     }
 
     @Override
