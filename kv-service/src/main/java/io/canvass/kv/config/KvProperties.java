@@ -246,7 +246,12 @@ public record KvProperties(
      * @param commitDelay How long the leader waits for another message to carry a new commit index before it sends the
      *     index separately. Under steady load, a follower that the majority does not need waits up to five times as long for
      *     entries
-     * @param diskStallLimit How long a write may wait for the disk before the leader resigns
+     * @param diskStallLimit How long one sync of the log may take before the leader resigns. The leader stays if the other
+     *     voters report that their disks are about as slow
+     * @param priority This node's priority as leader. A leader hands over to a voter with a higher priority that has been
+     *     healthy and current for ten seconds
+     * @param handOverWhenSlow Whether a leader hands over to a voter that would have been several times faster for ten
+     *     seconds. A leader that makes no progress hands over regardless
      * @param protocolVersion Highest peer protocol version to use. Version 1 adds Pre-Vote. Version 2 adds member
      *     metadata. Version 3 adds commands other than put and delete. Version 4 adds roles. Version 5 lets a
      *     transaction replace the last key of an anonymous lease. Version 6 adds idempotency keys per principal, token
@@ -271,6 +276,9 @@ public record KvProperties(
             @DurationMin(millis = 1, message = "must be at least 1ms") @DefaultValue("100ms") Duration heartbeatInterval,
             @DurationMin(millis = 0, message = "must be at least 0ms") @DefaultValue("2ms") Duration commitDelay,
             @DurationMin(millis = 50, message = "must be at least 50ms") @DefaultValue("5s") Duration diskStallLimit,
+            @Min(value = 0, message = "must be from 0 to 100") @Max(value = 100, message = "must be from 0 to 100") @DefaultValue("0")
+                    int priority,
+            @DefaultValue("true") boolean handOverWhenSlow,
             @Min(value = 0, message = "must be from 0 to 10") @Max(value = 10, message = "must be from 0 to 10") @DefaultValue("10")
                     int protocolVersion,
             @DataSizeBetween(min = "1KB", max = "64MB") @DefaultValue("1MB") DataSize maxAppendSize,

@@ -39,6 +39,8 @@ public final class RaftSettings {
                 raft.heartbeatInterval(),
                 raft.commitDelay(),
                 raft.diskStallLimit(),
+                raft.priority(),
+                raft.handOverWhenSlow(),
                 raft.protocolVersion(),
                 raft.maxAppendSize(),
                 raft.maxInFlightAppends(),

@@ -27,6 +27,7 @@ import io.canvass.raft.core.LogBase;
 import io.canvass.raft.core.MemberChange;
 import io.canvass.raft.core.RaftConfig;
 import io.canvass.raft.core.ReplicaKey;
+import io.canvass.raft.progress.HandoverSettings;
 import io.canvass.raft.progress.Impairment;
 import io.canvass.raft.runtime.Applied;
 import io.canvass.raft.runtime.Election;
@@ -159,6 +160,7 @@ public final class Replica implements RaftAccess, PeerAccess {
                     logPolicy(properties));
             ObservedStore machine = new ObservedStore(store, new WriteFates<>(new SecureRandom().nextLong()));
             RaftNode<Result> node = RaftNode.start(config, raftStore, transport, machine, listener);
+            node.use(new HandoverSettings(properties.raft().priority(), properties.raft().handOverWhenSlow()));
             store.onDamage(node::quarantine);
             return new Replica(node, transport, machine, raftStore, raft.leaseNanos() > 0);
         } catch (RuntimeException e) {
@@ -210,6 +212,10 @@ public final class Replica implements RaftAccess, PeerAccess {
      */
     public Configuration bootstrap() {
         return raftStore.bootstrap();
+    }
+
+    void use(NodeVitals vitals) {
+        node.use(vitals);
     }
 
     /** The store is closed together with this replica. */

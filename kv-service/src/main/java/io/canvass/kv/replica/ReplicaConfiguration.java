@@ -60,6 +60,13 @@ public class ReplicaConfiguration {
     }
 
     @Bean
+    NodeVitals nodeVitals(Replica replica, SpaceGuard space, ForwardProgress sending, ForwardService receiving) {
+        NodeVitals vitals = new NodeVitals(space, sending, receiving);
+        replica.use(vitals);
+        return vitals;
+    }
+
+    @Bean
     PortHandover portHandover(ApplicationEventPublisher events) {
         return new PortHandover(events);
     }
