@@ -20,6 +20,9 @@ public final class PeerVitals {
         final Samples roundTrips = new Samples(timing.windowNanos());
         @Nullable Vitals vitals;
         long heardNanos = NEVER;
+        /** The last report of a handover. An older report on the other connection may arrive after it. */
+        @Nullable Vitals announcement;
+        long announcedNanos = NEVER;
         long answeredNanos = NEVER;
         /** When the first probe after the last answer was sent. */
         long askedNanos = NEVER;
@@ -49,6 +52,10 @@ public final class PeerVitals {
         find(from).ifPresent(peer -> {
             peer.vitals = vitals;
             peer.heardNanos = now;
+            if (vitals.handover().isPresent()) {
+                peer.announcement = vitals;
+                peer.announcedNanos = now;
+            }
         });
     }
 
@@ -70,6 +77,11 @@ public final class PeerVitals {
             }
         });
         return recent;
+    }
+
+    /** The report with which this node has announced a handover in the last election timeout. */
+    public synchronized Optional<Vitals> announcement(String nodeId, long now) {
+        return Optional.ofNullable(peers.get(nodeId)).filter(peer -> isRecent(peer.announcedNanos, now)).map(peer -> peer.announcement);
     }
 
     synchronized Map<String, Latency> roundTrips(long now) {

@@ -163,7 +163,7 @@ final class ProgressWatch implements RaftListener {
 
     /** Why this node has announced that it gives up the leadership of this epoch, if it has. */
     Optional<HandoverReason> announced(String leader, long epoch) {
-        return Optional.ofNullable(leader.equals(self.nodeId()) ? own : peers.recent(clock.getAsLong()).get(leader))
+        return (leader.equals(self.nodeId()) ? Optional.ofNullable(own) : peers.announcement(leader, clock.getAsLong()))
                 .filter(report -> report.epoch() == epoch)
                 .flatMap(Vitals::handover);
     }
