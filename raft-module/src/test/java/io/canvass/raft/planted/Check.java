@@ -63,11 +63,19 @@ record Check(
             "io.canvass.kv.store.ServiceRuns",
             fault -> List.of("100"));
 
+    /** Checks that leadership follows progress. The faults for this check are in the folder {@code progress}. */
+    static final Check PROGRESS = new Check(
+            "progress runs",
+            "progress",
+            Set.of("progress", "runtime"),
+            "io.canvass.raft.simulation.ProgressRuns",
+            fault -> List.of("310"));
+
     /** All checks, in the order of the table's columns. A new kind of check needs a runner class and an entry here. */
     static final List<Check> ALL = List.of(UNIT_TESTS, SCRIPTS, SIMULATOR, EXPLORATION);
 
     static Check named(String word) {
-        return Stream.concat(ALL.stream(), Stream.of(RUNS))
+        return Stream.concat(ALL.stream(), Stream.of(PROGRESS, RUNS))
                 .filter(check -> check.word().equals(word))
                 .findFirst()
                 .orElseThrow(() -> new PlantedFaultException("'" + word + "' is not a known check"));

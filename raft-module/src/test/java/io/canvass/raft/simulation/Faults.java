@@ -3,6 +3,7 @@ package io.canvass.raft.simulation;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
@@ -11,6 +12,7 @@ import io.canvass.raft.core.Effect;
 import io.canvass.raft.core.Lane;
 import io.canvass.raft.core.Message;
 import io.canvass.raft.core.ReplicaKey;
+import io.canvass.raft.progress.HandoverSettings;
 
 /** Injects random, overlapping faults into a cluster. */
 final class Faults {
@@ -79,6 +81,18 @@ final class Faults {
         if (!kinds.isEmpty()) {
             again();
         }
+    }
+
+    /** Adds a fault that lasts until all faults end, and gives one server a priority. */
+    void beginPartial(RandomGenerator own) {
+        simulation.replica(own.nextInt(simulation.options().servers())).ask(node -> node.use(new HandoverSettings(1, true)));
+        simulation.agenda().in(own.nextLong(simulation.options().faultyNanos() / 2), () -> {
+            SimulatedReplica victim = Objects.requireNonNullElse(simulation.leader(), simulation.replica(0));
+            PartialFault fault = PartialFault.values()[own.nextInt(PartialFault.values().length)];
+            victim.trace("! " + fault);
+            fault.strike(simulation, victim, own);
+            simulation.tally().count(Tally.Count.PARTIAL_FAULT);
+        });
     }
 
     private void again() {
@@ -360,6 +374,7 @@ final class Faults {
     /** Ends all faults. A minority of the servers may stay down. */
     void end() {
         over = true;
+        simulation.links().repair();
         simulation.network().mendAll();
         simulation.network().weather(Network.Weather.settled(TIMEOUT / 50));
         SimulatedReplica picked = victim();
@@ -367,6 +382,9 @@ final class Faults {
         SimulatedReplica dead = oneStaysDead ? picked : null;
         for (SimulatedReplica replica : simulation.replicas()) {
             replica.mend();
+            if (replica.isUp()) {
+                replica.raft().use(HandoverSettings.DEFAULT);
+            }
             if (replica.isPaused()) {
                 replica.resume();
             }

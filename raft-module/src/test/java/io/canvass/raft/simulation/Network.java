@@ -102,7 +102,9 @@ final class Network {
         SimulatedReplica to = simulation.replica(send.to().nodeId());
         Envelope envelope = new Envelope(
                 from, from.key(), from.life(), to, send.lane(), send.correlation(), send.message(), null);
-        if (onStreams) {
+        if (simulation.links().drops(envelope)) {
+            trace(envelope, "is dropped silently");
+        } else if (onStreams) {
             sendOnStream(envelope, send);
         } else {
             sendAlone(envelope);
@@ -236,7 +238,7 @@ final class Network {
             simulation.tally().count(Tally.Count.DELAYED_FOR_LONG);
         }
         long most = spike ? weather.spikeNanos() : weather.delayNanos();
-        long at = simulation.now() + 1 + random.nextLong(most);
+        long at = simulation.now() + 1 + random.nextLong(most) + simulation.links().delayNanos(envelope.from(), envelope.to());
         if (weather.inOrder() || envelope.lane() == Lane.SNAPSHOT) {
             Way way = new Way(envelope.from().number(), envelope.to().number(), envelope.lane());
             at = Math.max(at, lastOnWay.getOrDefault(way, 0L));
@@ -330,6 +332,10 @@ final class Network {
             Arrays.fill(row, false);
         }
         simulation.ports().mendAll();
+    }
+
+    Weather weather() {
+        return weather;
     }
 
     void weather(Weather next) {

@@ -17,11 +17,13 @@ final class RandomRun {
 
     private static final long LOOK_EVERY_NANOS = RunOptions.TIMEOUT_NANOS / 20;
     private static final int LAST_LINES = 100;
+    private static final int RUNS_PER_PARTIAL_FAULT = 5;
 
     private final RunOptions options;
     private final Simulation simulation;
     private final Faults faults;
     private final Epilogue epilogue;
+    private final SplittableRandom partial;
     private long committedAfterNanos;
     private long healedAfterNanos;
 
@@ -31,6 +33,7 @@ final class RandomRun {
         simulation = new Simulation(options, machines, random.nextLong(), traced);
         faults = new Faults(simulation, random.split(), plan.leftOut());
         epilogue = new Epilogue(simulation, random.split());
+        partial = random.split();
     }
 
     /**
@@ -128,6 +131,9 @@ final class RandomRun {
         simulation.startAll();
         simulation.clients().begin();
         faults.begin();
+        if (partial.nextInt(RUNS_PER_PARTIAL_FAULT) == 0) {
+            faults.beginPartial(partial);
+        }
         simulation.runFor(options.faultyNanos());
         simulation.clients().stop();
         faults.end();

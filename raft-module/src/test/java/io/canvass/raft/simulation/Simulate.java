@@ -53,6 +53,7 @@ public final class Simulate {
             RunPlan plan = RunPlan.of(numbers[3], size);
             List<String> story = RandomRun.trace(numbers[5] == 1 ? shrunk(plan) : plan);
             story.forEach(System.out::println);
+            ProgressRun.run(numbers[3]);
             good = story.getLast().endsWith("all is well");
         } else {
             good = new Simulate(numbers[1], numbers[0], numbers[2], size).run();
@@ -76,6 +77,7 @@ public final class Simulate {
         for (long seed = first; seed < first + seeds && System.nanoTime() - startNanos < untilNanos; seed++) {
             try {
                 add(RandomRun.run(RunPlan.of(seed, size)));
+                ProgressRun.run(seed);
             } catch (AssertionError e) {
                 System.out.println(e.getMessage() + "\n" + e.getCause());
                 String nodes = size == RunOptions.ANY_SIZE ? "" : " --nodes " + size;

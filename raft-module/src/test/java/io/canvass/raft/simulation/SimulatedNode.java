@@ -76,11 +76,12 @@ final class SimulatedNode implements SimulatedProcess.Steps, RaftListener {
                         0);
         RaftNodeConfig config = new RaftNodeConfig(
                 replica.config(),
-                Duration.ofNanos(2 * RunOptions.TIMEOUT_NANOS),
+                Duration.ofNanos(simulation.diskStallLimit()),
                 RaftNodeConfig.MAX_PENDING_PROPOSALS,
                 Map.of(),
                 policy);
         raft = process.start(config, store, transport, machine, this);
+        raft.use(replica.application());
     }
 
     /** Returns true on the first call only. */

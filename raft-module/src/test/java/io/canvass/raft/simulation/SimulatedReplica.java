@@ -35,6 +35,7 @@ final class SimulatedReplica {
     private final RandomGenerator random;
     private final Entry bootstrap;
     private final MachineClock clock;
+    private final SimulatedApplication application;
     private RaftConfig config;
     private SimulatedDisk disk;
     /** The log of each data directory that this server has lost, as it was at the time of the loss. */
@@ -53,6 +54,7 @@ final class SimulatedReplica {
     SimulatedReplica(Simulation simulation, int number, RandomGenerator random, Entry bootstrap) {
         this.simulation = simulation;
         this.number = number;
+        this.application = new SimulatedApplication(simulation);
         this.random = random;
         this.bootstrap = bootstrap;
         this.config = simulation.options().configOf(number, Simulation.keyOf(number, directory));
@@ -189,6 +191,14 @@ final class SimulatedReplica {
 
     RaftCore core() {
         return running().core();
+    }
+
+    SimulatedApplication application() {
+        return application;
+    }
+
+    SimulatedTransport transport() {
+        return running().transport();
     }
 
     Streams streams() {
@@ -344,6 +354,7 @@ final class SimulatedReplica {
     /** Makes its disk and state machine healthy again. */
     void mend() {
         disk.mend();
+        application.repair();
         appliesNothingUntil = 0;
         if (node != null) {
             node.process().reconsider();

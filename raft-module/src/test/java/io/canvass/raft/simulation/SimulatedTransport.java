@@ -7,6 +7,7 @@ import io.canvass.raft.core.Effect;
 import io.canvass.raft.core.Lane;
 import io.canvass.raft.core.Message;
 import io.canvass.raft.core.ReplicaKey;
+import io.canvass.raft.progress.Vitals;
 
 /** Connects one process to the {@link Network}. */
 final class SimulatedTransport extends TransportModel {
@@ -44,6 +45,13 @@ final class SimulatedTransport extends TransportModel {
     public void send(ReplicaKey to, Lane lane, long correlation, Message message) {
         if (!isClosed()) {
             simulation.guard(() -> replica.leave(new Effect.Send(to, lane, correlation, message, 0)));
+        }
+    }
+
+    @Override
+    public void probe(ReplicaKey to, long sentAtNanos, Vitals vitals) {
+        if (!isClosed()) {
+            simulation.links().probe(replica, to, sentAtNanos, vitals);
         }
     }
 

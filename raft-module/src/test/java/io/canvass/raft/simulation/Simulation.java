@@ -33,6 +33,7 @@ final class Simulation {
     private final EventQueue agenda = new EventQueue();
     private final Trace trace;
     private final Network network;
+    private final Links links;
     private final PeerPorts ports = new PeerPorts(this);
     private final Clients clients;
     private final List<SimulatedReplica> replicas = new ArrayList<>();
@@ -42,6 +43,7 @@ final class Simulation {
     private @Nullable InvariantViolation found;
     private final Tally tally = new Tally();
     private final SplittableRandom leadersPace;
+    private long diskStallNanos = 2 * RunOptions.TIMEOUT_NANOS;
 
     Simulation(RunOptions options, long seed, boolean traced) {
         this(options, Registers.KIND, seed, traced);
@@ -54,6 +56,7 @@ final class Simulation {
         leadersPace = new SplittableRandom(~seed);
         trace = new Trace(traced, agenda);
         network = new Network(this, random.split());
+        links = new Links(this, new SplittableRandom(Long.reverse(seed)));
         clients = new Clients(this, random.split());
         Entry bootstrap = bootstrap();
         for (int number = 0; number < options.servers(); number++) {
@@ -206,6 +209,19 @@ final class Simulation {
 
     Network network() {
         return network;
+    }
+
+    Links links() {
+        return links;
+    }
+
+    long diskStallLimit() {
+        return diskStallNanos;
+    }
+
+    /** Applies to the replicas that start from now on. */
+    void diskStallLimit(long nanos) {
+        diskStallNanos = nanos;
     }
 
     PeerPorts ports() {

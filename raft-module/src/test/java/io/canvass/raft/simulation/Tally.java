@@ -61,6 +61,7 @@ final class Tally implements Observer {
         UNSYNCED_KEPT,
         HALTED,
         ALL_SYNCS_SLOW,
+        PARTIAL_FAULT,
         OLD_PROCESS_DIALLED,
         DEPOSED_WHILE_READING,
         EMPTY_START_REFUSED,

@@ -8,6 +8,7 @@ import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.Lane;
 import io.canvass.raft.core.Message;
 import io.canvass.raft.core.ReplicaKey;
+import io.canvass.raft.progress.Vitals;
 import io.canvass.raft.transport.Transport;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +49,16 @@ public abstract class TransportModel implements Transport {
     public void deliver(ReplicaKey from, Lane lane, long correlation, Message message) {
         if (listener != null && !closed) {
             listener.received(new Arrived(from, lane, correlation, message));
+        }
+    }
+
+    Optional<Vitals> probed(ReplicaKey from, Vitals vitals) {
+        return listener != null && !closed ? listener.probed(from, vitals) : Optional.empty();
+    }
+
+    void probeAnswered(ReplicaKey from, long sentAtNanos, Vitals vitals) {
+        if (listener != null && !closed) {
+            listener.probeAnswered(from, sentAtNanos, vitals);
         }
     }
 

@@ -1,0 +1,69 @@
+package io.canvass.raft.simulation;
+
+import java.time.Duration;
+import java.util.OptionalLong;
+
+import io.canvass.raft.runtime.ApplicationVitals;
+
+/** What the application on one server reports to its replica. */
+final class SimulatedApplication implements ApplicationVitals {
+    private static final long NEVER = Long.MAX_VALUE;
+
+    private final Simulation simulation;
+    private boolean full;
+    private long cutOffNanos = NEVER;
+    private long readsHangNanos = NEVER;
+    private long cpuPermille = 100;
+
+    SimulatedApplication(Simulation simulation) {
+        this.simulation = simulation;
+    }
+
+    void fillDisk() {
+        full = true;
+    }
+
+    /** Its calls and the calls to it fail, while those of the replicas pass. */
+    void cutOff() {
+        cutOffNanos = simulation.now();
+    }
+
+    void hangReads() {
+        readsHangNanos = simulation.now();
+    }
+
+    void useAWholeCore() {
+        cpuPermille = 1000;
+    }
+
+    void repair() {
+        full = false;
+        cutOffNanos = NEVER;
+        readsHangNanos = NEVER;
+    }
+
+    @Override
+    public boolean isUnfit() {
+        return full;
+    }
+
+    @Override
+    public Duration unansweredFor() {
+        SimulatedReplica leader = simulation.leader();
+        return since(Math.min(cutOffNanos, leader == null ? NEVER : leader.application().cutOffNanos));
+    }
+
+    @Override
+    public Duration stateStalledFor() {
+        return since(readsHangNanos);
+    }
+
+    @Override
+    public OptionalLong cpuNanos() {
+        return OptionalLong.of(simulation.now() / 1000 * cpuPermille);
+    }
+
+    private Duration since(long nanos) {
+        return Duration.ofNanos(Math.max(0, simulation.now() - nanos));
+    }
+}
