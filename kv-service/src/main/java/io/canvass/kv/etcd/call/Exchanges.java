@@ -140,7 +140,7 @@ public final class Exchanges implements AutoCloseable {
         if (open.size() > maxCalls || (exchange.isAnonymous() && anonymous.get() > maxCalls / ANONYMOUS_SHARE)) {
             return tooMany();
         }
-        return exchange.requiresLeader() && leader.refusesNew(exchange.getMethodDescriptor().getType(), reads.view().leaderId())
+        return exchange.requiresLeader() && leader.refusesNew(reads.view().leaderId())
                 ? EtcdError.NO_LEADER.status()
                 : null;
     }

@@ -2,10 +2,8 @@ package io.canvass.kv.etcd.call;
 
 import java.time.Duration;
 
-import io.grpc.MethodDescriptor.MethodType;
-
 /**
- * Decides when a call with the metadata {@code hasleader} fails. Streams outlast an ordinary election, also new ones:
+ * Decides when a call with the metadata {@code hasleader} fails. Calls outlast an ordinary election, also new ones:
  * kube-apiserver moves its watches the moment a leader dies, and lists everything again if one of them is refused.
  * One thread calls {@link #observe}; any may ask.
  */
@@ -29,8 +27,8 @@ final class LeaderRequirement {
         overdue = nowNanos - leaderSeenNanos > patienceNanos;
     }
 
-    boolean refusesNew(MethodType type, String leaderId) {
-        return leaderId.isEmpty() && (overdue || type.serverSendsOneMessage());
+    boolean refusesNew(String leaderId) {
+        return leaderId.isEmpty() && overdue;
     }
 
     boolean endsStreams() {
