@@ -116,7 +116,7 @@ public final class FakeRaft implements RaftAccess {
     public synchronized CompletableFuture<Applied<Result>> propose(Bytes command) {
         proposed.add(command);
         CompletableFuture<Applied<Result>> answer = answers.poll();
-        return answer == null ? CompletableFuture.failedFuture(led(otherLeader)) : answer;
+        return answer == null ? CompletableFuture.failedFuture(new RaftException.NotLeader(otherLeader, status.epoch())) : answer;
     }
 
     @Override

@@ -3,9 +3,11 @@ package io.canvass.kv.service;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
+import io.canvass.kv.api.FakeDeadlines;
 import io.canvass.kv.api.LocalStore;
 import io.canvass.kv.api.Rights;
 import io.canvass.kv.security.DeniedException;
@@ -43,6 +45,23 @@ class LeaseOperationsTest extends ServiceTest {
         assertThat(other.run(() -> leases.revoke(1)).hasRefused()).isTrue();
         assertThatThrownBy(() -> reader.run(leases::ids)).isInstanceOf(DeniedException.class);
         assertThatThrownBy(() -> reader.run(() -> leases.timed(1))).isInstanceOf(DeniedException.class);
+    }
+
+    @Test
+    void theRemainingTimeIsAwaitedWhileALeaderIsReplaced() {
+        grant(77, 60_000);
+        FakeDeadlines deadlines = SERVER.bean(FakeDeadlines.class);
+        AtomicInteger rounds = new AtomicInteger();
+        store.answerReadsBy(() -> {
+            // The pauses between this many rounds are longer than an election timeout.
+            if (rounds.incrementAndGet() == 50) {
+                deadlines.know(77, 59_000);
+            }
+            return CompletableFuture.completedFuture(null);
+        });
+
+        assertThat(admin().run(() -> leases.timed(77)).orElseThrow().remainingMillis()).hasValue(59_000);
+        deadlines.reset();
     }
 
     @Test
