@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 import io.canvass.raft.core.Effect;
+import io.canvass.raft.core.Entry;
 import io.canvass.raft.core.Input;
 import io.canvass.raft.core.ReplicaKey;
 import org.jspecify.annotations.Nullable;
@@ -80,6 +81,11 @@ final class ClientRequests {
             proposed.outcome().failed(new RaftException.NotLeader(ReplicaKey.NONE, epoch));
         }
         return other;
+    }
+
+    /** Call it for all entries that are added to the log, in any role. */
+    void logged(List<Entry> entries) {
+        entryClock.appended(entries);
     }
 
     /** Ends the batch and returns the number of proposals that were appended. */

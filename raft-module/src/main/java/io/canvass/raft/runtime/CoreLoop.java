@@ -308,6 +308,7 @@ final class CoreLoop {
                 writes.add(write);
                 lastWrite = write.token().sequence();
                 upkeep.wrote(write.log());
+                clients.logged(write.log().entries());
             }
             case Effect.Send send -> outbox.add(send);
             case Effect.ReadLog read -> upkeep.read(read);

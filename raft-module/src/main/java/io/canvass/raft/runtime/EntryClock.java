@@ -1,9 +1,11 @@
 package io.canvass.raft.runtime;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
+import io.canvass.raft.core.Entry;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,6 +44,23 @@ final class EntryClock {
         this.applied = applied;
     }
 
+    /**
+     * Continues from the last of these entries that has a timestamp. Another leader's time may have run slower than this clock, and
+     * this replica can become the leader before it has applied that leader's entries.
+     */
+    void appended(List<Entry> entries) {
+        for (int i = entries.size() - 1; i >= 0; i--) {
+            long millis = entries.get(i).timestampMillis();
+            if (millis > 0) {
+                // This clock's own timestamp keeps its fraction of a millisecond.
+                if (millis != TimeUnit.MICROSECONDS.toMillis(lastMicros)) {
+                    stamp(TimeUnit.MILLISECONDS.toMicros(millis), host.nanoTime());
+                }
+                return;
+            }
+        }
+    }
+
     /** Returns the timestamp for an entry proposed now. */
     long millis() {
         // Read this before the clock, so that the observation cannot be in the future.
@@ -52,12 +71,12 @@ final class EntryClock {
             // The cluster's first command has no earlier timestamp to continue from.
             return stamp(wall, now);
         }
-        long own = lastMicros == 0 ? 0 : lastMicros + micros(now - lastNanos);
-        long others = TimeUnit.MILLISECONDS.toMicros(seen.millis()) + micros(now - seen.atNanos());
-        // Another leader's entries have used the time since this clock's last timestamp.
-        boolean newerSeen = own < others || TimeUnit.MILLISECONDS.toMicros(seen.millis()) > lastMicros;
-        long elapsed = micros(newerSeen ? now - seen.atNanos() : now - lastNanos);
-        long expected = Math.max(own, others);
+        if (TimeUnit.MILLISECONDS.toMicros(seen.millis()) > lastMicros) {
+            // The entry was in a snapshot, or in the log at startup.
+            stamp(TimeUnit.MILLISECONDS.toMicros(seen.millis()), seen.atNanos());
+        }
+        long elapsed = micros(now - lastNanos);
+        long expected = lastMicros + elapsed;
         long correction = elapsed / CORRECTION;
         if (Math.abs(wall - expected) > REPORTED_MICROS + correction) {
             report(wall - expected, now);

@@ -1,8 +1,12 @@
 package io.canvass.raft.runtime;
 
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
+import io.canvass.raft.core.Bytes;
+import io.canvass.raft.core.Entry;
+import io.canvass.raft.core.EntryKind;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -93,7 +97,40 @@ class EntryClockTest {
         applied = seenNow(START + DAY - 5);
         clocks.wrongByMillis = DAY / 24;
         clocks.passedMillis = DAY + 80;
-        assertThat(clock.millis()).isEqualTo(START + DAY + 90);
+        assertThat(clock.millis()).isEqualTo(START + DAY + 85);
+    }
+
+    @Test
+    void aFormerLeaderContinuesFromALogTimeThatRanSlowerThanItsOwn() {
+        clock.millis();
+        clocks.passedMillis = DAY;
+        applied = seenNow(START + DAY - 900_000);
+        clocks.passedMillis += 80;
+        assertThat(clock.millis()).isEqualTo(START + DAY - 900_000 + 90);
+    }
+
+    @Test
+    void aNewLeaderContinuesFromEntriesThatItHasNotYetApplied() {
+        applied = seenNow(START);
+        clocks.passedMillis = DAY;
+        append(START + DAY - 900_000);
+        clocks.passedMillis += 80;
+        assertThat(clock.millis()).isEqualTo(START + DAY - 900_000 + 90);
+    }
+
+    @Test
+    void aFormerLeaderForgetsTheTimestampOfAnEntryThatWasReplaced() {
+        applied = seenNow(START);
+        clocks.passedMillis = DAY;
+        append(clock.millis());
+        append(START + DAY - 900_000);
+        clocks.passedMillis += 80;
+        assertThat(clock.millis()).isEqualTo(START + DAY - 900_000 + 90);
+    }
+
+    private void append(long millis) {
+        clock.appended(List.of(
+                new Entry(1, 1, EntryKind.COMMAND, millis, Bytes.EMPTY), new Entry(2, 2, EntryKind.LEADER_CHANGE, 0, Bytes.EMPTY)));
     }
 
     @Test
@@ -102,8 +139,8 @@ class EntryClockTest {
         clocks.wrongByMillis = DAY;
         for (int i = 0; i < 100; i++) {
             clocks.passedMillis++;
-            clock.millis();
-            clock.millis();
+            append(clock.millis());
+            append(clock.millis());
         }
         assertThat(clock.millis()).isBetween(START + 110, START + 113);
     }
