@@ -3,6 +3,7 @@ package io.canvass.kv;
 import java.security.Security;
 
 import io.canvass.kv.config.ConfigurationFiles;
+import io.canvass.kv.logging.LogQueues;
 import io.canvass.kv.tasks.NativeThreads;
 import io.canvass.kv.tasks.OutOfMemoryExit;
 import io.canvass.kv.tools.Kvctl;
@@ -10,6 +11,7 @@ import org.springframework.boot.Banner;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
 import org.springframework.boot.context.event.ApplicationPreparedEvent;
 import org.springframework.boot.context.event.ApplicationStartedEvent;
 import org.springframework.boot.web.server.context.WebServerPortFileWriter;
@@ -51,8 +53,12 @@ public class CanvassApplication {
             application.addListeners(new WebServerPortFileWriter());
         }
         application.addListeners((ApplicationListener<ApplicationEvent>) event -> {
-            // By now logging is configured, and no bean exists yet.
-            if (event instanceof ApplicationPreparedEvent) {
+            if (event instanceof ApplicationEnvironmentPreparedEvent) {
+                // An earlier listener has just configured logging.
+                LogQueues.install();
+                SpringApplication.getShutdownHandlers().add(LogQueues::close);
+            } else if (event instanceof ApplicationPreparedEvent) {
+                // No bean exists yet.
                 OutOfMemoryExit.install();
             } else if (event instanceof ApplicationStartedEvent) {
                 NativeThreads.COMPACTIONS.lowerPriority();

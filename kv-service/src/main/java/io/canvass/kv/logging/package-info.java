@@ -1,4 +1,4 @@
-/** Adds request IDs to log lines. */
+/** Adds request IDs to log lines, and keeps log calls from blocking. */
 @NullMarked
 package io.canvass.kv.logging;
 

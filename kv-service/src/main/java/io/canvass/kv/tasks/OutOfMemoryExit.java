@@ -3,6 +3,7 @@ package io.canvass.kv.tasks;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxy;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
+import io.canvass.kv.logging.LogQueues;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,7 +51,8 @@ public final class OutOfMemoryExit {
         for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++, cause = cause.getCause()) {
             if (cause instanceof OutOfMemoryError) {
                 try {
-                    System.err.println("Terminating due to " + cause);
+                    LOG.error("Terminating due to {}", cause.toString());
+                    LogQueues.close();
                 } finally {
                     // Shutdown hooks need memory and threads, and could hang.
                     Runtime.getRuntime().halt(STATUS);
