@@ -1,12 +1,16 @@
 package io.canvass.kv.lease;
 
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 
 import io.canvass.kv.config.Capacity;
 import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.replica.ForwardService;
 import io.canvass.kv.replica.PeerAccess;
 import io.canvass.kv.replica.RaftAccess;
 import io.canvass.kv.replica.Replica;
+import io.canvass.kv.replica.SpaceGuard;
 import io.canvass.kv.replica.StartupHook;
 import io.canvass.kv.replica.VersionGate;
 import io.canvass.kv.store.KvStore;
@@ -47,6 +51,8 @@ class LeaseConfiguration {
             Replica replica,
             KvStore store,
             VersionGate versions,
+            SpaceGuard space,
+            ForwardService forwards,
             LeaseTimes leases,
             KvProperties properties,
             ObjectProvider<ExpiryListener> listeners) {
@@ -56,6 +62,10 @@ class LeaseConfiguration {
                 versions,
                 leases,
                 () -> store.state().appliedEpoch(),
+                () -> new LeaseExpirer.Progress(
+                        Collections.max(List.of(replica.stalledFor(), forwards.stalledFor())),
+                        replica.unreachedFor(),
+                        space.ownShortage().isPresent()),
                 new LeaseExpirer.Timing(
                         properties.lease().tick(), properties.raft().electionTimeout()),
                 listeners.getIfAvailable(() -> ExpiryListener.NONE),

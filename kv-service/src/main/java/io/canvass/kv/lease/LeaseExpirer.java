@@ -9,6 +9,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 import io.canvass.kv.replica.RaftAccess;
 import io.canvass.kv.replica.VersionGate;
@@ -34,6 +35,8 @@ import org.slf4j.LoggerFactory;
  *       writes.
  *   <li>After a pause longer than an election timeout, keep-alives may be waiting in the sockets. Expiry is then
  *       suspended for one election timeout.
+ *   <li>While the leader is stalled or cannot be reached, {@link Stalls} delays expiries. They must not even be proposed, because
+ *       the next leader could commit them.
  * </ul>
  *
  * <p>Everything except {@link #start} and {@link #close} runs on one executor, which must be single-threaded.
@@ -42,12 +45,19 @@ final class LeaseExpirer implements AutoCloseable {
     /** Maximum number of leases per expiry entry. */
     static final int MAX_DUE = 1000;
 
+    /**
+     * A leader that cannot be reached or has no space hands over well within this many election timeouts. A fault that lasts longer
+     * is a follower's or the whole cluster's, and must not keep leases alive permanently.
+     */
+    private static final int HANDOVER_TIMEOUTS = 15;
+
     private static final Logger LOG = LoggerFactory.getLogger(LeaseExpirer.class);
 
     private final RaftAccess raft;
     private final VersionGate versions;
     private final LeaseTimes times;
     private final LongSupplier appliedEpoch;
+    private final Supplier<Progress> progress;
     private final Timing timing;
     private final ExpiryListener listener;
     private final Executor executor;
@@ -56,6 +66,7 @@ final class LeaseExpirer implements AutoCloseable {
     private long epoch;
     private boolean inFlight;
     private long lastTickNanos;
+    private long hadSpaceNanos;
     private boolean listening;
     private long listenUntilNanos;
 
@@ -65,12 +76,22 @@ final class LeaseExpirer implements AutoCloseable {
      */
     record Timing(Duration tick, Duration electionTimeout) {}
 
+    /**
+     * What keeps renewals from the leader's log.
+     *
+     * @param stalledFor the age of the oldest write that the leader has received but not applied
+     * @param unreachedFor how long a voter's calls to the leader have been unanswered
+     * @param diskFull whether the leader refuses writes that need space, which include the renewal of a lock
+     */
+    record Progress(Duration stalledFor, Duration unreachedFor, boolean diskFull) {}
+
     /** @param appliedEpoch the epoch of the last entry that the store has applied */
     LeaseExpirer(
             RaftAccess raft,
             VersionGate versions,
             LeaseTimes times,
             LongSupplier appliedEpoch,
+            Supplier<Progress> progress,
             Timing timing,
             ExpiryListener listener,
             Executor executor) {
@@ -78,10 +99,12 @@ final class LeaseExpirer implements AutoCloseable {
         this.versions = versions;
         this.times = times;
         this.appliedEpoch = appliedEpoch;
+        this.progress = progress;
         this.timing = timing;
         this.listener = listener;
         this.executor = executor;
         lastTickNanos = times.nanoTime();
+        hadSpaceNanos = lastTickNanos;
     }
 
     /** @param scheduler the executor passed to the constructor, which {@link #close} shuts down */
@@ -97,12 +120,30 @@ final class LeaseExpirer implements AutoCloseable {
             follow(now);
             boolean wasPaused = now - lastTickNanos > timing.tick().plus(timing.electionTimeout()).toNanos();
             lastTickNanos = now;
+            long delayNanos = times.stalls().delayNanos(stalledNanos(now), now);
             if (mayEnd(now, wasPaused)) {
-                end(now);
+                end(now - delayNanos);
             }
         } catch (RuntimeException e) {
             LOG.warn("Lease expiry failed: {}", e.toString());
         }
+    }
+
+    /** How long renewals may have been kept from the log. */
+    private long stalledNanos(long now) {
+        Progress current = progress.get();
+        if (epoch == 0 || !current.diskFull()) {
+            hadSpaceNanos = now;
+        }
+        if (epoch == 0) {
+            return 0;
+        }
+        long stalled = Math.max(current.stalledFor().toNanos(), times.longestLookupNanos(now));
+        return Math.max(stalled, Math.max(untilHandover(current.unreachedFor().toNanos()), untilHandover(now - hadSpaceNanos)));
+    }
+
+    private long untilHandover(long faultNanos) {
+        return faultNanos > HANDOVER_TIMEOUTS * timing.electionTimeout().toNanos() ? 0 : faultNanos;
     }
 
     /** Starts or stops the lease clock when this replica gains or loses leadership. */
@@ -135,9 +176,10 @@ final class LeaseExpirer implements AutoCloseable {
         return true;
     }
 
-    private void end(long now) {
+    /** Expires the leases that were due at the given time. */
+    private void end(long dueNanos) {
         LeaseClock clock = times.clock();
-        if (epoch == 0 || inFlight || !isDue(now)) {
+        if (epoch == 0 || inFlight || !isDue(dueNanos)) {
             return;
         }
         Optional<VersionGate.Refusal> tooNew = VersionGate.refusal(versions.requiredVersion(command(LeaseExpire.getDefaultInstance())),
@@ -146,9 +188,9 @@ final class LeaseExpirer implements AutoCloseable {
             LOG.debug("Lease expiry is suspended: {}", tooNew.get().why());
             return;
         }
-        Optional<LeaseExpire> due = clock.due(now, MAX_DUE);
+        Optional<LeaseExpire> due = clock.due(dueNanos, MAX_DUE);
         if (due.isPresent()) {
-            propose(due.get(), clock.earliestDeadlineNanos(due.get(), now));
+            propose(due.get(), clock.earliestDeadlineNanos(due.get(), dueNanos));
         }
     }
 

@@ -1,8 +1,10 @@
 package io.canvass.kv.lease;
 
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -29,6 +31,10 @@ public final class LeaseTimes implements StoreObserver, KeepAlives {
     private static final Logger LOG = LoggerFactory.getLogger(LeaseTimes.class);
 
     private final LeaseClock clock = new LeaseClock();
+    private final Stalls stalls = new Stalls();
+    /** When each thread began to read the lease of a lock. If the disk hangs, that renewal is not yet in the log. */
+    private final Map<Thread, Long> lookups = new ConcurrentHashMap<>();
+
     private final LongSupplier nanoTime;
     private volatile @Nullable KvStore store;
     /** The clock knows no lease during a migration, so that none expires. It loads them all at the end. */
@@ -48,6 +54,14 @@ public final class LeaseTimes implements StoreObserver, KeepAlives {
 
     LeaseClock clock() {
         return clock;
+    }
+
+    Stalls stalls() {
+        return stalls;
+    }
+
+    long longestLookupNanos(long nowNanos) {
+        return lookups.values().stream().mapToLong(since -> nowNanos - since).max().orElse(0);
     }
 
     long nanoTime() {
@@ -110,7 +124,14 @@ public final class LeaseTimes implements StoreObserver, KeepAlives {
         long receivedNanos = nanoTime();
         leases.forEach(lease -> clock.received(lease, receivedNanos));
         CompletableFuture<T> proposed = proposal.get();
-        CompletableFuture<T> _ = proposed.whenComplete((_, _) -> leases.forEach(lease -> clock.answered(lease, receivedNanos)));
+        CompletableFuture<T> _ = proposed.whenComplete((_, failure) -> {
+            if (failure == null) {
+                stalls.renewalApplied();
+            } else {
+                stalls.renewalFailed(nanoTime());
+            }
+            leases.forEach(lease -> clock.answered(lease, receivedNanos));
+        });
         return proposed;
     }
 
@@ -128,12 +149,15 @@ public final class LeaseTimes implements StoreObserver, KeepAlives {
             return OptionalLong.empty();
         }
         LockAcquire ask = command.getLockAcquire();
+        lookups.put(Thread.currentThread(), nanoTime());
         try {
             return leaseOf(opened, ask);
         } catch (StoreException e) {
             // Propose the command anyway. Applying it will report the error.
             LOG.debug("Cannot read the lease of the lock that is being renewed", e);
             return OptionalLong.empty();
+        } finally {
+            lookups.remove(Thread.currentThread());
         }
     }
 

@@ -322,6 +322,16 @@ public final class Replica implements RaftAccess, PeerAccess {
         return node.queues();
     }
 
+    /** See {@link RaftNode#stalledFor}. */
+    public Duration stalledFor() {
+        return node.stalledFor();
+    }
+
+    /** See {@link RaftNode#unreachedFor}. */
+    public Duration unreachedFor() {
+        return node.unreachedFor();
+    }
+
     @Override
     public CompletableFuture<Void> resign() {
         return node.resign();

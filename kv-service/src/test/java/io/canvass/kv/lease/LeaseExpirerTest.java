@@ -84,6 +84,7 @@ class LeaseExpirerTest {
                 VersionGate.ofThisRelease(),
                 times,
                 () -> store.state().appliedEpoch(),
+                () -> new LeaseExpirer.Progress(Duration.ZERO, Duration.ZERO, false),
                 new LeaseExpirer.Timing(TICK, TIMEOUT),
                 (leases, late) -> ended.add(leases + " late by " + TimeUnit.NANOSECONDS.toMillis(late) + " ms"),
                 Runnable::run);
