@@ -74,6 +74,10 @@ class WrongSettingsTest {
                         + ", but it must be from 1KB to 64MB: correct it, or leave it out for the default."),
                 arguments("kv.raft.protocol-version=11", "kv.raft.protocol-version is \"11\"" + origin("kv.raft.protocol-version")
                         + ", but it must be from 0 to 10: correct it, or leave it out for the default."),
+                arguments("kv.raft.priority=-1", "kv.raft.priority is \"-1\"" + origin("kv.raft.priority")
+                        + ", but it must be from 0 to 100: correct it, or leave it out for the default."),
+                arguments("kv.raft.priority=101", "kv.raft.priority is \"101\"" + origin("kv.raft.priority")
+                        + ", but it must be from 0 to 100: correct it, or leave it out for the default."),
                 arguments("kv.peer.port=99999", "kv.peer.port is \"99999\"" + origin("kv.peer.port")
                         + ", but it must be from 0 to 65535: correct it, or leave it out for the default."),
                 arguments("kv.etcd.port=8080", "kv.etcd.port is \"8080\", but that is also this node's HTTP port:"

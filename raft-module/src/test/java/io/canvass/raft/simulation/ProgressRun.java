@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 import io.canvass.raft.core.Message;
+import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.progress.HandoverSettings;
 import io.canvass.raft.runtime.Election;
 
@@ -23,6 +24,7 @@ final class ProgressRun {
         SLOW_HANDOVERS_OFF,
         SLOWNESS_FOLLOWS_THE_LEADER,
         ORDER_LOST,
+        TRANSFER_WITHOUT_A_TARGET,
         PREFERRED_VOTER,
         PREFERRED_VOTER_IS_FAULTY,
         OPERATOR_OVERRULES_PRIORITY
@@ -115,6 +117,12 @@ final class ProgressRun {
                 simulation.network().detain(envelope -> envelope.message() instanceof Message.TransferRequest);
                 strike(PartialFault.STATE_HANGS, leader);
                 cluster.requireHandover(7 * T);
+            }
+            case TRANSFER_WITHOUT_A_TARGET -> {
+                strike(PartialFault.STATE_HANGS, follower);
+                cluster.requireCalm(5 * T, cluster.others(follower));
+                simulation.clients().handOver(leader, ReplicaKey.NONE, T);
+                require(cluster.requireHandover(T) != follower, "HandoversDoNoHarm", "an impaired voter took over");
             }
             case PREFERRED_VOTER -> preferredVoter();
             case PREFERRED_VOTER_IS_FAULTY -> {

@@ -1,0 +1,63 @@
+package io.canvass.raft.transport;
+
+import java.util.Map;
+import java.util.Optional;
+
+import io.canvass.proto.raft.v1.Frame;
+import io.canvass.proto.raft.v1.Probe;
+import io.canvass.raft.core.Lane;
+import io.canvass.raft.core.ReplicaKey;
+import io.canvass.raft.progress.HandoverReason;
+import io.canvass.raft.progress.HandoverSettings;
+import io.canvass.raft.progress.Impairment;
+import io.canvass.raft.progress.Latency;
+import io.canvass.raft.progress.Vitals;
+import org.junit.jupiter.api.Test;
+
+import static io.canvass.proto.raft.v1.Lane.CONTROL;
+import static io.canvass.raft.transport.TestNode.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+class ProbesTest {
+    private static final ReplicaKey PEER = TestNode.key("n2");
+    private static final Vitals VITALS = new Vitals(1, 2, 3, new Vitals.Stage(4, 5, new Latency(6, 7)), new Vitals.Stage(8, 9, new Latency(10, 11)),
+            Map.of("n3", new Latency(12, 13)), 14, Vitals.UNKNOWN_CPU, Optional.of(Impairment.CUT_OFF), Optional.of(HandoverReason.SLOW));
+
+    @Test
+    void probeArrivesWholeAndBeforeTheNextRequest() {
+        try (FakePeer peer = new FakePeer("n2", ack -> ack.toBuilder().setHelloAck(ack.getHelloAck().toBuilder().setAcceptsProbes(true)).build())) {
+            Probe probe = firstFrameAfterAProbeAndARequest(peer).getProbe();
+
+            assertThat(probe.getSentAtNanos()).isEqualTo(42);
+            assertThat(ProbeCodec.decode(probe)).isEqualTo(VITALS);
+        }
+    }
+
+    @Test
+    void anEarlierReleaseGetsNoProbe() {
+        try (FakePeer peer = FakePeer.sound("n2")) {
+            assertThat(firstFrameAfterAProbeAndARequest(peer).getBodyCase()).isEqualTo(Frame.BodyCase.VOTE_REQUEST);
+        }
+    }
+
+    @Test
+    void unknownImpairmentStillCountsAndOddNumbersAreClamped() {
+        Vitals vitals = ProbeCodec.decode(Probe.newBuilder().setImpairment("NEWER").setPriority(1000).setUnansweredNanos(-1).build());
+
+        assertThat(vitals.impairment()).contains(Impairment.DECLARED);
+        assertThat(vitals.priority()).isEqualTo(HandoverSettings.MAX_PRIORITY);
+        assertThat(vitals.unansweredNanos()).isZero();
+    }
+
+    private static Frame firstFrameAfterAProbeAndARequest(FakePeer peer) {
+        try (TestNode node = TestNode.start("n1")) {
+            node.dial(peer.member());
+            await().until(() -> node.isConnectedTo("n2"));
+            FakePeer.Stream stream = peer.stream(CONTROL, 1).read(1);
+            node.transport.probe(PEER, 42, VITALS);
+            node.transport.send(PEER, Lane.CONTROL, 1, Messages.voteRequest(PEER));
+            await().until(() -> !stream.received.isEmpty());
+            return stream.received.getFirst();
+        }
+    }
+}
