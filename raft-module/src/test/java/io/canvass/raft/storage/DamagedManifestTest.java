@@ -114,10 +114,13 @@ class DamagedManifestTest {
     @Test
     void aLostEndNeverLosesAVote() throws Exception {
         HardState vote = new HardState(5, ReplicaKey.ofNode("b"), ReplicaKey.NONE);
-        try (RocksRaftStore store = Stores.open(parent.resolve("raft"))) {
+        // In an older store, a compaction would delete files, and RocksDB would notice their absence.
+        Path fresh = parent.resolve("fresh");
+        database = fresh.resolve(DataDirectory.DATABASE);
+        try (RocksRaftStore store = Stores.open(fresh)) {
             store.write(List.of(Stores.append(vote)));
         }
-        Stores.open(parent.resolve("raft")).close();
+        Stores.open(fresh).close();
         String name = Files.readString(database.resolve("CURRENT")).strip();
         byte[] whole = Files.readAllBytes(database.resolve(name));
         WalBlock records = new WalBlock(whole);
