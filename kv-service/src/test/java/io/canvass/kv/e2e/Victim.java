@@ -163,7 +163,7 @@ record Victim(ZonedCluster cluster, NamespacedNode node) {
     }
 
     boolean hasReceivedASnapshot() {
-        return node.metric("kv_raft_snapshots_total{direction=\"received\",outcome=\"installed\"}") > 0;
+        return node.metric("kv_raft_snapshots_total{direction=\"taken\",outcome=\"installed\"}") > 0;
     }
 
     String memberPath() {
