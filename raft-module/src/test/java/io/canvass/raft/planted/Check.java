@@ -71,11 +71,19 @@ record Check(
             "io.canvass.raft.simulation.ProgressRuns",
             fault -> List.of("310"));
 
+    /** Simulates the service's forwarding of writes. */
+    static final Check FORWARDING = new Check(
+            "runs of forwarding",
+            "forwarding",
+            Set.of("replica"),
+            "io.canvass.kv.replica.ForwardingRuns",
+            fault -> List.of("1000"));
+
     /** All checks, in the order of the table's columns. A new kind of check needs a runner class and an entry here. */
     static final List<Check> ALL = List.of(UNIT_TESTS, SCRIPTS, SIMULATOR, EXPLORATION);
 
     static Check named(String word) {
-        return Stream.concat(ALL.stream(), Stream.of(PROGRESS, RUNS))
+        return Stream.concat(ALL.stream(), Stream.of(PROGRESS, FORWARDING, RUNS))
                 .filter(check -> check.word().equals(word))
                 .findFirst()
                 .orElseThrow(() -> new PlantedFaultException("'" + word + "' is not a known check"));
