@@ -4,9 +4,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
-import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -43,28 +44,47 @@ class FullDiskIT {
     }
 
     @Test
-    void aLeaderRefusesWritesWhileDiskSpaceIsLowAndRecovers() {
-        await("a stable leader").atMost(Duration.ofMinutes(3)).until(() -> {
-            LocalNode leader = cluster.awaitLeader();
-            long epoch = leader.health().epoch();
-            assertThat(put(leader, "before").isSuccess()).isTrue();
-            Path filler = Mounts.fill(data(leader), LOW_BYTES);
-            try {
-                assertRefusesWhatGrows(leader);
-            } catch (AssertionError | ConditionTimeoutException e) {
-                // The check applies only if the node with low disk space is still the leader.
-                if (leader.health().epoch() == epoch) {
-                    throw e;
-                }
-                Files.delete(filler);
-                return false;
-            }
+    void aLeaderWithLowDiskSpaceHandsOverAndFailsNoForwardedWrite() throws IOException {
+        LocalNode leader = cluster.awaitLeader();
+        LocalNode other = cluster.others(leader).findFirst().orElseThrow();
+        // A counter waits until the versions of all members are recorded, which tags need too.
+        await("recorded versions").atMost(SOON).until(() -> other.http().post(other.url() + "/v1/counters/n?add=1").isSuccess());
+        Path filler = Mounts.fill(data(leader), LOW_BYTES);
+        try {
+            await("another leader").atMost(SOON).until(() -> {
+                Http.Reply reply = put(other, "grows");
+                assertThat(reply.isSuccess()).as(reply.body()).isTrue();
+                return !cluster.awaitLeader().equals(leader);
+            });
+        } finally {
             Files.delete(filler);
-            LocalNode other = cluster.others(leader).findFirst().orElseThrow();
-            await("writes again").atMost(SOON).until(() -> put(other, "grows").isSuccess());
-            await("the end of the alarm").atMost(SOON).until(() -> !leader.health().text().contains("DISK_LOW"));
-            return true;
-        });
+        }
+        awaitSpace();
+    }
+
+    @Test
+    void aClusterRefusesWritesWhileAllDisksAreLowAndRecovers() throws IOException {
+        assertThat(put(cluster.awaitLeader(), "before").isSuccess()).isTrue();
+        List<Path> fillers = new ArrayList<>();
+        try {
+            for (LocalNode node : Stream.concat(cluster.others(cluster.awaitLeader()), cluster.nodes().stream()).distinct().toList()) {
+                fillers.add(Mounts.fill(data(node), LOW_BYTES));
+                await("a low disk").atMost(SOON).until(() -> node.health().text().contains("DISK_LOW"));
+            }
+            assertRefusesWhatGrows(cluster.awaitLeader());
+        } finally {
+            for (Path filler : fillers) {
+                Files.delete(filler);
+            }
+        }
+        awaitSpace();
+    }
+
+    private void awaitSpace() {
+        for (LocalNode node : cluster.nodes()) {
+            await("the end of the alarm").atMost(SOON).until(() -> !node.health().text().contains("DISK_LOW"));
+            await("writes again").atMost(SOON).until(() -> put(node, "grows").isSuccess());
+        }
     }
 
     private void assertRefusesWhatGrows(LocalNode leader) {
