@@ -138,7 +138,7 @@ final class LeaseExpirer implements AutoCloseable {
         if (epoch == 0) {
             return 0;
         }
-        long stalled = Math.max(current.stalledFor().toNanos(), times.longestLookupNanos(now));
+        long stalled = Math.max(current.stalledFor().toNanos(), untilHandover(times.longestLookupNanos(now)));
         return Math.max(stalled, Math.max(untilHandover(current.unreachedFor().toNanos()), untilHandover(now - hadSpaceNanos)));
     }
 

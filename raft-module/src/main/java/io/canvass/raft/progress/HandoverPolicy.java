@@ -60,6 +60,15 @@ public final class HandoverPolicy {
         predecessor = new Predecessor(formerLeader, itsVitals.starts(), electedNanos);
     }
 
+    /** The priority to report. Some faults show only on a leader, so a replica that has failed as one must not ask to lead again soon. */
+    public int priority(HandoverSettings settings, long now) {
+        boolean distrusted = attempts.entrySet().stream()
+                .filter(entry -> entry.getKey() != HandoverReason.PRIORITY)
+                .map(Map.Entry::getValue)
+                .anyMatch(failures -> now - failures.lastNanos() < timing.distrustNanos() << (failures.count() - 1));
+        return distrusted ? 0 : settings.priority();
+    }
+
     /** Call this on the leader once per {@link Timing#intervalNanos}. The caller must carry out the decision. */
     public Optional<Decision> review(Vitals own, Voters voters, long commitIndex, HandoverSettings settings, long now) {
         commits.add(commitIndex, now);

@@ -12,7 +12,7 @@ public enum Impairment {
     UNREACHABLE,
     /** It follows a leader that does not answer its calls. */
     CUT_OFF,
-    /** It receives none of the entries that others have committed. It may be receiving a snapshot. */
+    /** It has not applied what others applied ten election timeouts ago. It may be receiving a snapshot. */
     BEHIND,
     /** Its application has declared that it cannot store more, as on a nearly full disk. */
     DECLARED

@@ -12,6 +12,7 @@ final class Samples {
 
     private final Deque<Sample> samples = new ArrayDeque<>();
     private final long windowNanos;
+    private long expired;
 
     Samples(long windowNanos) {
         this.windowNanos = windowNanos;
@@ -41,6 +42,12 @@ final class Samples {
         return samples.getFirst().value();
     }
 
+    /** The last value that is older than the window, or 0. */
+    long beforeWindow(long now) {
+        expire(now);
+        return expired;
+    }
+
     /** How fast the value has grown, per thousand nanoseconds. Call this right after {@link #add}. */
     long growthPermille(long now) {
         long growth = samples.getLast().value() - oldest(now);
@@ -49,7 +56,7 @@ final class Samples {
 
     private void expire(long now) {
         while (!samples.isEmpty() && now - samples.getFirst().atNanos() > windowNanos) {
-            samples.removeFirst();
+            expired = samples.removeFirst().value();
         }
     }
 }

@@ -40,6 +40,7 @@ public final class SelfCheck {
     private final Samples syncs;
     private final Samples batches;
     private final Samples cpu;
+    private final Samples appliedByOthers;
     private final Stall applying = new Stall();
     private final Stall logTrails = new Stall();
     private final Stall stateTrails = new Stall();
@@ -53,6 +54,7 @@ public final class SelfCheck {
         this.syncs = new Samples(timing.windowNanos());
         this.batches = new Samples(timing.windowNanos());
         this.cpu = new Samples(timing.windowNanos());
+        this.appliedByOthers = new Samples(timing.behindNanos());
     }
 
     /** Call this once per {@link Timing#intervalNanos}. */
@@ -72,12 +74,15 @@ public final class SelfCheck {
     private Optional<Impairment> impairment(CoreStatus core, Vitals.Stage log, Vitals.Stage state, long unanswered, Voters voters, long now) {
         boolean leads = core.role() == RoleName.LEADER;
         long logTrailed = logTrails.observe(log.index(), furthest(voters, Vitals::log), now);
-        long stateTrailed = stateTrails.observe(state.index(), furthest(voters, Vitals::state), now);
+        long furthestApplied = furthest(voters, Vitals::state);
+        long stateTrailed = stateTrails.observe(state.index(), furthestApplied, now);
+        appliedByOthers.add(furthestApplied, now);
+        long overdueIndex = appliedByOthers.beforeWindow(now);
         long uncommitted = committing.observe(replicated(core), leads && couldStore(core, voters) ? core.end().index() : 0, now);
         long complaints = voters.count(voter -> voter.unansweredNanos() >= timing.stuckNanos());
-        if (isStuck(log, logTrailed)) {
+        if (isStuck(log, logTrailed, timing.logStuckNanos())) {
             return Optional.of(Impairment.LOG_STALLED);
-        } else if (isStuck(state, stateTrailed)) {
+        } else if (isStuck(state, stateTrailed, timing.stuckNanos())) {
             return Optional.of(Impairment.APPLY_STALLED);
         } else if (uncommitted >= timing.stuckNanos()) {
             return Optional.of(Impairment.COMMIT_STALLED);
@@ -86,7 +91,7 @@ public final class SelfCheck {
         } else if (unanswered >= 2 * timing.stuckNanos()) {
             // If the fault were the leader's, it would have handed over by now.
             return Optional.of(Impairment.CUT_OFF);
-        } else if (!leads && log.stalledNanos() == 0 && Math.min(logTrailed, stateTrailed) >= 2 * timing.stuckNanos()) {
+        } else if (!leads && state.index() < overdueIndex) {
             return Optional.of(Impairment.BEHIND);
         }
         return Optional.empty();
@@ -99,8 +104,9 @@ public final class SelfCheck {
         return measured.declared() ? Optional.of(Impairment.DECLARED) : Optional.empty();
     }
 
-    private boolean isStuck(Vitals.Stage stage, long trailedNanos) {
-        return Math.min(stage.stalledNanos(), trailedNanos) >= timing.stuckNanos() || stage.stalledNanos() >= timing.stuckAloneNanos();
+    private boolean isStuck(Vitals.Stage stage, long trailedNanos, long limitNanos) {
+        return Math.min(stage.stalledNanos(), trailedNanos) >= limitNanos
+                || stage.stalledNanos() >= Math.max(limitNanos, timing.stuckAloneNanos());
     }
 
     /** A voter that is stalled itself does not count. It may be ahead only because its batch began at another entry. */

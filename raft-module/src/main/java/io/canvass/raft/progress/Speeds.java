@@ -35,20 +35,20 @@ record Speeds(String leader, Map<String, Vitals> voters, int majority) {
 
     /** Load raises the medians, and would follow the leadership. They therefore count only for a voter that is not the busier one. */
     boolean isSlower(String one, String other, Margin margin) {
-        return margin.separates(commitNanos(one, Latency::floorNanos), commitNanos(other, Latency::floorNanos))
+        return margin.separates(writeNanos(one, Latency::floorNanos), writeNanos(other, Latency::floorNanos))
                 || (!isBusier(of(one), of(other)) && margin.separates(medianNanos(one), medianNanos(other)));
     }
 
     long medianNanos(String voter) {
-        return commitNanos(voter, Latency::medianNanos) + of(voter).state().latency().or(of(leader).state().latency()).medianNanos();
+        return writeNanos(voter, Latency::medianNanos);
     }
 
     private static boolean isBusier(Vitals one, Vitals other) {
         return one.cpuPermille() == Vitals.UNKNOWN_CPU || one.cpuPermille() > Math.max(IDLE_CPU_PERMILLE, other.cpuPermille());
     }
 
-    /** A write waits for the leader's own sync, and for the fastest followers that complete a majority. */
-    private long commitNanos(String voter, ToLongFunction<Latency> statistic) {
+    /** A write waits for the leader's own sync, and for the fastest followers that complete a majority. It is then applied. */
+    private long writeNanos(String voter, ToLongFunction<Latency> statistic) {
         long followers = voters.keySet().stream()
                 .filter(peer -> of(voter).roundTrips().containsKey(peer))
                 .mapToLong(peer -> roundTripNanos(voter, peer, statistic) + syncNanos(peer, statistic))
@@ -56,7 +56,8 @@ record Speeds(String leader, Map<String, Vitals> voters, int majority) {
                 .limit(majority - 1L)
                 .max()
                 .orElse(0);
-        return Math.max(syncNanos(voter, statistic), followers);
+        return Math.max(syncNanos(voter, statistic), followers)
+                + statistic.applyAsLong(of(voter).state().latency().or(of(leader).state().latency()));
     }
 
     /** A throttled process sends its own probes only while it runs, so the other end sees more of its delay. */

@@ -1,7 +1,7 @@
 package io.canvass.raft.progress;
 
-/** The times of the rules, derived from the election timeout. */
-public record Timing(long timeoutNanos) {
+/** The times of the rules, derived from the election timeout and the limit for one sync. */
+public record Timing(long timeoutNanos, long diskStallNanos) {
     private static final long SECOND_NANOS = 1_000_000_000;
 
     /** The time between two checks. The odd fraction keeps probes out of step with heartbeats and CPU quotas. */
@@ -12,6 +12,16 @@ public record Timing(long timeoutNanos) {
     /** A replica is stuck after this time without the progress that others make. */
     long stuckNanos() {
         return 3 * timeoutNanos;
+    }
+
+    /** The same for the log. An operator who has raised the limit for a sync above the usual five seconds expects such pauses. */
+    long logStuckNanos() {
+        return diskStallNanos > seconds(5) ? diskStallNanos : stuckNanos();
+    }
+
+    /** A replica is behind if it has not applied what another had applied this long ago. */
+    long behindNanos() {
+        return 10 * timeoutNanos;
     }
 
     /** A replica is stuck after this time without progress, even if no other does better. */
@@ -31,6 +41,11 @@ public record Timing(long timeoutNanos) {
 
     /** An operator's transfer stands this long against speed and priority. */
     long operatorNanos() {
+        return seconds(300);
+    }
+
+    /** A replica that has failed as leader claims no priority for this time, which doubles with each failure. */
+    long distrustNanos() {
         return seconds(300);
     }
 

@@ -12,7 +12,6 @@ import java.util.function.LongSupplier;
 
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.CoreStatus;
-import io.canvass.raft.core.RaftConfig;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.core.ResignReason;
 import io.canvass.raft.core.RoleName;
@@ -65,9 +64,9 @@ final class ProgressWatch implements RaftListener {
     private @Nullable Attempt attempt;
 
     /** @param clock the core's clock */
-    ProgressWatch(RaftConfig config, long starts, Transport transport, LongSupplier clock) {
-        this.self = config.self();
-        this.timing = new Timing(config.electionTimeoutNanos());
+    ProgressWatch(RaftNodeConfig config, long starts, Transport transport, LongSupplier clock) {
+        this.self = config.raft().self();
+        this.timing = new Timing(config.raft().electionTimeoutNanos(), config.diskStallLimit().toNanos());
         this.transport = transport;
         this.clock = clock;
         this.peers = new PeerVitals(timing);
@@ -93,7 +92,7 @@ final class ProgressWatch implements RaftListener {
         SelfCheck.Measurements measured = new SelfCheck.Measurements(appliedIndex, writeStalledNanos, syncNanos.getAndSet(0),
                 applyNanos.getAndSet(0), signs.unansweredFor().toNanos(), signs.stateStalledFor().toNanos(), signs.cpuNanos(),
                 signs.isUnfit());
-        Vitals vitals = selfCheck.check(core, measured, voters, settings.priority(), now);
+        Vitals vitals = selfCheck.check(core, measured, voters, policy.priority(settings, now), now);
         if (!vitals.impairment().equals(impairment())) {
             vitals.impairment().ifPresentOrElse(
                     found -> LOG.warn("This replica is impaired: {}", found), () -> LOG.info("This replica makes progress again"));

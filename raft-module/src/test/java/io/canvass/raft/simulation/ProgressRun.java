@@ -1,5 +1,6 @@
 package io.canvass.raft.simulation;
 
+import io.canvass.raft.core.Lane;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -27,6 +28,10 @@ final class ProgressRun {
         TRANSFER_WITHOUT_A_TARGET,
         PREFERRED_VOTER,
         PREFERRED_VOTER_IS_FAULTY,
+        PREFERRED_VOTER_FAILS_AS_LEADER,
+        BUSY_LEADER_APPLIES_SLOWLY,
+        FOLLOWER_FALLS_BEHIND,
+        RAISED_DISK_STALL_LIMIT,
         OPERATOR_OVERRULES_PRIORITY
     }
 
@@ -129,6 +134,10 @@ final class ProgressRun {
                 follower.raft().use(PREFERRED);
                 onFollower(PartialFault.values()[random.nextInt(PartialFault.values().length)]);
             }
+            case PREFERRED_VOTER_FAILS_AS_LEADER -> preferredVoterFailsAsLeader();
+            case BUSY_LEADER_APPLIES_SLOWLY -> busyLeaderAppliesSlowly();
+            case FOLLOWER_FALLS_BEHIND -> followerFallsBehind();
+            case RAISED_DISK_STALL_LIMIT -> raisedDiskStallLimit();
             case OPERATOR_OVERRULES_PRIORITY -> operatorOverrulesPriority();
         }
     }
@@ -160,12 +169,15 @@ final class ProgressRun {
         }
     }
 
-    /** The leader is slow, and is slow again when its priority has brought it back. Its second handover must wait longer. */
+    /** The leader is slow, and is slow again when it leads the next time. Its second handover must wait longer. */
     private void slownessFollowsTheLeader() {
-        leader.raft().use(PREFERRED);
         simulation.links().delay(leader, () -> leader.leads() ? T / 50 : 0);
-        cluster.requireHandover(15 * T);
-        require(cluster.requireHandover(15 * T) == leader, "LeadershipFollowsPriority", "another voter took over");
+        SimulatedReplica second = cluster.requireHandover(15 * T);
+        simulation.runFor(2 * T);
+        simulation.clients().handOver(second, leader.key(), T);
+        cluster.requireHandover(T);
+        second.crash();
+        second.start();
         cluster.requireCalm(19 * T, List.of(leader));
         cluster.requireHandover(3 * T);
     }
@@ -179,6 +191,37 @@ final class ProgressRun {
         follower.crash();
         simulation.runFor(4 * T);
         cluster.requireService(cluster.others(follower));
+    }
+
+    private void preferredVoterFailsAsLeader() {
+        leader.raft().use(PREFERRED);
+        simulation.links().silence(link -> link.dialler() == leader && link.lane() == Lane.DATA);
+        cluster.requireHandover(6 * T);
+        cluster.requireCalm(15 * T, cluster.others(leader));
+    }
+
+    private void busyLeaderAppliesSlowly() {
+        leader.application().useAWholeCore();
+        leader.application().applyOneEntryIn(T / 5);
+        cluster.requireHandover(15 * T);
+    }
+
+    private void followerFallsBehind() {
+        follower.application().applyOneEntryIn(2 * T);
+        cluster.requireCalm(16 * T, cluster.others(follower));
+        require(follower.raft().impairment().isPresent(), "HealthIsTrue", "a follower that is far behind reports nothing");
+    }
+
+    private void raisedDiskStallLimit() {
+        simulation.diskStallLimit(8 * T);
+        follower.crash();
+        follower.start();
+        simulation.runFor(2 * T);
+        simulation.clients().handOver(leader, follower.key(), T);
+        cluster.requireHandover(T);
+        strike(PartialFault.LOG_HANGS, follower);
+        cluster.requireCalm(7 * T, simulation.replicas());
+        cluster.requireHandover(3 * T);
     }
 
     private void operatorOverrulesPriority() {

@@ -14,6 +14,7 @@ final class SimulatedApplication implements ApplicationVitals {
     private long cutOffNanos = NEVER;
     private long readsHangNanos = NEVER;
     private long cpuPermille = 100;
+    private long entryNanos;
 
     SimulatedApplication(Simulation simulation) {
         this.simulation = simulation;
@@ -34,6 +35,15 @@ final class SimulatedApplication implements ApplicationVitals {
 
     void useAWholeCore() {
         cpuPermille = 1000;
+    }
+
+    void applyOneEntryIn(long nanos) {
+        entryNanos = nanos;
+    }
+
+    /** The extra time for each applied entry. */
+    long entryNanos() {
+        return entryNanos;
     }
 
     void repair() {

@@ -65,9 +65,11 @@ final class SimulatedMachine implements StateMachine<Machine.Answer> {
     @Override
     public List<Machine.Answer> apply(List<Entry> entries, LongPredicate awaited) {
         long slowest = simulation.options().pace().slowestApplyNanos();
-        long done = simulation.now() + (slowest == 0 ? 0 : 1 + random.nextLong(slowest));
+        long entryNanos = replica.application().entryNanos();
+        long done = simulation.now() + entryNanos + (slowest == 0 ? 0 : 1 + random.nextLong(slowest));
         process.busyUntil(() -> Math.max(done, replica.appliesNothingUntil()));
-        int count = slowest == 0 ? entries.size() : 1 + random.nextInt(entries.size());
+        int most = entryNanos > 0 ? 1 : entries.size();
+        int count = slowest == 0 ? most : 1 + random.nextInt(most);
         return simulation.judged(() -> {
             List<Entry> batch = entries.subList(0, count);
             List<Machine.Answer> answers = machine.apply(batch, replica.clock());
