@@ -69,9 +69,9 @@ public final class SoleSurvivor {
      */
     public Findings look() {
         Path raft = DataPaths.raft(dataDir);
-        return new Findings(
-                damagedEnd == DamagedEnd.DROP ? OfflineRaftStore.lookBeforeDamagedEnd(raft) : OfflineRaftStore.look(raft),
-                StateCopies.look(DataPaths.state(dataDir)));
+        OfflineRaftStore.Contents log = damagedEnd == DamagedEnd.DROP ? OfflineRaftStore.lookBeforeDamagedEnd(raft) : OfflineRaftStore.look(raft);
+        StateCopies.dropTornEnd(DataPaths.state(dataDir), log.logBegin().index());
+        return new Findings(log, StateCopies.look(DataPaths.state(dataDir)));
     }
 
     /**

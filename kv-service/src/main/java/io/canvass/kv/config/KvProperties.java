@@ -247,7 +247,8 @@ public record KvProperties(
      *     index separately. Under steady load, a follower that the majority does not need waits up to five times as long for
      *     entries
      * @param diskStallLimit How long one sync of the log may take before the leader resigns. The leader stays if the other
-     *     voters report that their disks are about as slow
+     *     voters report that their disks are about as slow. Up to the default, it hands over to a healthy voter after three
+     *     election timeouts
      * @param priority This node's priority as leader. A leader hands over to a voter with a higher priority that has been
      *     healthy and current for ten seconds
      * @param handOverWhenSlow Whether a leader hands over to a voter that would have been several times faster for ten

@@ -25,7 +25,7 @@ public final class Impairments {
             case COMMIT_STALLED -> " leads, but cannot commit entries";
             case UNREACHABLE -> " leads, but the other voters cannot call it";
             case CUT_OFF -> " gets no answers from its leader";
-            case BEHIND -> " receives no entries, or is waiting for a snapshot";
+            case BEHIND -> " is far behind the other voters";
             case DECLARED -> " cannot store more data";
         };
     }

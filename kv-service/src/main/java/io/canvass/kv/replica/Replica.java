@@ -1,5 +1,6 @@
 package io.canvass.kv.replica;
 
+import io.canvass.kv.store.StateCopies;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -100,8 +101,9 @@ public final class Replica implements RaftAccess, PeerAccess {
         Map<String, String> peers = addresses(plan);
         peers.remove(plan.nodeId());
         hooks.forEach(hook -> hook.beforeOpen(formation, peers));
-        RaftStore raftStore = RocksRaftStore.open(properties.raftDirectory(), formation);
+        RocksRaftStore raftStore = RocksRaftStore.open(properties.raftDirectory(), formation);
         try {
+            StateCopies.dropTornEnd(properties.stateDirectory(), raftStore.baseIndex());
             KvStore store = KvStore.open(properties.stateDirectory(), limits);
             try {
                 hooks.forEach(hook -> hook.beforeApply(store));

@@ -66,14 +66,23 @@ final class Database implements AutoCloseable {
 
     /** Opens a fully initialised store in any supported format. An append to its manifest that a power cut tore is dropped. */
     static Database open(Path directory, RocksDbOptions rocksOptions) {
+        dropTornEnd(directory, rocksOptions, 0);
+        return openCopy(directory, rocksOptions);
+    }
+
+    /** @param durableIndex the store is known to have been flushed up to here, so an end that it needs for that is not torn */
+    static void dropTornEnd(Path directory, RocksDbOptions rocksOptions, long durableIndex) {
         dropTornEnd(directory, () -> {
             try (Database remaining = openReadOnly(directory, rocksOptions)) {
                 RocksFiles.requireTables(remaining.rocks);
+                if (remaining.state(remaining.latest()).appliedIndex() < durableIndex) {
+                    throw new DamagedStateException("The state store in " + directory + " cannot be opened: its MANIFEST has lost"
+                            + " records that were synced. Nothing was changed." + StoreException.REMEDY);
+                }
             } catch (RocksDBException e) {
                 throw cannotOpen(directory, e);
             }
         });
-        return openCopy(directory, rocksOptions);
     }
 
     /** Like {@link #open}, for a copy that was synced as a whole, and so cannot be torn. */

@@ -106,6 +106,22 @@ public final class StateCopies {
     }
 
     /**
+     * Drops what a power cut tore from a stopped node's store, if there is a store. Call this before opening it. Opening alone
+     * could take damage for a torn end, and would then delete the only copy of compacted entries.
+     *
+     * @param logBase the index up to which the log is compacted
+     * @throws StoreException if the store would no longer reach that index; nothing is changed
+     */
+    public static void dropTornEnd(Path stateDirectory, long logBase) {
+        if (Files.isDirectory(stateDirectory)) {
+            try (RocksDbOptions rocksOptions = new RocksDbOptions(StoreLimits.DEFAULT)) {
+                new StateDirectories(stateDirectory, StateDirectories.Trace.NONE).active()
+                        .ifPresent(active -> Database.dropTornEnd(active, rocksOptions, logBase));
+            }
+        }
+    }
+
+    /**
      * Reads the state row of a stopped node's store.
      *
      * @param stateDirectory the directory passed to {@link KvStore#open(Path)}

@@ -1,5 +1,7 @@
 package io.canvass.kv.tools;
 
+import io.canvass.raft.core.LogPosition;
+import io.canvass.raft.core.LogBase;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -75,6 +77,28 @@ class BrokenFilesTest {
 
         assertThatThrownBy(this::keysAfterStart).hasMessageContainingAll(".sst", "kvctl heal");
         assertThat(manifest).hasBinaryContent(torn);
+    }
+
+    @Test
+    void aManifestThatHasLostTheFlushOfCompactedEntriesIsRefusedUnchanged() throws IOException {
+        writeThreeKeys(2);
+        int beforeFlush;
+        try (RaftStore log = RocksRaftStore.open(DataPaths.raft(data), Formation.existing("n1", Optional.empty()));
+                KvStore store = KvStore.open(DataPaths.state(data))) {
+            beforeFlush = Math.toIntExact(Files.size(newest(STATE, "MANIFEST-*")));
+            store.apply(log.read(3, 4, Integer.MAX_VALUE));
+            LogBase base = new LogBase(new LogPosition(Copies.EPOCH, store.flush()), log.bootstrap());
+            log.write(List.of(new Effect.Persist(Token.NOTHING, log.recovered(4).hardState(), new Effect.LogWrite(0, List.of(), base))));
+        }
+        Path manifest = newest(STATE, "MANIFEST-*");
+        Path table = newest(STATE, "*.sst");
+        byte[] damaged = Files.readAllBytes(manifest);
+        Arrays.fill(damaged, beforeFlush, damaged.length, (byte) 0);
+        Files.write(manifest, damaged);
+
+        assertThat(kvctl(ExitStatus.REFUSED, "recover")).contains("has lost records that were synced");
+        assertThat(manifest).hasBinaryContent(damaged);
+        assertThat(table).exists();
     }
 
     /** A compaction can delete a file just after a tool has read the manifest. */

@@ -218,6 +218,11 @@ public final class RocksRaftStore implements RaftStore {
         return joined || lastIndex > StoreFormatter.FIRST_INDEX;
     }
 
+    /** The index up to which the log is compacted. */
+    public long baseIndex() {
+        return changing(() -> writer.shape().base().index());
+    }
+
     @Override
     public StoredState recovered(long appliedIndex) {
         return changing(() -> recovery.recovered(appliedIndex));
