@@ -1,6 +1,5 @@
 package io.canvass.kv.replica;
 
-import io.canvass.kv.store.StateCopies;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +19,7 @@ import io.canvass.kv.config.InvalidSettingException;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.config.RaftSettings;
 import io.canvass.kv.store.KvStore;
+import io.canvass.kv.store.StateCopies;
 import io.canvass.kv.store.StoreLimits;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.raft.core.Bytes;

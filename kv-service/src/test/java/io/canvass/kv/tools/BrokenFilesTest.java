@@ -1,7 +1,5 @@
 package io.canvass.kv.tools;
 
-import io.canvass.raft.core.LogPosition;
-import io.canvass.raft.core.LogBase;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -22,6 +20,8 @@ import io.canvass.kv.config.DataPaths;
 import io.canvass.kv.store.KvStore;
 import io.canvass.raft.core.Effect;
 import io.canvass.raft.core.HardState;
+import io.canvass.raft.core.LogBase;
+import io.canvass.raft.core.LogPosition;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.core.Token;
 import io.canvass.raft.storage.Formation;

@@ -1,9 +1,9 @@
 package io.canvass.raft.simulation;
 
-import io.canvass.raft.core.Lane;
 import java.util.List;
 import java.util.SplittableRandom;
 
+import io.canvass.raft.core.Lane;
 import io.canvass.raft.core.Message;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.progress.HandoverSettings;
