@@ -16,7 +16,6 @@ final class ForwardReaders implements Executor {
             Executors.newFixedThreadPool(4, Thread.ofPlatform().name("kv-forwarded-", 1).daemon(true).factory());
 
     private final Map<Thread, Long> startedNanos = new ConcurrentHashMap<>();
-    private volatile long finishedNanos = System.nanoTime();
 
     @Override
     public void execute(Runnable read) {
@@ -25,16 +24,14 @@ final class ForwardReaders implements Executor {
             try {
                 read.run();
             } finally {
-                finishedNanos = System.nanoTime();
                 startedNanos.remove(Thread.currentThread());
             }
         });
     }
 
-    /** How long a read has been running while none has finished. */
-    Duration stalledFor() {
+    /** The age of the oldest running read; zero if there is none. */
+    Duration oldest() {
         long now = System.nanoTime();
-        long oldest = startedNanos.values().stream().mapToLong(started -> now - started).reduce(0, Math::max);
-        return Duration.ofNanos(Math.clamp(now - finishedNanos, 0, oldest));
+        return Duration.ofNanos(startedNanos.values().stream().mapToLong(started -> now - started).reduce(0, Math::max));
     }
 }

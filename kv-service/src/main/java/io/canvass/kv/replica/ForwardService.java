@@ -53,11 +53,11 @@ public final class ForwardService extends ForwardGrpc.ForwardImplBase {
     }
 
     /**
-     * How long a forwarded write has been reading the store while no such read has finished. Such a write is not in the
+     * The age of the oldest store read that a forwarded write is waiting for; zero if there is none. Such a write is not in the
      * log yet, so the replica cannot see that it hangs. Cheap and thread-safe.
      */
     public Duration stalledFor() {
-        return readers.stalledFor();
+        return readers.oldest();
     }
 
     @Override

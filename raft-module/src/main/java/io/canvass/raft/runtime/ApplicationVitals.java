@@ -18,7 +18,7 @@ public interface ApplicationVitals {
         return Duration.ZERO;
     }
 
-    /** How long the reads of the state that a leader makes for its followers have been waiting, without any being finished. */
+    /** The age of the oldest running read of the state that a follower's command waits for. */
     default Duration stateStalledFor() {
         return Duration.ZERO;
     }
