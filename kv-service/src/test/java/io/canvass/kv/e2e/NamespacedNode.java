@@ -83,6 +83,7 @@ final class NamespacedNode {
                         .collect(Collectors.joining(","))));
         node.environment().putAll(environment);
         try {
+            Files.createDirectories(folder());
             pipeline = ProcessBuilder.startPipeline(
                     List.of(node, new ProcessBuilder("cat").redirectOutput(ProcessBuilder.Redirect.appendTo(Path.of(id + ".log").toFile()))));
         } catch (IOException e) {
