@@ -88,7 +88,7 @@ final class Faults {
         simulation.replica(own.nextInt(simulation.options().servers())).ask(node -> node.use(new HandoverSettings(1, true)));
         simulation.agenda().in(own.nextLong(simulation.options().faultyNanos() / 2), () -> {
             SimulatedReplica victim = Objects.requireNonNullElse(simulation.leader(), simulation.replica(0));
-            PartialFault fault = PartialFault.values()[own.nextInt(PartialFault.values().length)];
+            PartialFault fault = PartialFault.draw(own);
             victim.trace("! " + fault);
             fault.strike(simulation, victim, own);
             simulation.tally().count(Tally.Count.PARTIAL_FAULT);

@@ -1,5 +1,6 @@
 package io.canvass.raft.simulation;
 
+import java.util.List;
 import java.util.random.RandomGenerator;
 
 import io.canvass.raft.core.Lane;
@@ -18,6 +19,8 @@ enum PartialFault {
     SLOW_LINKS(Cause.LEADER_SLOW, 15),
     STARVED(Cause.LEADER_SLOW, 15);
 
+    static final List<PartialFault> ALL = List.of(values());
+
     private static final long T = RunOptions.TIMEOUT_NANOS;
 
     /** What a leader with this fault must report. */
@@ -29,6 +32,10 @@ enum PartialFault {
     PartialFault(Cause cause, int timeouts) {
         this.cause = cause;
         this.timeouts = timeouts;
+    }
+
+    static PartialFault draw(RandomGenerator random) {
+        return ALL.get(random.nextInt(ALL.size()));
     }
 
     void strike(Simulation simulation, SimulatedReplica victim, RandomGenerator random) {

@@ -73,14 +73,14 @@ final class ProgressRun {
 
     private void play(long seed) {
         int kind = Math.floorMod(seed, KINDS);
-        PartialFault[] faults = PartialFault.values();
+        List<PartialFault> faults = PartialFault.ALL;
         try {
-            if (kind < faults.length) {
-                onLeader(faults[kind]);
-            } else if (kind < 2 * faults.length) {
-                onFollower(faults[kind - faults.length]);
+            if (kind < faults.size()) {
+                onLeader(faults.get(kind));
+            } else if (kind < 2 * faults.size()) {
+                onFollower(faults.get(kind - faults.size()));
             } else {
-                play(Situation.values()[kind - 2 * faults.length]);
+                play(List.of(Situation.values()).get(kind - 2 * faults.size()));
             }
             simulation.clients().requireKept();
         } finally {
@@ -132,7 +132,7 @@ final class ProgressRun {
             case PREFERRED_VOTER -> preferredVoter();
             case PREFERRED_VOTER_IS_FAULTY -> {
                 follower.raft().use(PREFERRED);
-                onFollower(PartialFault.values()[random.nextInt(PartialFault.values().length)]);
+                onFollower(PartialFault.draw(random));
             }
             case PREFERRED_VOTER_FAILS_AS_LEADER -> preferredVoterFailsAsLeader();
             case BUSY_LEADER_APPLIES_SLOWLY -> busyLeaderAppliesSlowly();
