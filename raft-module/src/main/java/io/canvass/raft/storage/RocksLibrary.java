@@ -6,7 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
+import org.rocksdb.Env;
 import org.rocksdb.NativeLibraryLoader;
+import org.rocksdb.Priority;
 import org.rocksdb.RocksDB;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,6 +22,12 @@ public final class RocksLibrary {
      * If this variable is set, RocksDB unpacks the library there under a fixed name, and this class leaves it in place.
      */
     private static final String OWN_DIRECTORY = "ROCKSDB_SHAREDLIB_DIR";
+
+    /**
+     * The log and the state each run one flush and one compaction at a time, on pools that the whole process shares. With one
+     * thread per pool, the log's work would wait behind a long compaction of the state, until RocksDB throttles the log's writes.
+     */
+    private static final int DATABASES = 2;
 
     private static final Logger LOG = LoggerFactory.getLogger(RocksLibrary.class);
 
@@ -38,6 +46,7 @@ public final class RocksLibrary {
                 unpackOnce();
             }
             RocksDB.loadLibrary();
+            Env.getDefault().incBackgroundThreadsIfNeeded(DATABASES, Priority.HIGH).incBackgroundThreadsIfNeeded(DATABASES, Priority.LOW);
         } catch (RuntimeException | UnsatisfiedLinkError e) {
             String directory = System.getenv().getOrDefault(OWN_DIRECTORY, System.getProperty("java.io.tmpdir", "java.io.tmpdir"));
             throw new StorageException("RocksDB's native library was not loaded (" + e + "). On Linux it needs libstdc++."
