@@ -46,6 +46,8 @@ public final class SelfCheck {
     private final Stall stateTrails = new Stall();
     private final Stall committing = new Stall();
     private final Stall following = new Stall();
+    /** It never falls, so that a short stall of the others does not make this replica look current. */
+    private long highestAppliedByOthers;
 
     public SelfCheck(Timing timing, long starts, PeerVitals peers) {
         this.timing = timing;
@@ -76,7 +78,8 @@ public final class SelfCheck {
         long logTrailed = logTrails.observe(log.index(), furthest(voters, Vitals::log), now);
         long furthestApplied = furthest(voters, Vitals::state);
         long stateTrailed = stateTrails.observe(state.index(), furthestApplied, now);
-        appliedByOthers.add(furthestApplied, now);
+        highestAppliedByOthers = Math.max(highestAppliedByOthers, furthestApplied);
+        appliedByOthers.add(highestAppliedByOthers, now);
         long overdueIndex = appliedByOthers.beforeWindow(now);
         long uncommitted = committing.observe(replicated(core), leads && couldStore(core, voters) ? core.end().index() : 0, now);
         long complaints = voters.count(voter -> voter.unansweredNanos() >= timing.stuckNanos());
