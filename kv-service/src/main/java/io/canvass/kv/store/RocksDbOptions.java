@@ -27,13 +27,20 @@ final class RocksDbOptions implements AutoCloseable {
     private static final int MAX_OPEN_FILES = OpenFiles.ofThisProcess().state();
     /** The limit on open files is divided among the shards. With the default of 64 shards, files are closed long before the limit. */
     private static final int OPEN_FILE_SHARD_BITS = 2;
-    private static final int MAX_BACKGROUND_JOBS = 2;
+    /** One flush and two compactions, so that the small column families do not wait behind a rewrite of the whole history. */
+    private static final int MAX_BACKGROUND_JOBS = 3;
     /** Memtables per column family, including the active one. When all are full, writes wait for a flush. */
     private static final int MAX_WRITE_BUFFERS = 4;
     /** Memtables grow in these steps. With the default of 1 MiB, half-empty blocks would cause early flushes. */
     private static final long ARENA_BLOCK_BYTES = 128 << 10;
     /** Each compaction rewrites most of the history, so it waits for this many flushed files. RocksDB's default is 4. */
     private static final int HISTORY_FILES_PER_COMPACTION = 12;
+    /**
+     * RocksDB throttles writes at this many flushed files, and soon so hard that applying pauses for seconds. Each flush adds a file
+     * to every column family, and under heavy load the default of 20 is reached during one rewrite of the history.
+     */
+    private static final int FILES_BEFORE_THROTTLING = 64;
+    private static final int FILES_BEFORE_STOPPING = 96;
     /** Splits a rewrite of the whole history, so that it needs little free disk space. */
     private static final long MAX_COMPACTION_BYTES = 256L << 20;
     private static final int BLOOM_BITS_PER_KEY = 10;
@@ -88,14 +95,14 @@ final class RocksDbOptions implements AutoCloseable {
         current.setMaxBytesForLevelBase(limits.writeBufferBytes());
         history = withCommonOptions(new ColumnFamilyOptions(), limits)
                 .setLevel0FileNumCompactionTrigger(HISTORY_FILES_PER_COMPACTION)
-                .setLevel0SlowdownWritesTrigger(3 * HISTORY_FILES_PER_COMPACTION)
-                .setLevel0StopWritesTrigger(4 * HISTORY_FILES_PER_COMPACTION)
                 .setMaxCompactionBytes(MAX_COMPACTION_BYTES);
     }
 
     private ColumnFamilyOptions withCommonOptions(ColumnFamilyOptions family, StoreLimits limits) {
         return family.setWriteBufferSize(limits.writeBufferBytes())
                 .setMaxWriteBufferNumber(MAX_WRITE_BUFFERS)
+                .setLevel0SlowdownWritesTrigger(FILES_BEFORE_THROTTLING)
+                .setLevel0StopWritesTrigger(FILES_BEFORE_STOPPING)
                 .setArenaBlockSize(ARENA_BLOCK_BYTES)
                 // Lets a lookup skip the memtables for a key that they lack, such as a new idempotency key.
                 .setMemtableWholeKeyFiltering(true)

@@ -24,10 +24,11 @@ public final class RocksLibrary {
     private static final String OWN_DIRECTORY = "ROCKSDB_SHAREDLIB_DIR";
 
     /**
-     * The log and the state each run one flush and one compaction at a time, on pools that the whole process shares. With one
-     * thread per pool, the log's work would wait behind a long compaction of the state, until RocksDB throttles the log's writes.
+     * All databases of a process share these pools, so each has one thread for the log besides those that the state can use.
+     * Otherwise the log's work would wait behind a long compaction of the state, until RocksDB throttles the log's writes.
      */
-    private static final int DATABASES = 2;
+    private static final int FLUSH_THREADS = 2;
+    private static final int COMPACTION_THREADS = 3;
 
     private static final Logger LOG = LoggerFactory.getLogger(RocksLibrary.class);
 
@@ -46,7 +47,9 @@ public final class RocksLibrary {
                 unpackOnce();
             }
             RocksDB.loadLibrary();
-            Env.getDefault().incBackgroundThreadsIfNeeded(DATABASES, Priority.HIGH).incBackgroundThreadsIfNeeded(DATABASES, Priority.LOW);
+            Env.getDefault()
+                    .incBackgroundThreadsIfNeeded(FLUSH_THREADS, Priority.HIGH)
+                    .incBackgroundThreadsIfNeeded(COMPACTION_THREADS, Priority.LOW);
         } catch (RuntimeException | UnsatisfiedLinkError e) {
             String directory = System.getenv().getOrDefault(OWN_DIRECTORY, System.getProperty("java.io.tmpdir", "java.io.tmpdir"));
             throw new StorageException("RocksDB's native library was not loaded (" + e + "). On Linux it needs libstdc++."

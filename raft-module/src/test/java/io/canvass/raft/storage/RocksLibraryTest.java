@@ -1,7 +1,7 @@
 package io.canvass.raft.storage;
 
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.rocksdb.Env;
 import org.rocksdb.Priority;
 
@@ -9,10 +9,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class RocksLibraryTest {
     @ParameterizedTest
-    @EnumSource(names = {"HIGH", "LOW"})
-    void theLogAndTheStateEachHaveAThreadToFlushAndOneToCompact(Priority pool) {
+    @CsvSource({"HIGH, 1", "LOW, 2"})
+    void theStateCannotTakeAllThreadsOfAPool(Priority pool, int ofState) {
         RocksLibrary.load();
 
-        assertThat(Env.getDefault().getBackgroundThreads(pool)).isGreaterThanOrEqualTo(2);
+        assertThat(Env.getDefault().getBackgroundThreads(pool)).isGreaterThan(ofState);
     }
 }
