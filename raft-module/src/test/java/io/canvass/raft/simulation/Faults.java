@@ -268,12 +268,21 @@ final class Faults {
     private boolean loseDisk(SimulatedReplica victim) {
         if (victim.isForeign()
                 || !victim.isUp()
-                || !simulation.canDoWithout(Set.of(victim))) {
+                || !simulation.canDoWithout(Set.of(victim))
+                || isNeededAfterACrash(victim)) {
             return false;
         }
         crash(victim, harm());
         victim.loseDisk();
         return true;
+    }
+
+    /** A crash undoes a change of the members that a hung disk has not stored. */
+    private boolean isNeededAfterACrash(SimulatedReplica victim) {
+        return simulation.replicas().stream()
+                .filter(SimulatedReplica::isUp)
+                .map(SimulatedReplica::durableConfiguration)
+                .anyMatch(members -> simulation.votersOf(members).stream().filter(voter -> voter != victim).count() < members.majority());
     }
 
     /** A graceful stop: the replica transfers leadership and closes shortly afterwards. */

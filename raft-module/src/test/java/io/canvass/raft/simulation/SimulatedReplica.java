@@ -110,7 +110,15 @@ final class SimulatedReplica {
 
     /** The latest configuration in its log, or in its durable log if it is down. */
     Configuration latestConfiguration() {
-        List<Entry> log = isUp() ? memory() : afterCrash();
+        return latestIn(isUp() ? memory() : afterCrash());
+    }
+
+    /** The configuration that a crash would leave it with. */
+    Configuration durableConfiguration() {
+        return latestIn(afterCrash());
+    }
+
+    private Configuration latestIn(List<Entry> log) {
         for (int i = log.size() - 1; i >= 0; i--) {
             if (log.get(i).kind() == EntryKind.CONFIGURATION) {
                 return Configuration.decode(log.get(i).data());
