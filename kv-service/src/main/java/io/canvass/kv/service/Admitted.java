@@ -136,7 +136,7 @@ public final class Admitted implements AutoCloseable {
         progressNanos = System.nanoTime();
     }
 
-    Duration sinceProgress() {
+    public Duration sinceProgress() {
         return Duration.ofNanos(System.nanoTime() - progressNanos);
     }
 
@@ -172,7 +172,7 @@ public final class Admitted implements AutoCloseable {
     }
 
     /** Reserves memory for the next result, in place of the previous one. */
-    void holdResult(long bytes) {
+    public void holdResult(long bytes) {
         if (bytes > SMALL_BYTES) {
             reserve(Part.RESULT, budgets.results, bytes, patience());
         }
@@ -199,7 +199,7 @@ public final class Admitted implements AutoCloseable {
      *
      * @return the action that the caller must run to give the memory back; empty if there is not enough
      */
-    Optional<Runnable> keepResult(long bytes) {
+    public Optional<Runnable> keepResult(long bytes) {
         if (bytes <= SMALL_BYTES) {
             return Optional.of(() -> {});
         }
@@ -235,7 +235,7 @@ public final class Admitted implements AutoCloseable {
     }
 
     /** Like {@link #read}, for a read of many rows. Only a few of these run at once. */
-    <T> T scan(Supplier<T> read, ToLongFunction<T> size) {
+    public <T> T scan(Supplier<T> read, ToLongFunction<T> size) {
         return read(() -> {
             beginScan();
             try {

@@ -17,7 +17,7 @@ import org.springframework.stereotype.Component;
 
 /** What all requests on this node may use together. {@link Admitted} takes and returns the parts. Thread-safe. */
 @Component
-final class Budgets implements MeterBinder {
+public final class Budgets implements MeterBinder {
     // The names of the limits, in refusals and in metrics.
     static final String BODIES = "capacity.body_bytes";
     static final String RESULTS = ResultMemory.LIMIT;
@@ -32,7 +32,7 @@ final class Budgets implements MeterBinder {
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
     final Memory bodies;
-    final Memory results;
+    public final Memory results;
     final Memory responses;
     final Turns turns;
     /** The longest wait for a budget by a request that has begun its work. */
@@ -48,7 +48,7 @@ final class Budgets implements MeterBinder {
     private final Semaphore scans = new Semaphore(maxScans, true);
 
     /** @param use what the memory is for, as a plural noun */
-    record Memory(String name, String use, MemoryBudget budget, Holders holders) {
+    public record Memory(String name, String use, MemoryBudget budget, Holders holders) {
         Memory(String name, String use, MemoryBudget budget, Timers timers) {
             this(name, use, budget, new Holders(timers, PATIENCE, budget::hasWaiters));
         }

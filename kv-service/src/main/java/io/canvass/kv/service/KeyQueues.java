@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
+import io.canvass.kv.service.streams.Watches;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.watch.WatchHub;
 import io.canvass.kv.watch.WatchRefusedException;

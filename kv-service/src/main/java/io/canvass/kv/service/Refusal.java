@@ -80,7 +80,7 @@ public final class Refusal extends RuntimeException {
     }
 
     /** @param detail what happened and what to do, in whole sentences */
-    static Refusal of(Kind kind, String detail) {
+    public static Refusal of(Kind kind, String detail) {
         return new Refusal(kind, detail, Repeat.SAFE, "", Map.of());
     }
 
@@ -110,12 +110,12 @@ public final class Refusal extends RuntimeException {
     }
 
     /** Returns a copy that names the exceeded limit and its value. */
-    Refusal ofLimit(String name, long value) {
+    public Refusal ofLimit(String name, long value) {
         return new Refusal(kind, detail, repeat, name, facts).with("limit", value).with("property", name);
     }
 
     /** Returns a copy with one more fact. */
-    Refusal with(String name, Object value) {
+    public Refusal with(String name, Object value) {
         Map<String, Object> more = new LinkedHashMap<>(facts);
         more.put(name, value);
         return new Refusal(kind, detail, repeat, limit, Collections.unmodifiableMap(more));

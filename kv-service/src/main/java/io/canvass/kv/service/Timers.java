@@ -9,7 +9,7 @@ import org.springframework.stereotype.Component;
 
 /** The thread that times waits. Its tasks must not block. Thread-safe. */
 @Component
-final class Timers implements AutoCloseable {
+public final class Timers implements AutoCloseable {
     private final GuardedScheduler scheduler = new GuardedScheduler("kv-waits");
 
     Timers() {
@@ -20,7 +20,7 @@ final class Timers implements AutoCloseable {
     }
 
     /** Runs the task once, unless it is cancelled or the node stops first. */
-    Future<?> after(long nanos, Runnable task) {
+    public Future<?> after(long nanos, Runnable task) {
         return scheduler.schedule(task, nanos, TimeUnit.NANOSECONDS);
     }
 

@@ -10,7 +10,7 @@ import io.canvass.kv.store.RequiredPermission;
 import org.jspecify.annotations.Nullable;
 
 /** One request's wait. It holds no thread: the request continues when the future of {@link #sleep} completes. Thread-safe. */
-final class Wait implements AutoCloseable {
+public final class Wait implements AutoCloseable {
     private static final CompletableFuture<?> NOW = CompletableFuture.completedFuture(true);
 
     private final Waits waits;
@@ -25,7 +25,7 @@ final class Wait implements AutoCloseable {
     private boolean woken;
 
     /** Why a wait must end. */
-    enum End {
+    public enum End {
         CLIENT_LEFT,
         NODE_STOPS,
         NOT_A_MEMBER,
@@ -50,7 +50,7 @@ final class Wait implements AutoCloseable {
     }
 
     /** Like {@link #sleep()}, with a time limit. */
-    synchronized CompletableFuture<?> sleep(long nanos) {
+    public synchronized CompletableFuture<?> sleep(long nanos) {
         CompletableFuture<?> next = sleep();
         if (!next.isDone()) {
             timer = waits.timers.after(nanos, this::wake);
@@ -59,7 +59,7 @@ final class Wait implements AutoCloseable {
     }
 
     /** Never blocks and runs none of the request's work, so the apply thread may call it. */
-    synchronized void wake() {
+    public synchronized void wake() {
         CompletableFuture<Boolean> sleeper = sleeping;
         if (sleeper == null) {
             woken = true;
@@ -74,7 +74,7 @@ final class Wait implements AutoCloseable {
     }
 
     /** Returns why the wait must end, or empty if it may continue. A disconnect is noticed within about a second. */
-    Optional<End> end() {
+    public Optional<End> end() {
         if (waits.isStopping()) {
             return Optional.of(End.NODE_STOPS);
         }
@@ -96,7 +96,7 @@ final class Wait implements AutoCloseable {
     }
 
     /** Whether the caller still has the rights that the wait needs. */
-    boolean isAllowed() {
+    public boolean isAllowed() {
         for (RequiredPermission need : needs) {
             if (!waits.security.may(request.call().caller(), need)) {
                 return false;
@@ -105,7 +105,7 @@ final class Wait implements AutoCloseable {
         return true;
     }
 
-    Refusal refusal(End end) {
+    public Refusal refusal(End end) {
         return switch (end) {
             case NODE_STOPS -> Refusal.of(Refusal.Kind.DRAINING, "This node is stopping, so the wait was cancelled. Send"
                     + " the request to another node.");

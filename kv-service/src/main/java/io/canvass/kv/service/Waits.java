@@ -28,8 +28,8 @@ public final class Waits {
     /** The interval between checks. Checking a connection costs a system call. */
     private static final long CHECK_NANOS = Duration.ofSeconds(1).toNanos();
 
-    final Security security;
-    final Timers timers;
+    public final Security security;
+    public final Timers timers;
 
     private final Replication replication;
     private final int maxWaiters;
@@ -47,7 +47,7 @@ public final class Waits {
         this.waiters = new Semaphore(maxWaiters);
     }
 
-    void onStop(Runnable action) {
+    public void onStop(Runnable action) {
         stopActions.add(action);
     }
 
@@ -64,7 +64,7 @@ public final class Waits {
      *
      * @param needs the rights that the caller must keep while it waits
      */
-    Wait begin(RequiredPermission... needs) {
+    public Wait begin(RequiredPermission... needs) {
         return begin(List.of(needs), () -> {});
     }
 
@@ -117,7 +117,7 @@ public final class Waits {
         }
     }
 
-    boolean isStopping() {
+    public boolean isStopping() {
         return stopping;
     }
 

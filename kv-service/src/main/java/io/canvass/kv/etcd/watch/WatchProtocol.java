@@ -14,7 +14,7 @@ import io.canvass.kv.etcd.call.EtcdKeys;
 import io.canvass.kv.etcd.call.Headers;
 import io.canvass.kv.security.DeniedException;
 import io.canvass.kv.service.Refusal;
-import io.canvass.kv.service.WatcherStream;
+import io.canvass.kv.service.streams.WatcherStream;
 import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.watch.Delivery;
 import io.canvass.kv.watch.Watch;

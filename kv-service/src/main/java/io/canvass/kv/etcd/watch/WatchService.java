@@ -3,7 +3,7 @@ package io.canvass.kv.etcd.watch;
 import io.canvass.kv.etcd.call.Calls;
 import io.canvass.kv.etcd.call.Headers;
 import io.canvass.kv.service.Admission.Effect;
-import io.canvass.kv.service.WatcherStreams;
+import io.canvass.kv.service.streams.WatcherStreams;
 import io.canvass.proto.etcd.WatchGrpc;
 import io.canvass.proto.etcd.WatchRequest;
 import io.canvass.proto.etcd.WatchResponse;

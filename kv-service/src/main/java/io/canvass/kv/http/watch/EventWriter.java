@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 
 import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.replica.Replication.ClusterView;
-import io.canvass.kv.service.StreamEvents;
-import io.canvass.kv.service.StreamEvents.Goodbye;
+import io.canvass.kv.service.streams.StreamEvents;
+import io.canvass.kv.service.streams.StreamEvents.Goodbye;
 import jakarta.servlet.http.HttpServletResponse;
 import tools.jackson.core.JsonGenerator;
 

@@ -20,7 +20,7 @@ import io.canvass.kv.security.Security;
 import io.canvass.kv.service.Admission;
 import io.canvass.kv.service.Admitted;
 import io.canvass.kv.service.Client;
-import io.canvass.kv.service.WatcherStreams;
+import io.canvass.kv.service.streams.WatcherStreams;
 import io.canvass.kv.store.Right;
 import io.canvass.proto.etcd.ResponseHeader;
 import io.canvass.proto.etcd.WatchRequest;

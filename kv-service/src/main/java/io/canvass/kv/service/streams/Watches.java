@@ -1,4 +1,4 @@
-package io.canvass.kv.service;
+package io.canvass.kv.service.streams;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -9,6 +9,14 @@ import java.util.function.Supplier;
 
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.security.Security;
+import io.canvass.kv.service.Admitted;
+import io.canvass.kv.service.Consistency;
+import io.canvass.kv.service.GuardedQueries;
+import io.canvass.kv.service.ReadBarrier;
+import io.canvass.kv.service.Refusal;
+import io.canvass.kv.service.Wait;
+import io.canvass.kv.service.Waiting;
+import io.canvass.kv.service.Waits;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.RangeQuery;
 import io.canvass.kv.store.RequiredPermission;
@@ -163,7 +171,7 @@ public final class Watches {
         }
     }
 
-    Refusal refusal(WatchRefusedException e) {
+    public Refusal refusal(WatchRefusedException e) {
         return switch (e.why()) {
             case TOO_MANY -> Refusal.of(Refusal.Kind.TOO_MANY_WATCHES, e.getMessage() + " The watch was not started. Watch one"
                             + " prefix instead of several keys, close some watches, use another node, or raise " + LIMIT_PROPERTY + ".")

@@ -1,4 +1,4 @@
-package io.canvass.kv.service;
+package io.canvass.kv.service.streams;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -6,6 +6,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
 
+import io.canvass.kv.service.GuardedQueries;
+import io.canvass.kv.service.Wait;
+import io.canvass.kv.service.Waiting;
 import io.canvass.kv.store.StoredValue;
 import io.canvass.kv.watch.ChangeSignal;
 import io.canvass.raft.core.Bytes;

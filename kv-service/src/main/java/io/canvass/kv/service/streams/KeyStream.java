@@ -1,9 +1,12 @@
-package io.canvass.kv.service;
+package io.canvass.kv.service.streams;
 
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
+import io.canvass.kv.service.GuardedQueries;
+import io.canvass.kv.service.Refusal;
+import io.canvass.kv.service.Waiting;
 import io.canvass.kv.store.BusyStoreException;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.RangeQuery;

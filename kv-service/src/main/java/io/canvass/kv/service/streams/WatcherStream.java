@@ -1,4 +1,4 @@
-package io.canvass.kv.service;
+package io.canvass.kv.service.streams;
 
 import java.time.Duration;
 import java.util.List;
@@ -7,7 +7,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.canvass.kv.security.Security;
-import io.canvass.kv.service.StreamEvents.Goodbye;
+import io.canvass.kv.service.Admitted;
+import io.canvass.kv.service.Refusal;
+import io.canvass.kv.service.Waits;
+import io.canvass.kv.service.streams.StreamEvents.Goodbye;
 import io.canvass.kv.store.AuthState;
 import io.canvass.kv.store.BusyStoreException;
 import io.canvass.kv.store.RequiredPermission;

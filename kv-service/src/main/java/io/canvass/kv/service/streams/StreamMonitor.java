@@ -1,11 +1,14 @@
-package io.canvass.kv.service;
+package io.canvass.kv.service.streams;
 
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-import io.canvass.kv.service.StreamEvents.Goodbye;
+import io.canvass.kv.service.ReadBarrier;
+import io.canvass.kv.service.Refusal;
+import io.canvass.kv.service.Wait;
+import io.canvass.kv.service.streams.StreamEvents.Goodbye;
 import io.canvass.kv.watch.WatchEnd;
 
 /** Sends a stream's progress events, and decides when it sleeps and when it ends. Not thread-safe. */

@@ -1,4 +1,4 @@
-package io.canvass.kv.service;
+package io.canvass.kv.service.streams;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -7,6 +7,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.service.GuardedQueries;
+import io.canvass.kv.service.Refusal;
+import io.canvass.kv.service.Waiting;
 import io.canvass.kv.store.BusyStoreException;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.watch.ChangeSignal;

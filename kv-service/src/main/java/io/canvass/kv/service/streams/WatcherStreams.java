@@ -1,4 +1,4 @@
-package io.canvass.kv.service;
+package io.canvass.kv.service.streams;
 
 import java.time.Duration;
 import java.util.Set;
@@ -7,6 +7,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
+import io.canvass.kv.service.Admitted;
+import io.canvass.kv.service.Budgets;
+import io.canvass.kv.service.Waits;
 import io.canvass.kv.store.KvQueries.FeedPage;
 import io.canvass.kv.watch.Watch;
 import io.canvass.kv.watch.WatchGroup;
