@@ -113,7 +113,7 @@ public final class Admitted implements AutoCloseable {
     }
 
     /** For a request that has waited and may now send a long response. If no thread is free, it keeps its turn. */
-    void tradeTurnForThread() {
+    public void tradeTurnForThread() {
         if (holdings.holds(Part.TURN)) {
             budgets.takeThread(this).ifPresent(thread -> {
                 holdings.hold(Part.THREAD, 0, thread);
@@ -123,7 +123,7 @@ public final class Admitted implements AutoCloseable {
     }
 
     /** Lets the request resume before other waiting requests. */
-    void markUrgent() {
+    public void markUrgent() {
         urgent = true;
     }
 

@@ -45,7 +45,7 @@ public final class GuardedQueries implements KvQueries {
     }
 
     /** For reads whose data is never returned to a caller. */
-    KvQueries unguarded() {
+    public KvQueries unguarded() {
         return queries;
     }
 

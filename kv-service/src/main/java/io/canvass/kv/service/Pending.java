@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 public record Pending<T>(CompletableFuture<?> done, Supplier<T> result) {
     private static final CompletableFuture<?> NOW = CompletableFuture.completedFuture(true);
 
-    static <T> Pending<T> of(T result) {
+    public static <T> Pending<T> of(T result) {
         return new Pending<>(NOW, () -> result);
     }
 
@@ -26,7 +26,7 @@ public record Pending<T>(CompletableFuture<?> done, Supplier<T> result) {
     }
 
     /** Returns the future's result, or throws its exception unwrapped. The future must have a deadline of its own. */
-    static <T> T join(CompletableFuture<T> future) throws InterruptedException {
+    public static <T> T join(CompletableFuture<T> future) throws InterruptedException {
         try {
             return future.get();
         } catch (ExecutionException e) {

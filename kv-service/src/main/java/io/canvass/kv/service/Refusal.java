@@ -84,7 +84,7 @@ public final class Refusal extends RuntimeException {
         return new Refusal(kind, detail, Repeat.SAFE, "", Map.of());
     }
 
-    static Refusal unknown(String detail, Repeat repeat) {
+    public static Refusal unknown(String detail, Repeat repeat) {
         return new Refusal(Kind.OUTCOME_UNKNOWN, detail, repeat, "", Map.of());
     }
 
@@ -121,7 +121,7 @@ public final class Refusal extends RuntimeException {
         return new Refusal(kind, detail, repeat, limit, Collections.unmodifiableMap(more));
     }
 
-    Refusal withDetail(String other) {
+    public Refusal withDetail(String other) {
         return new Refusal(kind, other, repeat, limit, facts);
     }
 
@@ -148,7 +148,7 @@ public final class Refusal extends RuntimeException {
         return facts;
     }
 
-    boolean isDenial() {
+    public boolean isDenial() {
         return kind == Kind.FORBIDDEN || kind == Kind.UNAUTHENTICATED;
     }
 }

@@ -14,7 +14,7 @@ public final class RefusedCommand extends RuntimeException {
         this.refused = refused;
     }
 
-    static Result accepted(Result result) {
+    public static Result accepted(Result result) {
         if (result.hasRefused()) {
             throw new RefusedCommand(result.getRefused());
         }

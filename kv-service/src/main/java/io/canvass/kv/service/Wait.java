@@ -40,7 +40,7 @@ public final class Wait implements AutoCloseable {
     }
 
     /** Completes at the next {@link #wake}, or at once if there was one since the last sleep. */
-    synchronized CompletableFuture<?> sleep() {
+    public synchronized CompletableFuture<?> sleep() {
         if (woken) {
             woken = false;
             return NOW;
@@ -88,7 +88,7 @@ public final class Wait implements AutoCloseable {
     }
 
     /** Like {@link #end}, but checks the connection now. Call it before acting for the client. */
-    Optional<End> endNow() {
+    public Optional<End> endNow() {
         if (!clientLeft && request.client().isGone()) {
             clientLeft = true;
         }

@@ -73,7 +73,7 @@ public final class Waits {
      *
      * @throws Refusal if there are too many
      */
-    Wait beginCounted(RequiredPermission... needs) {
+    public Wait beginCounted(RequiredPermission... needs) {
         if (!waiters.tryAcquire()) {
             throw Budgets.overloaded(
                     maxWaiters + " requests are waiting for locks, elections and revisions on this node", Budgets.WAITERS, maxWaiters);

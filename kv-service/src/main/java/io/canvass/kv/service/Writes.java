@@ -186,12 +186,12 @@ public final class Writes {
     }
 
     /** Removes a waiter from its queue. Skips authorization, because a caller that has lost its right must still leave. */
-    Result withdraw(LockRelease place) {
+    public Result withdraw(LockRelease place) {
         return replicate(Command.newBuilder().setLockRelease(place).build(), Repeat.SAFE).get();
     }
 
     /** Like {@link #withdraw(LockRelease)}, for a waiter that is a key. */
-    Result withdraw(Txn deletion, Optional<Duration> within) {
+    public Result withdraw(Txn deletion, Optional<Duration> within) {
         return await(propose(Command.newBuilder().setTxn(deletion).build(), within.orElse(timeout)), Attempt.REPEATABLE_WRITE);
     }
 

@@ -15,6 +15,7 @@ import io.canvass.kv.api.LocalStore;
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
 import io.canvass.kv.lease.QueueWatch;
+import io.canvass.kv.service.locks.QueueRequest;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.StoreFailures;
 import io.canvass.proto.kv.v1.Command;

@@ -23,11 +23,11 @@ import org.junit.jupiter.api.BeforeEach;
 import static org.awaitility.Awaitility.await;
 
 /** Calls the service layer directly, with authentication on and a store whose failures the test chooses. */
-abstract class ServiceTest {
-    static final TestServer SERVER = TestServer.guarded();
+public abstract class ServiceTest {
+    public static final TestServer SERVER = TestServer.guarded();
 
-    final LocalStore store = SERVER.store();
-    final Rights rights = new Rights(store);
+    public final LocalStore store = SERVER.store();
+    public final Rights rights = new Rights(store);
 
     private final List<Admitted> requests = new ArrayList<>();
 
@@ -43,32 +43,32 @@ abstract class ServiceTest {
     }
 
     /** @param header a complete Authorization header */
-    Admitted request(String header) {
+    public Admitted request(String header) {
         Optional<String> token = Optional.of(header.substring("Authorization: ".length()));
         Call call = new Call(SERVER.bean(Security.class).identify(token, List.of()), "POST", "/test", "127.0.0.1", "test");
         requests.add(SERVER.bean(Admission.class).admit(call, Client.NONE));
         return requests.getLast();
     }
 
-    Admitted admin() {
+    public Admitted admin() {
         return request(Rights.ADMIN);
     }
 
-    void grant(long id, long ttlMillis) {
+    public void grant(long id, long ttlMillis) {
         store.apply(Command.newBuilder().setLeaseGrant(LeaseGrant.newBuilder().setId(id).setTtlMillis(ttlMillis)).build());
     }
 
     /** Applies the write that is being answered. */
-    CompletableFuture<Result> applyLast() {
+    public CompletableFuture<Result> applyLast() {
         return CompletableFuture.completedFuture(store.apply(store.commands().getLast()));
     }
 
     /** Wrapped, as the failure of a dependent future is. */
-    static <T> CompletableFuture<T> failure(ReplicationException.Reason reason) {
+    public static <T> CompletableFuture<T> failure(ReplicationException.Reason reason) {
         return CompletableFuture.failedFuture(new CompletionException(new ReplicationException(reason, "Injected.")));
     }
 
-    static ByteString bytes(String text) {
+    public static ByteString bytes(String text) {
         return ByteString.copyFromUtf8(text);
     }
 }

@@ -14,7 +14,7 @@ import io.canvass.kv.api.ApiTest;
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
 import io.canvass.kv.replica.ReplicationException;
-import io.canvass.kv.service.QueueRequest;
+import io.canvass.kv.service.locks.QueueRequest;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.LeaseRevoke;
 import io.canvass.proto.kv.v1.LockSpace;

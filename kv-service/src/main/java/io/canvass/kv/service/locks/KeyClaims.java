@@ -1,4 +1,4 @@
-package io.canvass.kv.service;
+package io.canvass.kv.service.locks;
 
 import java.time.Duration;
 import java.util.List;
@@ -9,8 +9,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import com.google.protobuf.ByteString;
-import io.canvass.kv.service.KeyWait.Ending;
-import io.canvass.kv.service.OldestKeys.Place;
+import io.canvass.kv.service.GuardedQueries;
+import io.canvass.kv.service.Refusal;
+import io.canvass.kv.service.RefusedCommand;
+import io.canvass.kv.service.Repeat;
+import io.canvass.kv.service.Writes;
+import io.canvass.kv.service.locks.KeyWait.Ending;
+import io.canvass.kv.service.locks.OldestKeys.Place;
 import io.canvass.kv.store.KeySpan;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.proto.kv.v1.Command;
@@ -42,7 +47,7 @@ import org.springframework.stereotype.Component;
 @Lazy
 @Component
 final class KeyClaims {
-    private static final Logger LOG = LoggerFactory.getLogger(KeyClaims.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.canvass.kv.service.KeyClaims");
     private static final int ATTEMPTS = 3;
     /** The deletion of a first key must not wait for a leader, because the client may get the lock elsewhere meanwhile. */
     private static final Optional<Duration> AT_ONCE = Optional.of(Duration.ofSeconds(1));

@@ -1,4 +1,4 @@
-package io.canvass.kv.service;
+package io.canvass.kv.service.locks;
 
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -10,7 +10,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
-import io.canvass.kv.service.KeyLocks.Leader;
+import io.canvass.kv.service.Admitted;
+import io.canvass.kv.service.ServiceTest;
+import io.canvass.kv.service.Timers;
+import io.canvass.kv.service.locks.KeyLocks.Leader;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.Test;

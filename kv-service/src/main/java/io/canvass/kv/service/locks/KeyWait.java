@@ -1,4 +1,4 @@
-package io.canvass.kv.service;
+package io.canvass.kv.service.locks;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -6,7 +6,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
-import io.canvass.kv.service.KeyClaims.Queued;
+import io.canvass.kv.service.Admitted;
+import io.canvass.kv.service.Refusal;
+import io.canvass.kv.service.RefusedCommand;
+import io.canvass.kv.service.Wait;
+import io.canvass.kv.service.Waiting;
+import io.canvass.kv.service.locks.KeyClaims.Queued;
 import io.canvass.kv.store.KeySpan;
 import io.canvass.kv.store.KvReader;
 import io.canvass.kv.store.RequiredPermission;

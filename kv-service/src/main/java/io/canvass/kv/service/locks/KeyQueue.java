@@ -1,4 +1,4 @@
-package io.canvass.kv.service;
+package io.canvass.kv.service.locks;
 
 import java.time.Duration;
 import java.util.HashMap;
@@ -11,7 +11,8 @@ import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-import io.canvass.kv.service.OldestKeys.Place;
+import io.canvass.kv.service.Timers;
+import io.canvass.kv.service.locks.OldestKeys.Place;
 import io.canvass.kv.store.BusyStoreException;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.KvQueries.Change;

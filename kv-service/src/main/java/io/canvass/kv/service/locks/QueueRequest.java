@@ -1,4 +1,4 @@
-package io.canvass.kv.service;
+package io.canvass.kv.service.locks;
 
 import java.time.Duration;
 import java.util.OptionalLong;
@@ -25,7 +25,7 @@ public record QueueRequest(LockSpace space, Bytes name, String claimant, Optiona
      * @param claimId identifies the request in the log; 0 if the request will never withdraw from the queue
      * @param token restricts the command to this ticket; 0 if the command may create a ticket
      */
-    Command acquire(Duration longer, long claimId, long token) {
+    public Command acquire(Duration longer, long claimId, long token) {
         LockAcquire.Builder acquire = LockAcquire.newBuilder()
                 .setSpace(space)
                 .setName(ByteString.copyFrom(name.array()))

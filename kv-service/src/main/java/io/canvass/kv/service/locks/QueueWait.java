@@ -1,10 +1,16 @@
-package io.canvass.kv.service;
+package io.canvass.kv.service.locks;
 
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Optional;
 
 import io.canvass.kv.lease.QueueWatch;
+import io.canvass.kv.service.DurationText;
+import io.canvass.kv.service.GuardedQueries;
+import io.canvass.kv.service.Refusal;
+import io.canvass.kv.service.Repeat;
+import io.canvass.kv.service.Wait;
+import io.canvass.kv.service.Writes;
 import io.canvass.kv.store.BusyStoreException;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.StoreException;

@@ -1,10 +1,13 @@
-package io.canvass.kv.service;
+package io.canvass.kv.service.locks;
 
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
+import io.canvass.kv.service.Admitted;
+import io.canvass.kv.service.GuardedQueries;
+import io.canvass.kv.service.Timers;
 import io.canvass.kv.service.streams.Watches;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.watch.WatchHub;

@@ -1,4 +1,4 @@
-package io.canvass.kv.service;
+package io.canvass.kv.service.locks;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,7 +13,12 @@ import io.canvass.kv.api.TestServer;
 import io.canvass.kv.config.Capacity;
 import io.canvass.kv.replica.ReplicationException.Reason;
 import io.canvass.kv.security.DeniedException;
-import io.canvass.kv.service.KeyWait.Ending;
+import io.canvass.kv.service.Admitted;
+import io.canvass.kv.service.Refusal;
+import io.canvass.kv.service.RefusedCommand;
+import io.canvass.kv.service.ServiceTest;
+import io.canvass.kv.service.Writes;
+import io.canvass.kv.service.locks.KeyWait.Ending;
 import io.canvass.kv.store.Right;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.raft.core.Bytes;

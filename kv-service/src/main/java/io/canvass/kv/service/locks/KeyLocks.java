@@ -1,9 +1,18 @@
-package io.canvass.kv.service;
+package io.canvass.kv.service.locks;
 
 import java.time.Duration;
 import java.util.Optional;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.service.Consistency;
+import io.canvass.kv.service.GuardedQueries;
+import io.canvass.kv.service.LeaseOperations;
+import io.canvass.kv.service.ReadBarrier;
+import io.canvass.kv.service.Refusal;
+import io.canvass.kv.service.RefusedCommand;
+import io.canvass.kv.service.Repeat;
+import io.canvass.kv.service.Waits;
+import io.canvass.kv.service.Writes;
 import io.canvass.kv.store.KvReader;
 import io.canvass.kv.store.RevisionCompactedException;
 import io.canvass.kv.store.StoredValue;

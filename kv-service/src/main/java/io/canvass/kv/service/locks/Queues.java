@@ -1,4 +1,4 @@
-package io.canvass.kv.service;
+package io.canvass.kv.service.locks;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -6,6 +6,13 @@ import java.util.concurrent.CompletableFuture;
 
 import io.canvass.kv.lease.QueueWatch;
 import io.canvass.kv.logging.RequestScope;
+import io.canvass.kv.service.Admitted;
+import io.canvass.kv.service.GuardedQueries;
+import io.canvass.kv.service.Pending;
+import io.canvass.kv.service.Refusal;
+import io.canvass.kv.service.Wait;
+import io.canvass.kv.service.Waits;
+import io.canvass.kv.service.Writes;
 import io.canvass.kv.store.RequiredPermission;
 import io.canvass.kv.store.Right;
 import org.springframework.stereotype.Component;

@@ -1,12 +1,14 @@
-package io.canvass.kv.service;
+package io.canvass.kv.service.locks;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-import io.canvass.kv.service.KeyLocks.Leader;
-import io.canvass.kv.service.KeyQueue.Lead;
+import io.canvass.kv.service.Consistency;
+import io.canvass.kv.service.Wait;
+import io.canvass.kv.service.locks.KeyLocks.Leader;
+import io.canvass.kv.service.locks.KeyQueue.Lead;
 import io.canvass.kv.store.KeySpan;
 import io.canvass.kv.store.RequiredPermission;
 import io.canvass.kv.store.RevisionCompactedException;
