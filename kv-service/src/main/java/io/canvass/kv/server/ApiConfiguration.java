@@ -2,6 +2,8 @@ package io.canvass.kv.server;
 
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.request.BodyTime;
+import io.canvass.kv.server.tomcat.HeaderTimeouts;
+import io.canvass.kv.server.tomcat.LameDuck;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.springframework.boot.web.servlet.ServletContextInitializer;
 import org.springframework.context.annotation.Bean;

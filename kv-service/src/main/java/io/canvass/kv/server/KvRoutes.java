@@ -24,7 +24,7 @@ import io.canvass.kv.http.request.Parking;
 import io.canvass.kv.http.request.PendingReply;
 import io.canvass.kv.http.request.RawPath;
 import io.canvass.kv.security.Call;
-import io.canvass.kv.server.fast.Routes;
+import io.canvass.kv.server.tomcat.fast.Routes;
 import io.canvass.kv.service.Admission;
 import io.canvass.kv.service.Admitted;
 import io.canvass.kv.service.ReadBarrier;

@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 
-import io.canvass.kv.server.HeaderTimeouts;
+import io.canvass.kv.server.tomcat.HeaderTimeouts;
 import io.canvass.kv.store.Right;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.AfterAll;

@@ -14,7 +14,7 @@ import io.canvass.kv.lease.QueueWatch;
 import io.canvass.kv.replica.ResultMemory;
 import io.canvass.kv.security.AuditLog;
 import io.canvass.kv.security.Security;
-import io.canvass.kv.server.fast.FastPath;
+import io.canvass.kv.server.tomcat.fast.FastPath;
 import io.canvass.kv.tls.HttpTlsConfiguration;
 import io.canvass.kv.watch.WatchHub;
 import org.apache.tomcat.util.net.SocketWrapperBase;

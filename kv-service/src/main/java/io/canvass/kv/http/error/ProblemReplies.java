@@ -56,7 +56,7 @@ public final class ProblemReplies {
     }
 
     /** The problem saved by {@link #remember}, if any. */
-    static Optional<Problem> answered(HttpServletRequest request) {
+    public static Optional<Problem> answered(HttpServletRequest request) {
         return request.getAttribute(ANSWERED) instanceof Problem problem ? Optional.of(problem) : Optional.empty();
     }
 
@@ -72,7 +72,7 @@ public final class ProblemReplies {
     }
 
     /** Sets the status and all headers, and returns the body as ASCII. */
-    byte[] prepare(HttpServletRequest request, HttpServletResponse response, Problem problem, Occurrence occurrence) {
+    public byte[] prepare(HttpServletRequest request, HttpServletResponse response, Problem problem, Occurrence occurrence) {
         ClusterView view = describe(request, response, problem);
         byte[] body = KvJson.object(json -> write(json, problem, occurrence, view, request));
         response.setContentType(MEDIA_TYPE);
@@ -169,8 +169,8 @@ public final class ProblemReplies {
      * @param method the HTTP method; empty if it could not be parsed
      * @param path the raw path; empty if it could not be parsed
      */
-    record Occurrence(String method, String path) {
-        static Occurrence of(HttpServletRequest request) {
+    public record Occurrence(String method, String path) {
+        public static Occurrence of(HttpServletRequest request) {
             return new Occurrence(text(request.getMethod()), text(request.getRequestURI()));
         }
 
@@ -182,7 +182,7 @@ public final class ProblemReplies {
             };
         }
 
-        static String text(Object value) {
+        public static String text(Object value) {
             return value instanceof String text ? text : "";
         }
     }

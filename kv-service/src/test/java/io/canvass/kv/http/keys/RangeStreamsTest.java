@@ -10,7 +10,7 @@ import java.util.List;
 import io.canvass.kv.api.ApiTest;
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
-import io.canvass.kv.server.LameDuck;
+import io.canvass.kv.server.tomcat.LameDuck;
 import io.canvass.kv.service.RangeScans;
 import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.Tag;

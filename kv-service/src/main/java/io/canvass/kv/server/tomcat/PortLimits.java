@@ -1,0 +1,92 @@
+package io.canvass.kv.server.tomcat;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+import io.canvass.kv.config.Capacity;
+import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.http.error.ProblemReplies;
+import io.canvass.kv.server.tomcat.connection.BoundedEndpoint;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import org.apache.catalina.connector.Connector;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.stereotype.Component;
+import org.springframework.util.function.SingletonSupplier;
+
+/** Applies the node's {@link Capacity} to Tomcat's ports, and reports what the HTTP port uses. */
+@Component
+final class PortLimits implements MeterBinder {
+    /** The management port has only the endpoint's spare threads, and these. */
+    private static final int MANAGEMENT_REQUESTS = 4;
+
+    private static final long MANAGEMENT_SLOW_CLIENT_BYTES = 1 << 20;
+
+    private static final int MOST_SPARE_FILES = 1024;
+
+    private final Capacity capacity;
+    private final ObjectProvider<MeterRegistry> meters;
+    private final SingletonSupplier<ProblemReplies> replies;
+    private final Map<String, Counter> refusals = new ConcurrentHashMap<>();
+    private volatile @Nullable BoundedEndpoint api;
+
+    PortLimits(
+            ObjectProvider<Capacity> capacity, KvProperties properties, ObjectProvider<MeterRegistry> meters,
+            ObjectProvider<ProblemReplies> replies) {
+        this.replies = SingletonSupplier.of(() -> replies.getObject());
+        this.capacity = capacity.getIfAvailable(() -> Capacity.of(properties));
+        this.meters = meters;
+    }
+
+    void limitApi(Connector connector) {
+        int spareFiles = Math.clamp(capacity.files().clients() - (long) capacity.connections(), 0, MOST_SPARE_FILES);
+        api = limit(connector, capacity.connections(), capacity.activeRequests(), capacity.slowClientBytes(), spareFiles);
+    }
+
+    void limitManagement(Connector connector) {
+        limit(connector, capacity.files().management(), MANAGEMENT_REQUESTS, MANAGEMENT_SLOW_CLIENT_BYTES, 0);
+    }
+
+    private BoundedEndpoint limit(Connector connector, int connections, int requests, long slowClientBytes, int spareFiles) {
+        OpenHttp11Protocol http = (OpenHttp11Protocol) connector.getProtocolHandler();
+        http.servedBy(connector);
+        // A cached processor has its buffers, so it costs as much as an active request.
+        http.setProcessorCache(Math.min(http.getProcessorCache() < 0 ? requests : http.getProcessorCache(), requests / 2));
+        int allowed = http.getMaxConnections() < 0 ? connections : Math.min(http.getMaxConnections(), connections);
+        http.lendingEndpoint().limit(new BoundedEndpoint.Limits(allowed, requests, slowClientBytes, spareFiles), this::count, replies::obtain);
+        return http.lendingEndpoint();
+    }
+
+    /** Runs on the thread that accepts connections, where a bean lookup for each would be too slow. */
+    private void count(String limit) {
+        if (!refusals.containsKey(limit)) {
+            meters.ifAvailable(registry -> refusals.put(limit, registry.counter("kv.limit.refusals", "limit", limit)));
+        }
+        Optional.ofNullable(refusals.get(limit)).ifPresent(Counter::increment);
+    }
+
+    int connections() {
+        BoundedEndpoint endpoint = api;
+        return endpoint == null ? 0 : endpoint.openConnections();
+    }
+
+    long slowClientBytes() {
+        BoundedEndpoint endpoint = api;
+        return endpoint == null ? 0 : endpoint.slowClientBytes();
+    }
+
+    @Override
+    public void bindTo(MeterRegistry registry) {
+        Gauge.builder("kv.http.connections", this, PortLimits::connections)
+                .description("Open connections on the HTTP port")
+                .register(registry);
+        Gauge.builder("kv.http.slow.clients", this, PortLimits::slowClientBytes)
+                .baseUnit("bytes")
+                .description("Memory held for incomplete headers, and for output that clients have not taken")
+                .register(registry);
+    }
+}

@@ -1,0 +1,28 @@
+package io.canvass.kv.server.tomcat;
+
+import java.io.IOException;
+
+import io.canvass.kv.http.request.RequestIds;
+import io.canvass.kv.logging.RequestScope;
+import jakarta.servlet.ServletException;
+import org.apache.catalina.connector.Request;
+import org.apache.catalina.connector.Response;
+import org.apache.catalina.valves.ValveBase;
+
+/**
+ * Adds the request ID to everything that the request's thread logs. A valve, unlike a servlet filter, also covers Tomcat's
+ * own log messages and the error dispatch.
+ */
+final class RequestScopes extends ValveBase {
+    RequestScopes() {
+        super(true);
+    }
+
+    @Override
+    public void invoke(Request request, Response response) throws IOException, ServletException {
+        RequestIds.echo(request, response);
+        try (RequestScope _ = RequestScope.open(RequestIds.of(request))) {
+            getNext().invoke(request, response);
+        }
+    }
+}

@@ -1,0 +1,163 @@
+package io.canvass.kv.server.tomcat.connection;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+
+import org.apache.tomcat.util.net.NioChannel;
+import org.apache.tomcat.util.net.NioEndpoint;
+import org.apache.tomcat.util.net.NioEndpoint.NioSocketWrapper;
+import org.apache.tomcat.util.net.SecureNioChannel;
+import org.jspecify.annotations.Nullable;
+
+/** One of Tomcat's channels that reports to its {@link Connection}, and that has buffers only while it needs them. */
+sealed interface LeanChannel {
+    Connection connection();
+
+    /** Drops the empty buffers for encrypted bytes, and returns the size of the others. Any thread may call it. */
+    int dropEncrypted();
+
+    final class Plain extends NioChannel implements LeanChannel {
+        private final Connection connection;
+
+        Plain(Connection connection) {
+            super(connection.buffers());
+            this.connection = connection;
+        }
+
+        @Override
+        public Connection connection() {
+            return connection;
+        }
+
+        @Override
+        public int dropEncrypted() {
+            return 0;
+        }
+
+        @Override
+        public void reset(@Nullable SocketChannel channel, @Nullable NioSocketWrapper wrapper) throws IOException {
+            super.reset(channel, wrapper);
+            connection.attach(channel, wrapper);
+        }
+
+        @Override
+        public void close() {
+            SocketCloser.close(connection.channel());
+        }
+    }
+
+    /** No method blocks, so one lock can guard the buffers against being dropped while they are in use. */
+    final class Secure extends SecureNioChannel implements LeanChannel {
+        private final Connection connection;
+        private int packetBytes;
+
+        Secure(Connection connection, NioEndpoint endpoint) {
+            super(connection.buffers(), endpoint);
+            this.connection = connection;
+            packetBytes = netInBuffer.capacity();
+            netInBuffer = ByteBuffer.allocate(0);
+            netOutBuffer = ByteBuffer.allocate(0);
+        }
+
+        @Override
+        public Connection connection() {
+            return connection;
+        }
+
+        @Override
+        public synchronized int dropEncrypted() {
+            packetBytes = Math.max(packetBytes, netOutBuffer.capacity());
+            if (netInBuffer.capacity() > 0 && netInBuffer.position() == 0) {
+                netInBuffer = ByteBuffer.allocate(0);
+            }
+            if (netOutBuffer.capacity() > 0 && !netOutBuffer.hasRemaining()) {
+                netOutBuffer = ByteBuffer.allocate(0);
+            }
+            return netInBuffer.capacity() + netOutBuffer.capacity();
+        }
+
+        private void allocateOutput() {
+            if (netOutBuffer.capacity() == 0) {
+                netOutBuffer = ByteBuffer.allocate(packetBytes).limit(0);
+            }
+        }
+
+        /** Reading also needs the output buffer, because TLS answers some records itself. */
+        private void allocateBoth() {
+            if (netInBuffer.capacity() == 0) {
+                netInBuffer = ByteBuffer.allocate(packetBytes);
+            }
+            allocateOutput();
+        }
+
+        @Override
+        public void reset(@Nullable SocketChannel channel, @Nullable NioSocketWrapper wrapper) throws IOException {
+            super.reset(channel, wrapper);
+            connection.attach(channel, wrapper);
+        }
+
+        @Override
+        public synchronized int handshake(boolean read, boolean write) throws IOException {
+            allocateBoth();
+            return super.handshake(read, write);
+        }
+
+        /** Reads one byte first, so that checking a silent connection allocates no buffers. */
+        @Override
+        public synchronized int read(ByteBuffer target) throws IOException {
+            if (netInBuffer.capacity() == 0 && !closing) {
+                ByteBuffer first = ByteBuffer.allocate(1);
+                int read = sc.read(first);
+                if (read <= 0) {
+                    return read;
+                }
+                allocateBoth();
+                netInBuffer.put(first.flip());
+            }
+            allocateOutput();
+            return super.read(target);
+        }
+
+        @Override
+        public synchronized long read(ByteBuffer[] targets, int offset, int length) throws IOException {
+            allocateBoth();
+            return super.read(targets, offset, length);
+        }
+
+        @Override
+        public synchronized int write(ByteBuffer source) throws IOException {
+            allocateOutput();
+            return super.write(source);
+        }
+
+        @Override
+        public synchronized long write(ByteBuffer[] sources, int offset, int length) throws IOException {
+            allocateOutput();
+            return super.write(sources, offset, length);
+        }
+
+        @Override
+        public synchronized boolean flushOutbound() throws IOException {
+            return super.flushOutbound();
+        }
+
+        @Override
+        public synchronized void close() throws IOException {
+            allocateOutput();
+            super.close();
+        }
+
+        @Override
+        public void close(boolean force) throws IOException {
+            try {
+                close();
+            } finally {
+                if (force || closed) {
+                    closed = true;
+                    SocketCloser.close(connection.channel());
+                }
+            }
+        }
+    }
+}
