@@ -343,8 +343,8 @@
                 </goals>
                 <configuration>
                   <includes>
-                    <include>**/e2e/*Overload.java</include>
-                    <include>**/e2e/Timed*.java</include>
+                    <include>**/e2e/*/*Overload.java</include>
+                    <include>**/e2e/*/Timed*.java</include>
                   </includes>
                   <forkCount>1</forkCount>
                   <failIfNoTests>true</failIfNoTests>

@@ -1,5 +1,9 @@
 package io.canvass.kv.e2e;
 
+import io.canvass.kv.e2e.load.RequestCost;
+import io.canvass.kv.e2e.manual.Readme;
+import io.canvass.kv.e2e.operations.BackupAndRecovery;
+import io.canvass.kv.e2e.operations.EtcdPort;
 import org.junit.platform.suite.api.ConfigurationParameter;
 import org.junit.platform.suite.api.SelectClasses;
 import org.junit.platform.suite.api.Suite;

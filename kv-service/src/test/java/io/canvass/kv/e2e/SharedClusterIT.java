@@ -1,5 +1,15 @@
 package io.canvass.kv.e2e;
 
+import io.canvass.kv.e2e.faults.FreshReads;
+import io.canvass.kv.e2e.faults.HealthReports;
+import io.canvass.kv.e2e.faults.IdempotentWrites;
+import io.canvass.kv.e2e.faults.JavaClientUnderFaults;
+import io.canvass.kv.e2e.faults.KillLoop;
+import io.canvass.kv.e2e.manual.Guide;
+import io.canvass.kv.e2e.operations.EtcdctlCommands;
+import io.canvass.kv.e2e.operations.LeaderShutdown;
+import io.canvass.kv.e2e.operations.RollingRestart;
+import io.canvass.kv.e2e.operations.SameAsEtcd;
 import org.junit.platform.suite.api.ConfigurationParameter;
 import org.junit.platform.suite.api.SelectClasses;
 import org.junit.platform.suite.api.Suite;

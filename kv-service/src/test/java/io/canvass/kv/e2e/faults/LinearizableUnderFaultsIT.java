@@ -1,0 +1,66 @@
+package io.canvass.kv.e2e.faults;
+
+import java.time.Duration;
+import java.util.Random;
+
+import io.canvass.kv.e2e.harness.Access;
+import io.canvass.kv.e2e.harness.FaultySync;
+import io.canvass.kv.e2e.harness.LocalCluster;
+import io.canvass.kv.e2e.harness.Pace;
+import io.canvass.kv.e2e.harness.SlowSyncs;
+import io.canvass.kv.e2e.harness.StoredStates;
+import io.canvass.kv.e2e.load.LinearizableLoad;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Checks the responses of concurrent clients while three nodes suffer kills, pauses, full restarts and slow syncs. */
+@Timeout(7200)
+@EnabledIf(value = "canCompile", disabledReason = "the library that delays syncs is compiled by cc, on Linux only")
+@Tag("long")
+class LinearizableUnderFaultsIT {
+    /** The minimum run time. Override with {@code -Dcanvass.faults.time=PT10M} (docs/design/testing.md). */
+    private static final Duration TIME = Duration.parse(System.getProperty("canvass.faults.time", "PT1M"));
+
+    private static final int CLIENTS = 6;
+    private static final int WRITES_BETWEEN_FAULTS = 50;
+    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration LONGEST_SYNC = ELECTION_TIMEOUT.multipliedBy(2);
+    private static final Duration LONGEST_PAUSE = ELECTION_TIMEOUT.multipliedBy(4);
+    private static final FaultySync FAULTY_SYNC = new FaultySync();
+
+    @RegisterExtension
+    private final LocalCluster cluster =
+            LocalCluster.in(FAULTY_SYNC, 3, "--kv.raft.election-timeout=" + ELECTION_TIMEOUT.toMillis() + "ms");
+
+    static boolean canCompile() {
+        return FaultySync.missing().isEmpty();
+    }
+
+    @Test
+    void theHistoryOfAllClientsIsLinearizable() throws InterruptedException {
+        long seed = Long.getLong("canvass.seed", System.nanoTime());
+        System.out.println("Faults for " + TIME + " with -Dcanvass.seed=" + seed);
+        try (LinearizableLoad load =
+                new LinearizableLoad(cluster.urls(), Access.OPEN, CLIENTS, Pace.steady(Duration.ofMillis(10)), seed)) {
+            causeFaults(new Random(seed), load);
+            load.verify();
+        }
+        StoredStates.assertSame(cluster);
+    }
+
+    private void causeFaults(Random random, LinearizableLoad load) throws InterruptedException {
+        long begunNanos = System.nanoTime();
+        NodeFaults faults = new NodeFaults(cluster, random, LONGEST_PAUSE);
+        try (SlowSyncs slowSyncs = new SlowSyncs(FAULTY_SYNC, cluster.nodes(), new Random(random.nextLong()), LONGEST_SYNC)) {
+            while (System.nanoTime() - begunNanos < TIME.toNanos() || !faults.hadEachKind()) {
+                load.awaitWrites(WRITES_BETWEEN_FAULTS);
+                faults.next();
+            }
+            System.out.println(faults + ", " + slowSyncs.delays() + " delays of syncs");
+        }
+        load.awaitWrites(WRITES_BETWEEN_FAULTS);
+    }
+}

@@ -1,0 +1,59 @@
+package io.canvass.kv.e2e.harness;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+import static io.canvass.kv.e2e.harness.Namespaces.shell;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Carries the packets between the nodes through {@code delayed-links.c}. Clients reach the nodes without delay. */
+public final class DelayedLinks {
+    private static final String SOURCE = "delayed-links.c";
+
+    private final Process relay;
+
+    DelayedLinks(List<NamespacedNode> nodes) throws IOException {
+        try (InputStream text = requireNonNull(DelayedLinks.class.getResourceAsStream("/" + SOURCE), SOURCE)) {
+            Files.copy(text, Path.of(SOURCE));
+        }
+        shell("cc -O2 -Wall -Werror -o delayed-links " + SOURCE);
+        relay = new ProcessBuilder("./delayed-links", Integer.toString(nodes.size())).redirectErrorStream(true).start();
+        assertThat(relay.inputReader(StandardCharsets.UTF_8).readLine()).isEqualTo("ready");
+        for (NamespacedNode node : nodes) {
+            String device = "link" + node.number();
+            shell("ip link set dev " + device + " netns " + node.id());
+            shell(node.inside("ip link set dev " + device + " up mtu 9000 txqueuelen 4096"));
+            shell(node.inside("ip address add " + node.address() + "/32 dev " + device));
+            nodes.stream().filter(other -> other != node)
+                    .forEach(other -> shell(node.inside("ip route add " + other.address() + " dev " + device)));
+        }
+    }
+
+    /** Sets the delay of each packet from and to the node. */
+    public void delay(NamespacedNode node, Duration oneWay) {
+        send(node, Math.toIntExact(TimeUnit.MICROSECONDS.convert(oneWay)));
+    }
+
+    /** Drops each packet from and to the node, until the next {@link #delay}. */
+    public void cut(NamespacedNode node) {
+        send(node, -1);
+    }
+
+    private void send(NamespacedNode node, int delayMicros) {
+        try {
+            relay.getOutputStream().write(ByteBuffer.allocate(2 * Integer.BYTES).putInt(node.number()).putInt(delayMicros).array());
+            relay.getOutputStream().flush();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

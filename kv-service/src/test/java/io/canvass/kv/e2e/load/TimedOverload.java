@@ -1,0 +1,31 @@
+package io.canvass.kv.e2e.load;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+import io.canvass.kv.e2e.harness.LocalCluster;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * An {@link OverloadRun} with the default settings, for {@code -Dcanvass.overload.time}. It needs two cores to itself, so its
+ * name keeps it out of the parallel test runs. Select it with {@code -Dit.test}.
+ */
+@Tag("long")
+@Timeout(value = 1, unit = TimeUnit.DAYS)
+class TimedOverload {
+    @RegisterExtension
+    private final LocalCluster cluster = OverloadRun.cluster();
+
+    @Test
+    void smallWritesStayFastInAnOverloadedCluster() throws IOException {
+        OverloadRun.Probe writes = new OverloadRun(cluster).check(Duration.parse(System.getProperty("canvass.overload.time", "PT10M")));
+        assertThat(writes.failures()).as("small writes that failed").isEmpty();
+        assertThat(writes.percentile(99)).as("the 99th percentile of small writes").isLessThan(Duration.ofSeconds(1));
+    }
+}

@@ -1,0 +1,166 @@
+package io.canvass.kv.e2e.operations;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+
+import com.google.protobuf.ByteString;
+import io.canvass.kv.e2e.harness.Access;
+import io.canvass.kv.e2e.harness.EtcdConnection;
+import io.canvass.kv.e2e.harness.Http;
+import io.canvass.kv.e2e.harness.LocalCluster;
+import io.canvass.kv.e2e.harness.LocalNode;
+import io.canvass.kv.e2e.harness.Repository;
+import io.canvass.kv.e2e.harness.Secured;
+import io.canvass.kv.e2e.load.MixedLoad;
+import io.canvass.proto.etcd.LeaseGrantRequest;
+import io.canvass.proto.etcd.LeaseGrpc;
+import io.canvass.proto.etcd.PutRequest;
+import io.canvass.proto.etcd.RangeRequest;
+import io.canvass.raft.transport.Ports;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * Upgrades a cluster with TLS and tokens from an earlier release under {@link MixedLoad}, with a rollback halfway.
+ * Rollback works because new features stay off until all nodes support them.
+ */
+@Timeout(1800)
+abstract class RollingUpgrade {
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final String HOLDER = "{\"owner\":\"holder\",\"ttl\":\"1h\"}";
+    private static final long CHOSEN_LEASE = 0x7e57_0000_0000L;
+
+    private final List<String> older = Repository.application(olderJar());
+
+    @RegisterExtension
+    private final LocalCluster cluster = olderCluster();
+
+    abstract Path olderJar();
+
+    /** If so, the load includes etcd clients. */
+    boolean olderServesEtcd() {
+        return false;
+    }
+
+    private LocalCluster olderCluster() {
+        LocalCluster plain = LocalCluster.ofRelease(
+                () -> older, new Secured(), 3, "--kv.raft.election-timeout=3s", LocalCluster.RARE_HEARTBEATS,
+                "--kv.shutdown.lame-duck=0s", MixedLoad.QUICK_PROGRESS);
+        return olderServesEtcd() ? plain.withEtcdPorts() : plain;
+    }
+
+    @Test
+    void aRollingUpgradeUnderLoadCanBeRolledBackBeforeNewFeaturesAreUsed() {
+        List<String> newer = Repository.application();
+        LocalNode first = cluster.nodes().get(0);
+        LocalNode second = cluster.nodes().get(1);
+        LocalNode third = cluster.nodes().get(2);
+        Access access = Secured.application(cluster);
+        try (Http http = new Http(PATIENCE, access); MixedLoad load = new MixedLoad(cluster, access)) {
+            String lease = succeed(() -> http.send("POST", first.url() + "/v1/leases", "{\"ttl\":\"1h\"}")).path("id").asString();
+            succeed(() -> http.put(first.url() + "/v1/kv/leased?lease=" + lease, "v"));
+            JsonNode token = succeed(() -> http.send("PUT", first.url() + "/v1/locks/held", HOLDER)).required("token");
+
+            become(first, newer, load);
+            become(second, newer, load);
+            // Both releases lead a mixed cluster.
+            cluster.transferTo(third);
+            load.awaitProgress();
+            if (!olderServesEtcd()) {
+                requireOnlyOldCommandsOfEtcdClients(second, access);
+            }
+            crashAsLeader(first, older, load);
+            become(second, older, load);
+
+            become(third, newer, load);
+            crashAsLeader(second, newer, load);
+            become(first, newer, load);
+            awaitNewestProtocol();
+            load.awaitProgress();
+
+            assertThat(succeed(() -> http.send("PUT", second.url() + "/v1/locks/held", HOLDER)).path("token")).isEqualTo(token);
+            succeed(() -> http.post(second.url() + "/v1/leases/" + lease + "/keepalive"));
+            assertThat(succeed(() -> http.get(third.url() + "/v1/kv/leased?format=json")).path("lease").asString()).isEqualTo(lease);
+            try (EtcdConnection etcd = new EtcdConnection(second, access)) {
+                assertThat(despiteElections(() -> grantChosenLease(etcd))).isEqualTo(CHOSEN_LEASE);
+            }
+            load.verify();
+        }
+    }
+
+    /** A new command would stop the member of the older release, and prevent the rollback. */
+    private static void requireOnlyOldCommandsOfEtcdClients(LocalNode upgraded, Access access) {
+        ByteString key = ByteString.copyFromUtf8("by-etcd");
+        try (EtcdConnection etcd = new EtcdConnection(upgraded, access)) {
+            despiteElections(() -> etcd.kv(PATIENCE).put(PutRequest.newBuilder().setKey(key).setValue(key).build()));
+            assertThat(despiteElections(() -> etcd.kv(PATIENCE).range(RangeRequest.newBuilder().setKey(key).build())).getKvs(0).getValue())
+                    .isEqualTo(key);
+            assertThatThrownBy(() -> despiteElections(() -> grantChosenLease(etcd)))
+                    .hasMessageStartingWith("FAILED_PRECONDITION")
+                    .hasMessageContaining("upgrade");
+        }
+    }
+
+    private static long grantChosenLease(EtcdConnection etcd) {
+        return LeaseGrpc.newBlockingStub(etcd.channel())
+                .withDeadlineAfter(PATIENCE)
+                .leaseGrant(LeaseGrantRequest.newBuilder().setID(CHOSEN_LEASE).setTTL(3600).build())
+                .getID();
+    }
+
+    private static <T> T despiteElections(Callable<T> call) {
+        return await().atMost(PATIENCE)
+                .pollDelay(Duration.ZERO)
+                .ignoreExceptionsMatching(e -> e instanceof StatusRuntimeException && Status.fromThrowable(e).getCode() == Status.Code.UNAVAILABLE)
+                .until(call, _ -> true);
+    }
+
+    private void become(LocalNode node, List<String> release, MixedLoad load) {
+        if (!olderServesEtcd()) {
+            node.serveEtcdOn(release.equals(older) ? 0 : Ports.next());
+        }
+        node.becomes(release);
+        load.awaitProgress();
+        System.out.println(node + " runs the " + (release.equals(older) ? "older" : "newer") + " release; "
+                + cluster.awaitLeader() + " leads");
+    }
+
+    /** The two followers run different releases, and must elect one of themselves. */
+    private void crashAsLeader(LocalNode node, List<String> nextRelease, MixedLoad load) {
+        cluster.transferTo(node);
+        load.awaitWrites();
+        node.kill();
+        cluster.awaitLeader();
+        load.awaitWrites();
+        become(node, nextRelease, load);
+    }
+
+    /**
+     * The upgrade is final when the log records the newest version for every member. A leader reports the recorded version
+     * only for itself, so each node leads in turn.
+     */
+    private void awaitNewestProtocol() {
+        for (LocalNode node : cluster.nodes()) {
+            cluster.transferTo(node);
+            int newest = succeed(() -> node.http().get(node.url() + "/actuator/info")).requiredAt("/protocol/max").asInt();
+            await("the recorded protocol version of " + node).atMost(PATIENCE).until(
+                    () -> succeed(() -> node.http().get(node.url() + "/v1/cluster")).required("members").valueStream()
+                            .allMatch(member -> member.path("peerProtocol").path("max").asInt(0) == newest));
+        }
+    }
+
+    /** Repeats the request until it succeeds, because an election can fail it. */
+    private static JsonNode succeed(Callable<Http.Reply> request) {
+        return await().atMost(PATIENCE).until(request, Http.Reply::isSuccess).json();
+    }
+}

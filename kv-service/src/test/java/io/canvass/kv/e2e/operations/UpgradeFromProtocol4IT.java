@@ -1,0 +1,15 @@
+package io.canvass.kv.e2e.operations;
+
+import java.nio.file.Path;
+
+import io.canvass.kv.e2e.harness.Repository;
+import org.junit.jupiter.api.Tag;
+
+/** The upgrade from the oldest supported release, which speaks peer protocol 4. */
+@Tag("long")
+class UpgradeFromProtocol4IT extends RollingUpgrade {
+    @Override
+    Path olderJar() {
+        return Repository.releasedJar("b863167");
+    }
+}
