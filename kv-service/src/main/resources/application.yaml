@@ -1,4 +1,4 @@
-# Tomcat options that have no Spring property are set in io.canvass.kv.server.TomcatSettings.
+# Tomcat options that have no Spring property are set in io.canvass.kv.server.tomcat.TomcatSettings.
 server:
   # Listening on other addresses requires authentication or kv.security.insecure (docs/operate/security.md).
   address: 127.0.0.1

@@ -5,7 +5,7 @@ import java.time.Clock;
 
 import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.config.KvProperties;
-import io.canvass.kv.replica.Replica;
+import io.canvass.kv.node.Replica;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
-import io.canvass.kv.replica.Replica;
+import io.canvass.kv.node.Replica;
 import io.canvass.kv.store.KvStore;
 import io.canvass.kv.store.ResultUsage;
 import io.canvass.kv.store.StoreException;

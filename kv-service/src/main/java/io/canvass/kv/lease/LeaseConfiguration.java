@@ -6,12 +6,12 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 
 import io.canvass.kv.config.Capacity;
 import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.node.Replica;
+import io.canvass.kv.node.StartupHook;
 import io.canvass.kv.replica.ForwardService;
 import io.canvass.kv.replica.PeerAccess;
 import io.canvass.kv.replica.RaftAccess;
-import io.canvass.kv.replica.Replica;
 import io.canvass.kv.replica.SpaceGuard;
-import io.canvass.kv.replica.StartupHook;
 import io.canvass.kv.replica.VersionGate;
 import io.canvass.kv.store.KvStore;
 import io.canvass.kv.tasks.GuardedScheduler;

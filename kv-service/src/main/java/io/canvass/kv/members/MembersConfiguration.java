@@ -7,11 +7,11 @@ import java.util.Optional;
 
 import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.node.Bootstrapper;
+import io.canvass.kv.node.Replica;
 import io.canvass.kv.replica.Alarms;
-import io.canvass.kv.replica.Bootstrapper;
 import io.canvass.kv.replica.NodeGate;
 import io.canvass.kv.replica.PeerAccess;
-import io.canvass.kv.replica.Replica;
 import io.canvass.raft.transport.PeerSecurity;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;

@@ -11,7 +11,7 @@ import java.util.concurrent.ExecutionException;
 import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.config.InvalidSettingException;
 import io.canvass.kv.config.KvProperties;
-import io.canvass.kv.replica.Bootstrapper;
+import io.canvass.kv.node.Bootstrapper;
 import io.canvass.raft.bootstrap.Bootstrap;
 import io.canvass.raft.bootstrap.BootstrapDecision;
 import io.canvass.raft.bootstrap.BootstrapSettings;

@@ -1,5 +1,6 @@
 package io.canvass.kv.replica;
 
+import io.canvass.proto.kv.v1.Result;
 import java.util.List;
 
 import io.canvass.kv.config.Capacity;
@@ -107,7 +108,7 @@ public class ClusterConfiguration {
         return sender;
     }
 
-    /** @param replica absent only in tests that replace it */
+    /** @param fates absent only in tests that replace the replica */
     @Bean
     WriteAttempt.Context writeContext(
             ClusterPlan plan,
@@ -119,11 +120,11 @@ public class ClusterConfiguration {
             VersionGate versions,
             KeepAlives leases,
             ObjectProvider<Spans> spans,
-            ObjectProvider<Replica> replica,
+            ObjectProvider<WriteFates<Result>> fates,
             ForwardProgress progress) {
         return new WriteAttempt.Context(
                 plan.nodeId(), raft, forwards, gate, delays, leaders, versions, leases, spans.getIfAvailable(() -> Spans.OFF),
-                replica.stream().map(Replica::fates).findAny().orElseGet(() -> new WriteFates<>(0)),
+                fates.getIfAvailable(() -> new WriteFates<>(0)),
                 new LeaderPatience(delays), progress::heard);
     }
 

@@ -43,7 +43,7 @@ public final class ForwardService extends ForwardGrpc.ForwardImplBase {
      *
      * @param sizes estimates the size of a command's result
      */
-    void limitResults(ToLongFunction<Command> sizes, ResultMemory memory) {
+    public void limitResults(ToLongFunction<Command> sizes, ResultMemory memory) {
         results = command -> memory.reserveNow(sizes.applyAsLong(command));
     }
 

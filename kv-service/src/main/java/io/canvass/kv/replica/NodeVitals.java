@@ -8,13 +8,13 @@ import com.sun.management.OperatingSystemMXBean;
 import io.canvass.raft.runtime.ApplicationVitals;
 
 /** What the replica cannot measure itself: free space, the forwarding of writes, and the CPU time of the process. */
-final class NodeVitals implements ApplicationVitals {
+public final class NodeVitals implements ApplicationVitals {
     private final SpaceGuard space;
     private final ForwardProgress sending;
     private final ForwardService receiving;
     private final OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
 
-    NodeVitals(SpaceGuard space, ForwardProgress sending, ForwardService receiving) {
+    public NodeVitals(SpaceGuard space, ForwardProgress sending, ForwardService receiving) {
         this.space = space;
         this.sending = sending;
         this.receiving = receiving;

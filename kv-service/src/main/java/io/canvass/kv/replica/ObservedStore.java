@@ -13,7 +13,7 @@ import io.canvass.raft.runtime.StateMachine;
  * The store as the replica drives it, with every entry and snapshot reported to {@link WriteFates}. It builds the result of a
  * forwarded write only while the request waits, and that request has reserved {@link ResultMemory} for it.
  */
-record ObservedStore(KvStore store, WriteFates<Result> fates) implements StateMachine<Result> {
+public record ObservedStore(KvStore store, WriteFates<Result> fates) implements StateMachine<Result> {
     @Override
     public List<Result> apply(List<Entry> entries) {
         return reported(entries, store.apply(entries));

@@ -36,12 +36,12 @@ public final class VersionGate {
     }
 
     /** Called when the store is open, because the version that a transaction needs can depend on its leases. */
-    void know(LeaseReuse leases) {
+    public void know(LeaseReuse leases) {
         reusesLease = leases::mayHappenIn;
     }
 
     /** @param inUse a version that a command in the log already needs */
-    void knowVersionInUse(IntSupplier inUse) {
+    public void knowVersionInUse(IntSupplier inUse) {
         versionInUse = inUse;
     }
 

@@ -25,7 +25,7 @@ import io.canvass.raft.core.EntryKind;
  *
  * @param <R> the result of applying one command
  */
-final class WriteFates<R> {
+public final class WriteFates<R> {
     private final long process;
     private final AtomicLong lastSequence = new AtomicLong();
     /** By sequence number. It has at most one attempt for each write in progress. */
@@ -83,7 +83,7 @@ final class WriteFates<R> {
     }
 
     /** @param process differs between all nodes and all of their starts */
-    WriteFates(long process) {
+    public WriteFates(long process) {
         this.process = process;
     }
 

@@ -4,12 +4,12 @@ import java.util.Map;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 
 import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.node.Replica;
+import io.canvass.kv.node.StartupHook;
 import io.canvass.kv.replica.Alarms;
 import io.canvass.kv.replica.BackgroundWrites;
 import io.canvass.kv.replica.RaftAccess;
-import io.canvass.kv.replica.Replica;
 import io.canvass.kv.replica.SpaceGuard;
-import io.canvass.kv.replica.StartupHook;
 import io.canvass.kv.store.CompactionPolicy;
 import io.canvass.kv.store.KvStore;
 import io.canvass.kv.tasks.GuardedScheduler;

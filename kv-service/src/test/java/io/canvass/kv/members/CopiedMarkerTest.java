@@ -6,7 +6,7 @@ import java.nio.file.Path;
 
 import io.canvass.kv.config.ConfigConfiguration;
 import io.canvass.kv.config.InvalidSettingException;
-import io.canvass.kv.replica.Bootstrapper;
+import io.canvass.kv.node.Bootstrapper;
 import io.canvass.raft.runtime.RaftListener;
 import io.canvass.raft.transport.PeerSecurity;
 import org.junit.jupiter.api.Test;

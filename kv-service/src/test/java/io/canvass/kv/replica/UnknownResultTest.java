@@ -1,5 +1,6 @@
 package io.canvass.kv.replica;
 
+import io.canvass.kv.node.Replica;
 import io.canvass.kv.store.KvStore;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.raft.runtime.Applied;

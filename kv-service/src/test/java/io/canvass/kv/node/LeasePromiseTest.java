@@ -1,4 +1,4 @@
-package io.canvass.kv.replica;
+package io.canvass.kv.node;
 
 import java.io.IOException;
 import java.nio.file.Files;

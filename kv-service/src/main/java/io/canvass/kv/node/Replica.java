@@ -1,4 +1,4 @@
-package io.canvass.kv.replica;
+package io.canvass.kv.node;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,6 +18,11 @@ import io.canvass.kv.config.DataPaths;
 import io.canvass.kv.config.InvalidSettingException;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.config.RaftSettings;
+import io.canvass.kv.replica.NodeVitals;
+import io.canvass.kv.replica.ObservedStore;
+import io.canvass.kv.replica.PeerAccess;
+import io.canvass.kv.replica.RaftAccess;
+import io.canvass.kv.replica.WriteFates;
 import io.canvass.kv.store.KvStore;
 import io.canvass.kv.store.StateCopies;
 import io.canvass.kv.store.StoreLimits;
@@ -225,7 +230,7 @@ public final class Replica implements RaftAccess, PeerAccess {
         return machine.store();
     }
 
-    WriteFates<Result> fates() {
+    public WriteFates<Result> fates() {
         return machine.fates();
     }
 
@@ -256,7 +261,7 @@ public final class Replica implements RaftAccess, PeerAccess {
         return node.proposeInEpoch(command, epoch).thenApply(Replica::requireResult);
     }
 
-    static Applied<Result> requireResult(Applied<Result> applied) {
+    public static Applied<Result> requireResult(Applied<Result> applied) {
         if (applied.result().getRevision() == KvStore.OUTCOME_UNKNOWN.getRevision()) {
             throw new RaftException.OutcomeUnknown("Applying the command failed because of a fault in Canvass (log index "
                     + applied.index() + "). The leader's log has the cause; please report it");

@@ -1,4 +1,4 @@
-package io.canvass.kv.replica;
+package io.canvass.kv.node;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -6,6 +6,8 @@ import java.nio.file.Path;
 import io.canvass.kv.config.ConfigConfiguration;
 import io.canvass.kv.config.DataPaths;
 import io.canvass.kv.config.InvalidSettingException;
+import io.canvass.kv.replica.ClusterConfiguration;
+import io.canvass.kv.replica.KeepAlives;
 import io.canvass.raft.transport.PeerSecurity;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

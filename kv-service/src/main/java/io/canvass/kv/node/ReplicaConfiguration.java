@@ -1,5 +1,7 @@
-package io.canvass.kv.replica;
+package io.canvass.kv.node;
 
+import io.canvass.kv.replica.WriteFates;
+import io.canvass.proto.kv.v1.Result;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 
@@ -9,6 +11,13 @@ import io.canvass.kv.config.Capacity;
 import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.config.MemoryPlan;
+import io.canvass.kv.replica.Alarms;
+import io.canvass.kv.replica.ForwardProgress;
+import io.canvass.kv.replica.ForwardService;
+import io.canvass.kv.replica.NodeVitals;
+import io.canvass.kv.replica.ResultMemory;
+import io.canvass.kv.replica.SpaceGuard;
+import io.canvass.kv.replica.VersionGate;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.KvStore;
 import io.canvass.kv.store.LeaseReuse;
@@ -64,6 +73,11 @@ public class ReplicaConfiguration {
         NodeVitals vitals = new NodeVitals(space, sending, receiving);
         replica.use(vitals);
         return vitals;
+    }
+
+    @Bean
+    WriteFates<Result> writeFates(Replica replica) {
+        return replica.fates();
     }
 
     @Bean

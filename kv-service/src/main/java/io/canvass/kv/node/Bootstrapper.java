@@ -1,4 +1,4 @@
-package io.canvass.kv.replica;
+package io.canvass.kv.node;
 
 import io.canvass.raft.storage.Formation;
 
