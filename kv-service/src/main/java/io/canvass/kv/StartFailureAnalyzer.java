@@ -7,7 +7,7 @@ import java.util.TreeSet;
 
 import io.canvass.kv.config.InvalidSettingException;
 import io.canvass.kv.config.KvProperties;
-import io.canvass.kv.store.StoreException;
+import io.canvass.kv.store.model.StoreException;
 import io.canvass.raft.storage.StorageException;
 import io.canvass.raft.transport.TransportException;
 import org.jspecify.annotations.Nullable;

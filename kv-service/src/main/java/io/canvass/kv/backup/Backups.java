@@ -18,7 +18,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 import io.canvass.kv.store.StateCopies;
-import io.canvass.kv.store.StoreState;
+import io.canvass.kv.store.model.StoreState;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.runtime.RateBound;
 import io.canvass.raft.runtime.StateCopy;

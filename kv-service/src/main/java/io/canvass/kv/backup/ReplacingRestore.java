@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 import io.canvass.kv.config.DataPaths;
 import io.canvass.kv.store.StateCopies;
-import io.canvass.kv.store.StoreException;
+import io.canvass.kv.store.model.StoreException;
 import io.canvass.raft.storage.Directories;
 import io.canvass.raft.storage.DirectoryLock;
 import org.jspecify.annotations.Nullable;

@@ -16,8 +16,8 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 import io.canvass.kv.config.DataPaths;
-import io.canvass.kv.store.Commands;
 import io.canvass.kv.store.StateCopies;
+import io.canvass.kv.store.model.Commands;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.LogBase;
 import io.canvass.raft.storage.Directories;

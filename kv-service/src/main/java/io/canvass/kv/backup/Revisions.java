@@ -1,6 +1,6 @@
 package io.canvass.kv.backup;
 
-import io.canvass.kv.store.Commands;
+import io.canvass.kv.store.model.Commands;
 
 /**
  * Limits for raising the revision after a restore or recovery. Clients may hold ETags of lost writes, so those

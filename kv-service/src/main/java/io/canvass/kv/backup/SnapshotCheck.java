@@ -9,8 +9,8 @@ import java.security.DigestInputStream;
 import java.security.MessageDigest;
 
 import io.canvass.kv.store.StateCopies;
-import io.canvass.kv.store.StoreException;
-import io.canvass.kv.store.StoreState;
+import io.canvass.kv.store.model.StoreException;
+import io.canvass.kv.store.model.StoreState;
 import io.canvass.raft.core.Bytes;
 import org.springframework.util.FileSystemUtils;
 

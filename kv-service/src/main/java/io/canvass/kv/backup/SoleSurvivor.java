@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.UUID;
 
 import io.canvass.kv.config.DataPaths;
-import io.canvass.kv.store.Commands;
 import io.canvass.kv.store.StateCopies;
-import io.canvass.kv.store.StoreState;
+import io.canvass.kv.store.model.Commands;
+import io.canvass.kv.store.model.StoreState;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.LogPosition;
 import io.canvass.raft.storage.OfflineRaftStore;

@@ -7,7 +7,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-import io.canvass.kv.store.StoreException;
+import io.canvass.kv.store.model.StoreException;
 import io.canvass.raft.storage.StorageException;
 
 /** A figure that may need the disk. While the disk hangs, callers get the last known value. Thread-safe. */

@@ -7,7 +7,7 @@ import java.util.function.ToDoubleFunction;
 import io.canvass.kv.node.Replica;
 import io.canvass.kv.store.KvStore;
 import io.canvass.kv.store.ResultUsage;
-import io.canvass.kv.store.StoreException;
+import io.canvass.kv.store.model.StoreException;
 import io.canvass.kv.tasks.GuardedScheduler;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;

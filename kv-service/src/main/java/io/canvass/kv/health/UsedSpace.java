@@ -2,7 +2,7 @@ package io.canvass.kv.health;
 
 import java.util.concurrent.TimeUnit;
 
-import io.canvass.kv.store.StoreException;
+import io.canvass.kv.store.model.StoreException;
 import io.canvass.kv.tasks.GuardedScheduler;
 import io.canvass.raft.storage.StorageException;
 

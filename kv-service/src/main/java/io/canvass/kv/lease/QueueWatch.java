@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import io.canvass.kv.store.LeaseChange;
 import io.canvass.kv.store.StoreObserver;
-import io.canvass.kv.store.StoreState;
+import io.canvass.kv.store.model.StoreState;
 
 /**
  * Wakes a request that waits for a lock or election when its ticket reaches the front or is removed. The request must then

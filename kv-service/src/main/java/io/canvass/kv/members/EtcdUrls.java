@@ -17,7 +17,7 @@ import io.canvass.kv.config.MemberSyntax;
 import io.canvass.kv.replica.PeerAccess;
 import io.canvass.kv.replica.PeerReply;
 import io.canvass.kv.replica.Uuids;
-import io.canvass.kv.store.Commands;
+import io.canvass.kv.store.model.Commands;
 import io.canvass.kv.tasks.GuardedScheduler;
 import io.canvass.proto.kv.v1.EtcdUrlsGrpc;
 import io.canvass.proto.kv.v1.EtcdUrlsRequest;

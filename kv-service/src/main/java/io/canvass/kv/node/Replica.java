@@ -25,7 +25,7 @@ import io.canvass.kv.replica.RaftAccess;
 import io.canvass.kv.replica.WriteFates;
 import io.canvass.kv.store.KvStore;
 import io.canvass.kv.store.StateCopies;
-import io.canvass.kv.store.StoreLimits;
+import io.canvass.kv.store.model.StoreLimits;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Configuration;

@@ -1,7 +1,5 @@
 package io.canvass.kv.node;
 
-import io.canvass.kv.replica.WriteFates;
-import io.canvass.proto.kv.v1.Result;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 
@@ -18,11 +16,13 @@ import io.canvass.kv.replica.NodeVitals;
 import io.canvass.kv.replica.ResultMemory;
 import io.canvass.kv.replica.SpaceGuard;
 import io.canvass.kv.replica.VersionGate;
+import io.canvass.kv.replica.WriteFates;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.KvStore;
 import io.canvass.kv.store.LeaseReuse;
 import io.canvass.kv.store.ResultSizes;
-import io.canvass.kv.store.StoreLimits;
+import io.canvass.kv.store.model.StoreLimits;
+import io.canvass.proto.kv.v1.Result;
 import io.canvass.raft.runtime.ElectionWarmUp;
 import io.canvass.raft.runtime.RaftListener;
 import io.canvass.raft.storage.RocksRaftStore;

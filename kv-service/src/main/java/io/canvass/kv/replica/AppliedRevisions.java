@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
 
 import io.canvass.kv.store.LeaseChange;
 import io.canvass.kv.store.StoreObserver;
-import io.canvass.kv.store.StoreState;
+import io.canvass.kv.store.model.StoreState;
 import org.jspecify.annotations.Nullable;
 
 /**

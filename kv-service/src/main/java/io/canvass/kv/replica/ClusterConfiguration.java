@@ -1,6 +1,5 @@
 package io.canvass.kv.replica;
 
-import io.canvass.proto.kv.v1.Result;
 import java.util.List;
 
 import io.canvass.kv.config.Capacity;
@@ -10,6 +9,7 @@ import io.canvass.kv.disk.FreeSpace;
 import io.canvass.kv.store.KvReader;
 import io.canvass.kv.store.KvStore;
 import io.canvass.kv.tracing.Spans;
+import io.canvass.proto.kv.v1.Result;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
-import io.canvass.kv.store.Commands;
+import io.canvass.kv.store.model.Commands;
 import io.canvass.proto.kv.v1.ForwardGrpc;
 import io.canvass.proto.kv.v1.ForwardPing;
 import io.canvass.raft.runtime.Leadership;

@@ -8,7 +8,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 import io.canvass.kv.logging.RequestScope;
-import io.canvass.kv.store.Commands;
+import io.canvass.kv.store.model.Commands;
 import io.canvass.kv.tracing.Spans;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Result;

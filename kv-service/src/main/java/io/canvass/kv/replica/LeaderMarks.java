@@ -1,6 +1,6 @@
 package io.canvass.kv.replica;
 
-import io.canvass.kv.store.Commands;
+import io.canvass.kv.store.model.Commands;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Configuration;

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 import io.canvass.kv.disk.FreeSpace;
-import io.canvass.kv.store.Branches;
+import io.canvass.kv.store.model.Branches;
 import io.canvass.proto.kv.v1.Alarm;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Operation;

@@ -7,8 +7,8 @@ import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 
-import io.canvass.kv.store.Commands;
 import io.canvass.kv.store.LeaseReuse;
+import io.canvass.kv.store.model.Commands;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.RaftConfig;

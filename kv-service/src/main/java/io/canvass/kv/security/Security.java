@@ -9,11 +9,11 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 import io.canvass.kv.security.DeniedException.Why;
-import io.canvass.kv.store.AuthState;
-import io.canvass.kv.store.CommandNeeds;
-import io.canvass.kv.store.Principal;
-import io.canvass.kv.store.RequiredPermission;
-import io.canvass.kv.store.Right;
+import io.canvass.kv.store.model.AuthState;
+import io.canvass.kv.store.model.CommandNeeds;
+import io.canvass.kv.store.model.Principal;
+import io.canvass.kv.store.model.RequiredPermission;
+import io.canvass.kv.store.model.Right;
 import io.canvass.proto.kv.v1.Authority;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.raft.core.Bytes;

@@ -5,6 +5,7 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
+import io.canvass.kv.store.model.BusyStoreException;
 import io.canvass.kv.tasks.GuardedScheduler;
 import io.canvass.kv.tasks.NativeThreads;
 import jdk.management.VirtualThreadSchedulerMXBean;
@@ -26,7 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 final class CarrierThreads implements AutoCloseable {
     private static final String JDK_LIMIT = "jdk.virtualThreadScheduler.maxPoolSize";
-    /** The JDK's default. It is higher than the limit on concurrent reads ({@code StoreReads.MAX_READS}). */
+    /** The JDK's default. It is higher than the limit on concurrent reads ({@code BusyStoreException.LIMIT}). */
     private static final int DEFAULT_JDK_LIMIT = 256;
 
     private static final long PATIENCE_MILLIS = 100;

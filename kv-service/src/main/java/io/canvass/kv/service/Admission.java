@@ -7,7 +7,7 @@ import io.canvass.kv.security.AuditLog;
 import io.canvass.kv.security.Call;
 import io.canvass.kv.security.Caller;
 import io.canvass.kv.security.Security;
-import io.canvass.kv.store.RequiredPermission;
+import io.canvass.kv.store.model.RequiredPermission;
 import org.springframework.stereotype.Component;
 
 /** Decides whether a request may begin, and audits it afterwards. Thread-safe. */

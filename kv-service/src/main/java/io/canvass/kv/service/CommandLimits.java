@@ -4,7 +4,7 @@ import java.util.List;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.config.KvProperties;
-import io.canvass.kv.store.Branches;
+import io.canvass.kv.store.model.Branches;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Compare;
 import io.canvass.proto.kv.v1.KeyRange;

@@ -1,12 +1,12 @@
 package io.canvass.kv.service;
 
-import io.canvass.kv.store.ApplyLimits;
-import io.canvass.kv.store.KeySpan;
 import io.canvass.kv.store.KvQueries;
-import io.canvass.kv.store.RangeQuery;
 import io.canvass.kv.store.ResultSizes;
-import io.canvass.kv.store.StoredValue;
-import io.canvass.kv.store.Validity;
+import io.canvass.kv.store.model.ApplyLimits;
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.RangeQuery;
+import io.canvass.kv.store.model.StoredValue;
+import io.canvass.kv.store.model.Validity;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.DeleteRange;
 import io.canvass.proto.kv.v1.Deleted;

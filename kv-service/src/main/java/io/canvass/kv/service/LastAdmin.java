@@ -3,9 +3,9 @@ package io.canvass.kv.service;
 import java.util.Optional;
 
 import io.canvass.kv.security.Security;
-import io.canvass.kv.store.AuthState;
-import io.canvass.kv.store.RequiredPermission;
-import io.canvass.kv.store.Right;
+import io.canvass.kv.store.model.AuthState;
+import io.canvass.kv.store.model.RequiredPermission;
+import io.canvass.kv.store.model.Right;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.stereotype.Component;

@@ -1,8 +1,8 @@
 package io.canvass.kv.service;
 
 import io.canvass.kv.config.KvProperties;
-import io.canvass.kv.store.Commands;
 import io.canvass.kv.store.KvQueries;
+import io.canvass.kv.store.model.Commands;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.MigrationPage;
 import io.canvass.proto.kv.v1.MigrationStep;

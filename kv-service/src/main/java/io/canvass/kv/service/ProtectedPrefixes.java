@@ -6,9 +6,9 @@ import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.config.KvProperties;
-import io.canvass.kv.store.Comparisons;
-import io.canvass.kv.store.KeySpan;
-import io.canvass.kv.store.Validity;
+import io.canvass.kv.store.model.Comparisons;
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.Validity;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.KeyRange;
 import io.canvass.proto.kv.v1.Operation;

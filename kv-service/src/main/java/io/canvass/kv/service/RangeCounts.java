@@ -5,10 +5,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 import io.canvass.kv.store.KeyCount;
-import io.canvass.kv.store.KeySpan;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.PinnedView;
-import io.canvass.kv.store.RangeQuery;
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.RangeQuery;
 import io.canvass.raft.core.Bytes;
 import org.springframework.stereotype.Component;
 

@@ -4,7 +4,7 @@ import java.util.concurrent.Semaphore;
 
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.store.KvQueries.RangePage;
-import io.canvass.kv.store.RangeQuery;
+import io.canvass.kv.store.model.RangeQuery;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.springframework.beans.factory.ObjectProvider;

@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-import io.canvass.kv.store.Branches;
 import io.canvass.kv.store.PinnedView;
 import io.canvass.kv.store.RangeRead;
-import io.canvass.kv.store.StoredValue;
+import io.canvass.kv.store.model.Branches;
+import io.canvass.kv.store.model.StoredValue;
 import io.canvass.proto.kv.v1.OperationResult;
 import io.canvass.proto.kv.v1.Ranged;
 import io.canvass.proto.kv.v1.TxnDone;

@@ -8,12 +8,12 @@ import java.util.Optional;
 import io.canvass.kv.replica.Replication.Staleness;
 import io.canvass.kv.replica.ReplicationException.Reason;
 import io.canvass.kv.security.DeniedException;
-import io.canvass.kv.store.BusyStoreException;
-import io.canvass.kv.store.DamagedStateException;
-import io.canvass.kv.store.MigratingException;
-import io.canvass.kv.store.RevisionCompactedException;
-import io.canvass.kv.store.RevisionInFutureException;
-import io.canvass.kv.store.ViewLostException;
+import io.canvass.kv.store.model.BusyStoreException;
+import io.canvass.kv.store.model.DamagedStateException;
+import io.canvass.kv.store.model.MigratingException;
+import io.canvass.kv.store.model.RevisionCompactedException;
+import io.canvass.kv.store.model.RevisionInFutureException;
+import io.canvass.kv.store.model.ViewLostException;
 
 /** Why a request failed. It has no stack trace, because it does not indicate a bug. Immutable. */
 public final class Refusal extends RuntimeException {

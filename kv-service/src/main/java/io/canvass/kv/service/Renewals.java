@@ -20,7 +20,7 @@ import io.canvass.kv.replica.ReplicationException;
 import io.canvass.kv.replica.ReplicationException.Reason;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.service.ClusterRefusals.Attempt;
-import io.canvass.kv.store.ApplyLimits;
+import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.proto.kv.v1.Authority;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.LeaseKeepAlives;

@@ -4,7 +4,7 @@ import java.util.List;
 
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.KvReader;
-import io.canvass.kv.store.StoredValue;
+import io.canvass.kv.store.model.StoredValue;
 import io.canvass.raft.core.Bytes;
 
 /** Estimates the heap that the results of reads use. */

@@ -5,7 +5,7 @@ import java.util.function.BooleanSupplier;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.service.Refusal.Kind;
-import io.canvass.kv.store.ApplyLimits;
+import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Refused;
 import io.canvass.proto.kv.v1.Result;

@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 import com.google.protobuf.ByteString;
-import io.canvass.kv.store.CommandNeeds;
-import io.canvass.kv.store.KeySpan;
-import io.canvass.kv.store.RequiredPermission;
-import io.canvass.kv.store.Right;
+import io.canvass.kv.store.model.CommandNeeds;
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.RequiredPermission;
+import io.canvass.kv.store.model.Right;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.raft.core.Bytes;
 

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 
 import io.canvass.kv.security.DeniedException;
-import io.canvass.kv.store.RequiredPermission;
+import io.canvass.kv.store.model.RequiredPermission;
 import org.jspecify.annotations.Nullable;
 
 /** One request's wait. It holds no thread: the request continues when the future of {@link #sleep} completes. Thread-safe. */

@@ -14,7 +14,7 @@ import io.canvass.kv.config.Capacity;
 import io.canvass.kv.replica.Replication;
 import io.canvass.kv.replica.ReplicationException;
 import io.canvass.kv.security.Security;
-import io.canvass.kv.store.RequiredPermission;
+import io.canvass.kv.store.model.RequiredPermission;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;

@@ -6,6 +6,8 @@ import java.util.concurrent.locks.StampedLock;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
+import io.canvass.kv.store.model.StoreException;
+
 /**
  * Holds the current database, and keeps it from being replaced or closed while it is in use. Code that is using the database
  * must not wait for other code that needs it, because that could deadlock. Thread-safe.

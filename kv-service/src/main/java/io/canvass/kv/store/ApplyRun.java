@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongPredicate;
 
+import io.canvass.kv.store.model.EntryFaultException;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.raft.core.Entry;
 

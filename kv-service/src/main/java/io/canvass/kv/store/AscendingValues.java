@@ -3,6 +3,9 @@ package io.canvass.kv.store;
 import java.util.Arrays;
 import java.util.Optional;
 
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.KeyState;
+import io.canvass.kv.store.model.StoredValue;
 import io.canvass.raft.core.Bytes;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;

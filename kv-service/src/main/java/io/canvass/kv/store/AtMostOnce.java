@@ -5,6 +5,8 @@ import java.util.Optional;
 import com.google.protobuf.ByteString;
 import io.canvass.kv.store.ResultRecord.Form;
 import io.canvass.kv.store.StoredResults.Execution;
+import io.canvass.kv.store.model.ApplyLimits;
+import io.canvass.kv.store.model.CommandRefusals;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Idempotency;
 import io.canvass.proto.kv.v1.Refused.Reason;

@@ -6,6 +6,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
+import io.canvass.kv.store.model.AuthState;
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.LockName;
+import io.canvass.kv.store.model.Principal;
+import io.canvass.kv.store.model.RequiredPermission;
+import io.canvass.kv.store.model.Right;
+import io.canvass.kv.store.model.Role;
 import io.canvass.raft.core.Bytes;
 
 /**
@@ -35,7 +42,7 @@ final class AttachmentRights {
             if (granted.isEmpty()) {
                 return false;
             }
-            rest = new KeySpan(Bytes.wrap(KeyLayout.endOf(granted.get()).orElseThrow()), rest.end(), 0);
+            rest = new KeySpan(Bytes.wrap(KeySpan.endOf(granted.get()).orElseThrow()), rest.end(), 0);
         }
         return true;
     }

@@ -6,7 +6,15 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-import io.canvass.kv.store.Principal.Credential;
+import io.canvass.kv.store.model.ApplyLimits;
+import io.canvass.kv.store.model.AuthState;
+import io.canvass.kv.store.model.CommandNeeds;
+import io.canvass.kv.store.model.CommandRefusals;
+import io.canvass.kv.store.model.Principal;
+import io.canvass.kv.store.model.Principal.Credential;
+import io.canvass.kv.store.model.RequiredPermission;
+import io.canvass.kv.store.model.Right;
+import io.canvass.kv.store.model.Role;
 import io.canvass.proto.kv.v1.AuthChanged;
 import io.canvass.proto.kv.v1.Authority;
 import io.canvass.proto.kv.v1.Command;

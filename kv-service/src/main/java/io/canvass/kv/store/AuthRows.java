@@ -10,7 +10,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
-import io.canvass.kv.store.Principal.Credential;
+import io.canvass.kv.store.model.AuthState;
+import io.canvass.kv.store.model.AuthValidity;
+import io.canvass.kv.store.model.Principal;
+import io.canvass.kv.store.model.Principal.Credential;
+import io.canvass.kv.store.model.Right;
+import io.canvass.kv.store.model.Role;
+import io.canvass.kv.store.model.StoreException;
 import io.canvass.raft.core.Bytes;
 import org.rocksdb.ReadOptions;
 

@@ -4,6 +4,14 @@ import java.util.List;
 import java.util.Optional;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.store.model.AuthState;
+import io.canvass.kv.store.model.CommandRefusals;
+import io.canvass.kv.store.model.Commands;
+import io.canvass.kv.store.model.EntryFaultException;
+import io.canvass.kv.store.model.KeyState;
+import io.canvass.kv.store.model.StoreException;
+import io.canvass.kv.store.model.StoreState;
+import io.canvass.kv.store.model.Validity;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Compact;
 import io.canvass.proto.kv.v1.Compacted;

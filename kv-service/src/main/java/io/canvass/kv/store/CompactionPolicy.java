@@ -2,6 +2,8 @@ package io.canvass.kv.store;
 
 import java.util.OptionalLong;
 
+import io.canvass.kv.store.model.StoreState;
+
 /**
  * The limits for automatic history compaction. History beyond either limit is compacted. All values are positive.
  *

@@ -5,6 +5,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.store.model.CommandRefusals;
+import io.canvass.kv.store.model.KeyState;
 import io.canvass.proto.kv.v1.Add;
 import io.canvass.proto.kv.v1.Added;
 import io.canvass.proto.kv.v1.Refused;

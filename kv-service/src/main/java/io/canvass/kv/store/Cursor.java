@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.function.Consumer;
 
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.StoreException;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
@@ -80,7 +82,7 @@ final class Cursor implements AutoCloseable {
         byte[] from = key();
         rows.next();
         if (!arrived()) {
-            jumpForward(span.startingAt(KeyLayout.after(from)));
+            jumpForward(span.startingAt(KeySpan.after(from)));
         }
     }
 
@@ -160,7 +162,7 @@ final class Cursor implements AutoCloseable {
 
     private void jumpBackward(KeySpan rest) {
         byte[] found = search(unknownParts(rest).reversed(), Cursor::last);
-        land(found, found == null ? rest : rest.startingAt(KeyLayout.after(found)));
+        land(found, found == null ? rest : rest.startingAt(KeySpan.after(found)));
     }
 
     private List<KeySpan> unknownParts(KeySpan rest) {

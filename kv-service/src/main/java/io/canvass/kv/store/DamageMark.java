@@ -12,6 +12,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
+import io.canvass.kv.store.model.DamagedStateException;
+import io.canvass.kv.store.model.StoreException;
 import io.canvass.raft.storage.Directories;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -10,6 +10,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
+import io.canvass.kv.store.model.DamagedStateException;
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.KeyState;
+import io.canvass.kv.store.model.StoreException;
+import io.canvass.kv.store.model.StoreState;
 import io.canvass.raft.storage.RocksFiles;
 import io.canvass.raft.storage.RocksManifest;
 import org.jspecify.annotations.Nullable;

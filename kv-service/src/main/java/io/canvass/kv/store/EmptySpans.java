@@ -8,6 +8,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
+import io.canvass.kv.store.model.KeySpan;
 import io.canvass.raft.core.Bytes;
 
 /**
@@ -40,7 +41,7 @@ final class EmptySpans {
         }
         rows.forEach((key, row) -> {
             if (present.test(row)) {
-                byte[] after = KeyLayout.after(key);
+                byte[] after = KeySpan.after(key);
                 cut(empty, key, after);
                 cut(unconfirmed, key, after);
             }

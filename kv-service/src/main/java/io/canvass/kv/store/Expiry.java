@@ -3,6 +3,8 @@ package io.canvass.kv.store;
 import java.util.List;
 import java.util.Optional;
 
+import io.canvass.kv.store.model.ApplyLimits;
+import io.canvass.kv.store.model.StoreException;
 import io.canvass.proto.kv.v1.DueLease;
 import io.canvass.proto.kv.v1.LeaseEnded;
 import io.canvass.proto.kv.v1.LeaseExpire;

@@ -4,14 +4,13 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
+import io.canvass.kv.store.model.KeyState;
+
 /**
  * A running hash over all changes, which replicas compare to detect divergence. It is fast but not cryptographic. It
  * does not depend on the storage layout, so replicas with different formats agree.
  */
 final class HashChain {
-    /** The hash of an empty store. It is non-zero, to distinguish it from a value that was never written. */
-    static final long START = 0x43616e7661737331L;
-
     private static final long MULTIPLIER = 0x9e3779b97f4a7c15L;
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 

@@ -15,6 +15,10 @@ import io.canvass.kv.store.KvQueries.History;
 import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.store.KvQueries.RevisionChanges;
 import io.canvass.kv.store.KvQueries.Version;
+import io.canvass.kv.store.model.RevisionCompactedException;
+import io.canvass.kv.store.model.StoreException;
+import io.canvass.kv.store.model.StoreState;
+import io.canvass.kv.store.model.StoredValue;
 import io.canvass.proto.kv.v1.LockSpace;
 import io.canvass.raft.core.Bytes;
 

@@ -7,7 +7,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 import io.canvass.kv.store.KnownCounts.Known;
-import io.canvass.kv.store.RangeQuery.Order;
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.RangeQuery.Order;
+import io.canvass.kv.store.model.RequiredPermission;
+import io.canvass.kv.store.model.Right;
 import io.canvass.raft.core.Bytes;
 
 /**

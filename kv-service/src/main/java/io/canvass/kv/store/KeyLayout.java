@@ -9,6 +9,10 @@ import java.util.List;
 import java.util.Optional;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.KeyState;
+import io.canvass.kv.store.model.StoreException;
+import io.canvass.kv.store.model.StoredValue;
 import io.canvass.raft.core.Bytes;
 
 /**
@@ -252,24 +256,5 @@ final class KeyLayout {
             throw StoreException.damaged("a row in the 'changes' column family cannot be read");
         }
         return changes;
-    }
-
-    /** The first key after {@code key}. */
-    static byte[] after(byte[] key) {
-        return Arrays.copyOf(key, key.length + 1);
-    }
-
-    /** The exclusive upper bound of the keys with this prefix; empty if there is no bound. */
-    static Optional<byte[]> endOf(byte[] prefix) {
-        int length = prefix.length;
-        while (length > 0 && prefix[length - 1] == (byte) 0xff) {
-            length--;
-        }
-        if (length == 0) {
-            return Optional.empty();
-        }
-        byte[] end = Arrays.copyOf(prefix, length);
-        end[length - 1]++;
-        return Optional.of(end);
     }
 }

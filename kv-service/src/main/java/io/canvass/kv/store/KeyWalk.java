@@ -2,6 +2,9 @@ package io.canvass.kv.store;
 
 import java.util.Arrays;
 
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.KeyState;
+import io.canvass.kv.store.model.StoredValue;
 import io.canvass.raft.core.Bytes;
 import org.rocksdb.ReadOptions;
 

@@ -4,6 +4,9 @@ import java.util.Optional;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.canvass.kv.store.model.CommandRefusals;
+import io.canvass.kv.store.model.KeyState;
+import io.canvass.kv.store.model.StoredValue;
 import io.canvass.proto.kv.v1.KeyValue;
 import io.canvass.proto.kv.v1.Put;
 import io.canvass.proto.kv.v1.Refused;

@@ -9,6 +9,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
+import io.canvass.kv.store.model.KeySpan;
 import io.canvass.raft.core.Bytes;
 import org.jspecify.annotations.Nullable;
 

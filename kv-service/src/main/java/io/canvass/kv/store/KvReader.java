@@ -2,6 +2,7 @@ package io.canvass.kv.store;
 
 import java.util.Optional;
 
+import io.canvass.kv.store.model.StoredValue;
 import io.canvass.raft.core.Bytes;
 
 /** Reads this node's applied state. Thread-safe; never waits for replication. */

@@ -11,6 +11,16 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
+import io.canvass.kv.store.model.AuthState;
+import io.canvass.kv.store.model.DamagedStateException;
+import io.canvass.kv.store.model.EntryFaultException;
+import io.canvass.kv.store.model.KeyState;
+import io.canvass.kv.store.model.LockName;
+import io.canvass.kv.store.model.MigratingException;
+import io.canvass.kv.store.model.StoreException;
+import io.canvass.kv.store.model.StoreLimits;
+import io.canvass.kv.store.model.StoreState;
+import io.canvass.kv.store.model.StoredValue;
 import io.canvass.proto.kv.v1.Alarm;
 import io.canvass.proto.kv.v1.LockSpace;
 import io.canvass.proto.kv.v1.Result;
@@ -272,7 +282,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
     public List<Alarm> alarms() {
         List<Alarm> alarms = new ArrayList<>(refusedEntries.alarms());
         if (state.get().migrating()) {
-            alarms.add(Alarm.newBuilder().setCode("MIGRATING").setDetail(Migration.IN_PROGRESS).build());
+            alarms.add(Alarm.newBuilder().setCode("MIGRATING").setDetail(MigratingException.IN_PROGRESS).build());
         }
         return alarms;
     }

@@ -5,6 +5,8 @@ import java.util.Optional;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.canvass.kv.store.model.ApplyLimits;
+import io.canvass.kv.store.model.StoreException;
 import org.rocksdb.RocksDBException;
 
 /**

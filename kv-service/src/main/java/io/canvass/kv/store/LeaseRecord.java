@@ -3,6 +3,7 @@ package io.canvass.kv.store;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
+import io.canvass.kv.store.model.StoreException;
 import io.canvass.proto.kv.v1.LeaseInfo;
 
 /**

@@ -2,6 +2,8 @@ package io.canvass.kv.store;
 
 import java.util.List;
 
+import io.canvass.kv.store.model.BusyStoreException;
+import io.canvass.kv.store.model.StoreException;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.LeaseInfo;
 import io.canvass.proto.kv.v1.Operation;

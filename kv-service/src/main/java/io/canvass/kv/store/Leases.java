@@ -6,6 +6,10 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.function.Predicate;
 
+import io.canvass.kv.store.model.ApplyLimits;
+import io.canvass.kv.store.model.CommandRefusals;
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.StoreException;
 import io.canvass.proto.kv.v1.Refused;
 import io.canvass.raft.core.Bytes;
 import org.rocksdb.RocksDBException;

@@ -6,6 +6,11 @@ import java.util.List;
 import java.util.Optional;
 
 import com.google.protobuf.UnsafeByteOperations;
+import io.canvass.kv.store.model.ApplyLimits;
+import io.canvass.kv.store.model.CommandRefusals;
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.LockName;
+import io.canvass.kv.store.model.StoreException;
 import io.canvass.proto.kv.v1.LockAcquire;
 import io.canvass.proto.kv.v1.LockQueued;
 import io.canvass.proto.kv.v1.LockRelease;

@@ -9,6 +9,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 
+import io.canvass.kv.store.model.ApplyLimits;
+import io.canvass.kv.store.model.CommandRefusals;
+import io.canvass.kv.store.model.KeyState;
+import io.canvass.kv.store.model.StoreException;
 import io.canvass.proto.kv.v1.MigratedKey;
 import io.canvass.proto.kv.v1.MigratedLease;
 import io.canvass.proto.kv.v1.MigrationState;

@@ -4,6 +4,10 @@ import java.util.List;
 import java.util.Optional;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.canvass.kv.store.model.CommandRefusals;
+import io.canvass.kv.store.model.MigratingException;
+import io.canvass.kv.store.model.MigrationValidity;
+import io.canvass.kv.store.model.StoreException;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.MigratedKey;
 import io.canvass.proto.kv.v1.MigrationState;
@@ -21,9 +25,6 @@ import org.rocksdb.RocksDBException;
  * revision, and a migration can start again or be abandoned without lowering the revision.
  */
 final class Migration {
-    static final String IN_PROGRESS = "A migration from etcd is in progress, so keys, leases and locks can be neither read nor"
-            + " written. End it with 'kvctl migrate-etcd finish' or 'kvctl migrate-etcd abandon'";
-
     private final ApplyBatch batch;
     private final MigratedData data;
 
@@ -52,7 +53,7 @@ final class Migration {
                 Optional.empty();
             case PUT, DELETE, DELETE_RANGE, TXN, ADD, LEASE_GRANT, LEASE_KEEP_ALIVE, LEASE_KEEP_ALIVES, LEASE_REVOKE, LEASE_EXPIRE,
                     LOCK_ACQUIRE, LOCK_RELEASE, KIND_NOT_SET ->
-                Optional.of(CommandRefusals.of(Refused.Reason.MIGRATING, IN_PROGRESS + ".").build());
+                Optional.of(CommandRefusals.of(Refused.Reason.MIGRATING, MigratingException.IN_PROGRESS + ".").build());
         };
     }
 

@@ -1,6 +1,9 @@
 package io.canvass.kv.store;
 
 import com.google.protobuf.UnsafeByteOperations;
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.KeyState;
+import io.canvass.kv.store.model.StoredValue;
 import io.canvass.proto.kv.v1.MigratedKey;
 import io.canvass.proto.kv.v1.MigratedLease;
 import io.canvass.proto.kv.v1.MigrationPage;
@@ -31,7 +34,7 @@ final class MigrationReads {
 
     private static void keys(Database database, ReadView view, Bytes after, MigrationPage.Builder page) {
         long bytes = 0;
-        try (Cursor index = view.keys(KeySpan.from(Bytes.wrap(KeyLayout.after(after.array()))))) {
+        try (Cursor index = view.keys(KeySpan.from(Bytes.wrap(KeySpan.after(after.array()))))) {
             for (index.first(); index.isValid() && page.getKeyCount() < PAGE_ITEMS && bytes < PAGE_BYTES; index.next()) {
                 StoredValue entry = Reads.existing(database, view.options(), Bytes.wrap(index.key()), KeyState.decode(index.value()));
                 bytes += (long) entry.key().size() + entry.value().size();

@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
+import io.canvass.kv.store.model.StoreException;
+
 /**
  * A lock owner's ticket, and the requests that have claimed it. A client can retry at a second node while its request is
  * still waiting at the first node, so several requests can share a ticket. Only the last request to withdraw removes the

@@ -6,6 +6,8 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.function.Predicate;
 
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.StoredValue;
 import io.canvass.raft.core.Bytes;
 
 /** Reads a range at an earlier revision while entries are applied. That revision may still be in the {@link ApplyBatch}. */

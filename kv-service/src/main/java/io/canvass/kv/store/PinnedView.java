@@ -4,6 +4,10 @@ import java.util.OptionalLong;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
+import io.canvass.kv.store.model.RequiredPermission;
+import io.canvass.kv.store.model.StoreState;
+import io.canvass.kv.store.model.ViewLostException;
+
 /**
  * One state of the store, which later writes and compactions do not change. It is read in short slices, and holds no lock
  * between them, so it never delays the installation of a snapshot. Reads then throw {@link ViewLostException}.

@@ -5,6 +5,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 
+import io.canvass.kv.store.model.RangeQuery;
+import io.canvass.kv.store.model.RequiredPermission;
 import io.canvass.proto.kv.v1.LeaseInfo;
 import io.canvass.proto.kv.v1.LockSpace;
 import io.canvass.proto.kv.v1.MigrationPage;

@@ -1,5 +1,10 @@
 package io.canvass.kv.store;
 
+import io.canvass.kv.store.model.Comparisons;
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.RangeQuery;
+import io.canvass.kv.store.model.RequiredPermission;
+import io.canvass.kv.store.model.Right;
 import io.canvass.proto.kv.v1.Compare;
 
 /** Evaluates a comparison over any number of keys in a {@link PinnedView}. */

@@ -4,7 +4,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 
-import io.canvass.kv.store.RangeQuery.Order;
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.RangeQuery.Order;
+import io.canvass.kv.store.model.RangeSelection;
+import io.canvass.kv.store.model.RequiredPermission;
+import io.canvass.kv.store.model.Right;
+import io.canvass.kv.store.model.StoredValue;
+import io.canvass.kv.store.model.Validity;
 import io.canvass.proto.kv.v1.Range;
 import io.canvass.proto.kv.v1.Ranged;
 import io.canvass.raft.core.Bytes;
@@ -100,7 +106,7 @@ public final class RangeRead {
         count = walk.isDone() ? walk.visited() : countAll();
         if (isByKey() && matches > limit && !range.getDescending() && !RangeSelection.hasBounds(range)) {
             // The next page will probably start here.
-            view.counts().add(span.startingAt(KeyLayout.after(lastKey)), revision, count - limit);
+            view.counts().add(span.startingAt(KeySpan.after(lastKey)), revision, count - limit);
         }
         walk = fromTheStart();
     }

@@ -6,8 +6,12 @@ import java.util.List;
 import java.util.Optional;
 
 import com.google.protobuf.ByteString;
-import io.canvass.kv.store.RangeQuery.Content;
-import io.canvass.kv.store.RangeQuery.Order;
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.RangeQuery;
+import io.canvass.kv.store.model.RangeQuery.Content;
+import io.canvass.kv.store.model.RangeQuery.Order;
+import io.canvass.kv.store.model.StoreState;
+import io.canvass.kv.store.model.StoredValue;
 import io.canvass.raft.core.Bytes;
 
 /** Reads one page of a {@link RangeQuery}. Not thread-safe. */
@@ -69,7 +73,7 @@ final class Ranges {
         if (query.after().isPresent()) {
             byte[] after = query.after().get().array();
             Optional<byte[]> behind =
-                    isFolder(after) ? KeyLayout.endOf(after) : Optional.of(KeyLayout.after(after));
+                    isFolder(after) ? KeySpan.endOf(after) : Optional.of(KeySpan.after(after));
             if (behind.isEmpty()) {
                 return false;
             }
@@ -151,7 +155,7 @@ final class Ranges {
             walk.next();
             return true;
         }
-        Optional<byte[]> end = KeyLayout.endOf(folder.get().array());
+        Optional<byte[]> end = KeySpan.endOf(folder.get().array());
         end.ifPresent(walk::first);
         return end.isPresent();
     }

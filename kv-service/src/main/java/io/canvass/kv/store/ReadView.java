@@ -2,6 +2,10 @@ package io.canvass.kv.store;
 
 import java.util.OptionalLong;
 
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.RevisionCompactedException;
+import io.canvass.kv.store.model.RevisionInFutureException;
+import io.canvass.kv.store.model.StoreState;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.Snapshot;
 

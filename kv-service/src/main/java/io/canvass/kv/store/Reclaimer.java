@@ -5,6 +5,8 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.StoreState;
 import io.canvass.raft.core.Bytes;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
@@ -147,7 +149,7 @@ final class Reclaimer {
         if (keys.isEmpty()) {
             return;
         }
-        KeySpan span = KeySpan.between(Bytes.wrap(keys.first()), Bytes.wrap(KeyLayout.after(keys.last())));
+        KeySpan span = KeySpan.between(Bytes.wrap(keys.first()), Bytes.wrap(KeySpan.after(keys.last())));
         try (Cursor versions = database.cursor(database.versions(), options, KeyLayout.versionsOf(span))) {
             for (byte[] key : keys) {
                 prune(versions, KeyLayout.versionKey(key, end), base);

@@ -6,6 +6,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
+import io.canvass.kv.store.model.StoreException;
+import io.canvass.kv.store.model.StoreState;
 import org.rocksdb.RocksDBException;
 
 /** Deletes compacted history and frees its disk space, on a thread that exists only while there is work. */

@@ -3,6 +3,7 @@ package io.canvass.kv.store;
 import java.util.List;
 import java.util.Optional;
 
+import io.canvass.kv.store.model.EntryFaultException;
 import io.canvass.proto.kv.v1.Alarm;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -5,6 +5,7 @@ import java.util.Optional;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.canvass.kv.store.model.StoredValue;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Deleted;
 import io.canvass.proto.kv.v1.KeyValue;

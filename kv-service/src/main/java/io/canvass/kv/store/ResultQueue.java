@@ -7,6 +7,8 @@ import java.util.Arrays;
 import java.util.Optional;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.store.model.ApplyLimits;
+import io.canvass.kv.store.model.StoreException;
 import org.rocksdb.RocksDBException;
 
 /**

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.canvass.kv.store.model.StoreException;
 import io.canvass.proto.kv.v1.Result;
 
 /**

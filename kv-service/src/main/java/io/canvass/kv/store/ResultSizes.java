@@ -5,6 +5,12 @@ import java.util.List;
 import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.store.model.ApplyLimits;
+import io.canvass.kv.store.model.BusyStoreException;
+import io.canvass.kv.store.model.RangeQuery;
+import io.canvass.kv.store.model.RangeSelection;
+import io.canvass.kv.store.model.StoreException;
+import io.canvass.kv.store.model.Validity;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.KeyRange;
 import io.canvass.proto.kv.v1.Operation;

@@ -2,6 +2,7 @@ package io.canvass.kv.store;
 
 import java.util.List;
 
+import io.canvass.kv.store.model.StoreLimits;
 import io.canvass.raft.storage.RocksLibrary;
 import io.canvass.raft.system.OpenFiles;
 import org.rocksdb.BlockBasedTableConfig;

@@ -4,7 +4,11 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 
 import com.google.protobuf.ByteString;
-import io.canvass.kv.store.RangeQuery.Order;
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.KeyState;
+import io.canvass.kv.store.model.RangeQuery.Order;
+import io.canvass.kv.store.model.RequiredPermission;
+import io.canvass.kv.store.model.StoredValue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,7 +94,7 @@ final class SlicedWalk {
                 keys.previous();
             }
             if (!goesOn) {
-                rest = ascending ? rest.startingAt(KeyLayout.after(key)) : rest.endingBefore(key);
+                rest = ascending ? rest.startingAt(KeySpan.after(key)) : rest.endingBefore(key);
                 break;
             }
         }

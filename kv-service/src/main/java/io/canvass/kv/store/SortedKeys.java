@@ -7,6 +7,9 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 
+import io.canvass.kv.store.model.KeyState;
+import io.canvass.kv.store.model.RequiredPermission;
+import io.canvass.kv.store.model.StoredValue;
 import io.canvass.proto.kv.v1.Range;
 import io.canvass.raft.core.Bytes;
 

@@ -6,6 +6,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Optional;
 
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.KeyState;
+import io.canvass.kv.store.model.StoreException;
+import io.canvass.kv.store.model.StoreLimits;
+import io.canvass.kv.store.model.StoreState;
+import io.canvass.kv.store.model.StoredValue;
 import io.canvass.proto.kv.v1.MigrationState;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.storage.Directories;

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import io.canvass.kv.store.model.StoreException;
 import io.canvass.raft.storage.Directories;
 import org.rocksdb.RocksDBException;
 

@@ -5,6 +5,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
+import io.canvass.kv.store.model.StoreState;
+
 /**
  * Remembers recent state hashes, so that replicas at different indexes can be compared. It keeps the last
  * {@value #RECENT} indexes, and the last {@value #SPARSE} multiples of {@value #STRIDE}. Thread-safe.

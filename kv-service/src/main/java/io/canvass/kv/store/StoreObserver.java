@@ -2,6 +2,9 @@ package io.canvass.kv.store;
 
 import java.util.List;
 
+import io.canvass.kv.store.model.AuthState;
+import io.canvass.kv.store.model.StoreState;
+
 /** Receives applied changes on the apply thread, after they are visible to readers. Methods must not block or throw. */
 public interface StoreObserver {
     /** @param leaseChanges in the order in which they happened */

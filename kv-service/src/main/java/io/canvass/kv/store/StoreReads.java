@@ -3,15 +3,14 @@ package io.canvass.kv.store;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 
+import io.canvass.kv.store.model.BusyStoreException;
+
 /**
  * Limits the number of concurrent store reads that requests make. Each read blocks a carrier thread while the disk hangs, and
  * requests that need no disk must still get a carrier thread. Thread-safe.
  */
 final class StoreReads {
-    /** Reads normally take microseconds, so only a stalled disk reaches this limit. */
-    static final int MAX_READS = 128;
-
-    private final Semaphore free = new Semaphore(MAX_READS);
+    private final Semaphore free = new Semaphore(BusyStoreException.LIMIT);
 
     /**
      * Limits only virtual threads, which serve requests. The node's own threads are exempt.
@@ -23,7 +22,7 @@ final class StoreReads {
             return read.get();
         }
         if (!free.tryAcquire()) {
-            throw new BusyStoreException(MAX_READS);
+            throw new BusyStoreException(BusyStoreException.LIMIT);
         }
         try {
             return read.get();

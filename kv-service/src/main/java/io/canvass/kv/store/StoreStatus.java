@@ -5,6 +5,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
+import io.canvass.kv.store.model.DamagedStateException;
+import io.canvass.kv.store.model.StoreException;
 import org.rocksdb.RocksDBException;
 
 /**

@@ -5,6 +5,9 @@ import java.util.Optional;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.store.ResultSummaries.Summary;
+import io.canvass.kv.store.model.ApplyLimits;
+import io.canvass.kv.store.model.CommandRefusals;
+import io.canvass.kv.store.model.StoreException;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Idempotency;
 import io.canvass.proto.kv.v1.Refused;

@@ -4,6 +4,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.LockName;
+import io.canvass.kv.store.model.StoreException;
 import io.canvass.raft.core.Bytes;
 
 /**

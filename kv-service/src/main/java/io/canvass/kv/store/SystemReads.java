@@ -11,6 +11,11 @@ import io.canvass.kv.store.KvQueries.LeasePage;
 import io.canvass.kv.store.KvQueries.LockPage;
 import io.canvass.kv.store.KvQueries.LockQueue;
 import io.canvass.kv.store.KvQueries.NamedQueue;
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.LockName;
+import io.canvass.kv.store.model.RequiredPermission;
+import io.canvass.kv.store.model.Right;
+import io.canvass.kv.store.model.StoreException;
 import io.canvass.proto.kv.v1.LeaseInfo;
 import io.canvass.proto.kv.v1.LockSpace;
 import io.canvass.proto.kv.v1.Ticket;
@@ -30,7 +35,7 @@ final class SystemReads {
 
     static LeasePage leases(ReadView view, long after, int limit) {
         List<LeaseInfo> leases = new ArrayList<>();
-        try (Cursor rows = view.rows(SystemLayout.all(SystemLayout.LEASE).startingAt(KeyLayout.after(SystemLayout.lease(after))))) {
+        try (Cursor rows = view.rows(SystemLayout.all(SystemLayout.LEASE).startingAt(KeySpan.after(SystemLayout.lease(after))))) {
             for (rows.first(); rows.isValid(); rows.next()) {
                 if (leases.size() == limit) {
                     return new LeasePage(view.state().appliedIndex(), leases, true);
@@ -42,7 +47,7 @@ final class SystemReads {
     }
 
     static List<Bytes> leaseKeys(ReadView view, long id, Optional<Bytes> after, int limit) {
-        byte[] first = after.map(key -> KeyLayout.after(key.array())).orElse(new byte[0]);
+        byte[] first = after.map(key -> KeySpan.after(key.array())).orElse(new byte[0]);
         KeySpan all = KeySpan.prefix(
                 Bytes.wrap(SystemLayout.attachment(id, SystemLayout.ATTACHED_KEY, new byte[0])));
         List<Bytes> keys = new ArrayList<>();
@@ -103,7 +108,7 @@ final class SystemReads {
         KeySpan all = KeySpan.prefix(Bytes.wrap(row.apply(prefix.array())));
         List<NamedQueue> queues = new ArrayList<>();
         long bytes = 0;
-        try (Cursor rows = view.rows(after.map(name -> all.startingAt(KeyLayout.after(row.apply(name.array())))).orElse(all))) {
+        try (Cursor rows = view.rows(after.map(name -> all.startingAt(KeySpan.after(row.apply(name.array())))).orElse(all))) {
             for (rows.first(); rows.isValid() && queues.size() < limit && bytes < MAX_LOCK_PAGE_BYTES; rows.next()) {
                 Bytes name = Bytes.wrap(SystemLayout.lockName(rows.key()));
                 LockQueue queue = lock(database, view, space, name, LockPage.MAX_WAITING);
@@ -123,7 +128,7 @@ final class SystemReads {
     }
 
     static OptionalLong revisionAt(Database database, ReadOptions options, long timeMillis) {
-        KeySpan earlier = SystemLayout.all(SystemLayout.SAMPLE).endingBefore(KeyLayout.after(SystemLayout.sample(Math.max(timeMillis, 0))));
+        KeySpan earlier = SystemLayout.all(SystemLayout.SAMPLE).endingBefore(KeySpan.after(SystemLayout.sample(Math.max(timeMillis, 0))));
         try (Cursor rows = database.cursor(database.system(), options, earlier)) {
             rows.last();
             return rows.isValid() ? OptionalLong.of(KeyLayout.number(rows.value())) : OptionalLong.empty();

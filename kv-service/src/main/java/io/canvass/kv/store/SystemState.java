@@ -2,6 +2,8 @@ package io.canvass.kv.store;
 
 import java.nio.ByteBuffer;
 
+import io.canvass.kv.store.model.StoreException;
+
 /**
  * Replicated counters in addition to {@link StoreState}. They are stored as one row, in the same batch as the data.
  * Mutable and not thread-safe.

@@ -9,6 +9,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.store.model.ApplyLimits;
+import io.canvass.kv.store.model.CommandRefusals;
+import io.canvass.kv.store.model.Comparisons;
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.KeyState;
+import io.canvass.kv.store.model.RangeSelection;
+import io.canvass.kv.store.model.StoredValue;
+import io.canvass.kv.store.model.Validity;
 import io.canvass.proto.kv.v1.Compare;
 import io.canvass.proto.kv.v1.Delete;
 import io.canvass.proto.kv.v1.KeyRange;

@@ -8,6 +8,11 @@ import java.util.stream.Collectors;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.canvass.kv.store.model.ApplyLimits;
+import io.canvass.kv.store.model.Branches;
+import io.canvass.kv.store.model.CommandRefusals;
+import io.canvass.kv.store.model.KeyState;
+import io.canvass.kv.store.model.Validity;
 import io.canvass.proto.kv.v1.Delete;
 import io.canvass.proto.kv.v1.DeleteRange;
 import io.canvass.proto.kv.v1.Deleted;

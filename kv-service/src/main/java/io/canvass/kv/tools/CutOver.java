@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
-import io.canvass.kv.store.ApplyLimits;
+import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.proto.etcd.Event;
 import io.canvass.proto.etcd.KeyValue;
 import io.canvass.proto.etcd.RangeResponse;

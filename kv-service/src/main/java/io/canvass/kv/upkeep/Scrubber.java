@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 import io.canvass.kv.store.KvStore;
-import io.canvass.kv.store.StoreException;
+import io.canvass.kv.store.model.StoreException;
 import io.canvass.kv.tasks.GuardedScheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

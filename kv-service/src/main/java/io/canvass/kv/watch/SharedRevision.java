@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import io.canvass.kv.store.KvQueries.Change;
 import io.canvass.kv.store.KvQueries.RevisionChanges;
-import io.canvass.kv.store.StoredValue;
+import io.canvass.kv.store.model.StoredValue;
 
 /** A reference-counted revision, whose memory is counted once however many buffers hold it. Thread-safe. */
 final class SharedRevision {

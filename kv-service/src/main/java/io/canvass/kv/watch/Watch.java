@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 
-import io.canvass.kv.store.BusyStoreException;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.KvQueries.Change;
 import io.canvass.kv.store.KvQueries.FeedPage;
@@ -13,8 +12,9 @@ import io.canvass.kv.store.KvQueries.FeedPosition;
 import io.canvass.kv.store.KvQueries.FeedSelection;
 import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.store.KvQueries.RevisionChanges;
-import io.canvass.kv.store.RevisionCompactedException;
-import io.canvass.kv.store.StoreException;
+import io.canvass.kv.store.model.BusyStoreException;
+import io.canvass.kv.store.model.RevisionCompactedException;
+import io.canvass.kv.store.model.StoreException;
 
 /**
  * A stream of changes that delivers each matching revision once, in order. It pages through history until it has nearly

@@ -2,8 +2,8 @@ package io.canvass.kv.watch;
 
 import java.util.Arrays;
 
-import io.canvass.kv.store.KeySpan;
 import io.canvass.kv.store.KvQueries.Change;
+import io.canvass.kv.store.model.KeySpan;
 import io.canvass.proto.kv.v1.LockSpace;
 import io.canvass.raft.core.Bytes;
 

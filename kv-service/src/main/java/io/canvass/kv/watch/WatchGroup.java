@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-import io.canvass.kv.store.BusyStoreException;
-import io.canvass.kv.store.KeySpan;
 import io.canvass.kv.store.KvQueries;
-import io.canvass.kv.store.RevisionCompactedException;
-import io.canvass.kv.store.StoreException;
+import io.canvass.kv.store.model.BusyStoreException;
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.RevisionCompactedException;
+import io.canvass.kv.store.model.StoreException;
 import io.canvass.raft.core.Bytes;
 
 /**

@@ -24,10 +24,10 @@ import io.canvass.kv.store.KvQueries.FeedPosition;
 import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.store.KvQueries.RevisionChanges;
 import io.canvass.kv.store.LeaseChange;
-import io.canvass.kv.store.RevisionCompactedException;
-import io.canvass.kv.store.StoreException;
 import io.canvass.kv.store.StoreObserver;
-import io.canvass.kv.store.StoreState;
+import io.canvass.kv.store.model.RevisionCompactedException;
+import io.canvass.kv.store.model.StoreException;
+import io.canvass.kv.store.model.StoreState;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

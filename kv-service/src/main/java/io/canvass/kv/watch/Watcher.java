@@ -5,9 +5,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 
-import io.canvass.kv.store.KeySpan;
 import io.canvass.kv.store.KvQueries.Change;
 import io.canvass.kv.store.KvQueries.Previous;
+import io.canvass.kv.store.model.KeySpan;
 
 /** One of the watches of a {@link WatchGroup}. It has no buffer of its own. */
 public final class Watcher extends Subscription {

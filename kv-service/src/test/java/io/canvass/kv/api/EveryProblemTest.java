@@ -18,7 +18,7 @@ import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.replica.ReplicationException;
 import io.canvass.kv.replica.ReplicationException.Reason;
 import io.canvass.kv.service.KeysInFlight;
-import io.canvass.kv.store.Right;
+import io.canvass.kv.store.model.Right;
 import io.canvass.proto.kv.v1.AdminReply.Refusal;
 import io.canvass.proto.kv.v1.Refused;
 import io.canvass.proto.kv.v1.Result;

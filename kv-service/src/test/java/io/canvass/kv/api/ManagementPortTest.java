@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.List;
 
 import io.canvass.kv.server.tomcat.HeaderTimeouts;
-import io.canvass.kv.store.Right;
+import io.canvass.kv.store.model.Right;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

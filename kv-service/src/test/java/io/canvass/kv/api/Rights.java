@@ -15,7 +15,7 @@ import io.canvass.kv.security.AdminFile;
 import io.canvass.kv.security.AuditLog;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.security.Tokens;
-import io.canvass.kv.store.Right;
+import io.canvass.kv.store.model.Right;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Grant;
 import io.canvass.proto.kv.v1.PrincipalDelete;

@@ -6,7 +6,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 import io.canvass.kv.replica.ReplicationException;
-import io.canvass.kv.store.Right;
+import io.canvass.kv.store.model.Right;
 import io.canvass.proto.kv.v1.Result;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

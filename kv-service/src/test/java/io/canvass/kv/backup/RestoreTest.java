@@ -14,7 +14,7 @@ import java.util.concurrent.FutureTask;
 import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.config.DataPaths;
 import io.canvass.kv.store.KvStore;
-import io.canvass.kv.store.StoreState;
+import io.canvass.kv.store.model.StoreState;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.Entry;

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import io.canvass.kv.replica.LoopbackPeers;
 import io.canvass.kv.replica.Statuses;
-import io.canvass.kv.store.Commands;
+import io.canvass.kv.store.model.Commands;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.runtime.RaftStatus;
 import org.junit.jupiter.api.AfterEach;

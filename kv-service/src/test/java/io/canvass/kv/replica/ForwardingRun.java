@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.replica.WriteFates.Fate;
-import io.canvass.kv.store.Commands;
+import io.canvass.kv.store.model.Commands;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Put;
 import io.canvass.proto.kv.v1.WriteTag;

@@ -12,7 +12,7 @@ import com.google.protobuf.ByteString;
 import io.canvass.kv.logging.LogLines;
 import io.canvass.kv.logging.RequestScope;
 import io.canvass.kv.replica.ReplicationException.Reason;
-import io.canvass.kv.store.Commands;
+import io.canvass.kv.store.model.Commands;
 import io.canvass.proto.kv.v1.Add;
 import io.canvass.proto.kv.v1.Authority;
 import io.canvass.proto.kv.v1.Command;

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.replica.ReplicationException.Reason;
-import io.canvass.kv.store.Commands;
+import io.canvass.kv.store.model.Commands;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Idempotency;
 import io.canvass.proto.kv.v1.Put;

@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.security.AuditLog;
 import io.canvass.kv.security.Security;
-import io.canvass.kv.store.AuthState;
+import io.canvass.kv.store.model.AuthState;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;

@@ -11,7 +11,7 @@ import io.canvass.kv.api.Rights;
 import io.canvass.kv.replica.MemoryBudget;
 import io.canvass.kv.security.Call;
 import io.canvass.kv.store.RangeRead;
-import io.canvass.kv.store.Right;
+import io.canvass.kv.store.model.Right;
 import io.canvass.proto.kv.v1.Compare;
 import io.canvass.proto.kv.v1.KeyRange;
 import io.canvass.proto.kv.v1.Operation;

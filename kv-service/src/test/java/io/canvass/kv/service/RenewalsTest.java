@@ -12,7 +12,7 @@ import io.canvass.kv.replica.ReplicationException.Reason;
 import io.canvass.kv.security.DeniedException;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.service.Renewals.Renewed;
-import io.canvass.kv.store.Right;
+import io.canvass.kv.store.model.Right;
 import io.canvass.proto.kv.v1.Refused;
 import io.canvass.proto.kv.v1.Result;
 import org.junit.jupiter.api.AfterEach;

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 
 import com.sun.management.ThreadMXBean;
 import io.canvass.kv.store.ApplyJobs.Job;
+import io.canvass.kv.store.model.Commands;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.FirstRevision;
 import io.canvass.raft.storage.RocksLibrary;

@@ -7,6 +7,10 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.store.model.ApplyLimits;
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.RangeQuery;
+import io.canvass.kv.store.model.Right;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Compare;
 import io.canvass.proto.kv.v1.DeleteRange;

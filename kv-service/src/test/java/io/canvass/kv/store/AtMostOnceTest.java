@@ -4,15 +4,13 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Refused.Reason;
 import io.canvass.proto.kv.v1.Result;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-import static io.canvass.kv.store.ApplyLimits.MAX_RECEIPTS;
-import static io.canvass.kv.store.ApplyLimits.MIN_RESULT_MILLIS;
-import static io.canvass.kv.store.ApplyLimits.RECEIPT_MILLIS;
 import static io.canvass.kv.store.KeyedCommands.get;
 import static io.canvass.kv.store.KeyedCommands.keyed;
 import static io.canvass.kv.store.KeyedCommands.operation;
@@ -29,6 +27,9 @@ import static io.canvass.kv.store.TestLog.once;
 import static io.canvass.kv.store.TestLog.provided;
 import static io.canvass.kv.store.TestLog.put;
 import static io.canvass.kv.store.TestLog.returningPrevious;
+import static io.canvass.kv.store.model.ApplyLimits.MAX_RECEIPTS;
+import static io.canvass.kv.store.model.ApplyLimits.MIN_RESULT_MILLIS;
+import static io.canvass.kv.store.model.ApplyLimits.RECEIPT_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The limits and boundaries of stored results from protocol version 8 on. */

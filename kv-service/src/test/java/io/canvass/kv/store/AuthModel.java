@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.store.model.AuthState;
 import io.canvass.proto.kv.v1.AuthChanged;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Grant;

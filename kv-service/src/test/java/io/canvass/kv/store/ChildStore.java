@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.store.model.StoreLimits;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.raft.core.Entry;
 

@@ -11,6 +11,9 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.KeyState;
+import io.canvass.kv.store.model.StoreLimits;
 import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

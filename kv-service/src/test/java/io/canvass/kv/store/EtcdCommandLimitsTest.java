@@ -5,6 +5,8 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
+import io.canvass.kv.store.model.ApplyLimits;
+import io.canvass.kv.store.model.Commands;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Compare;
 import io.canvass.proto.kv.v1.DeleteRange;

@@ -21,7 +21,7 @@ import io.canvass.proto.kv.v1.Range;
 import io.canvass.proto.kv.v1.Txn;
 
 /** Generates the commands and options of {@link Commands#ETCD_VERSION}. */
-final class EtcdCommands {
+public final class EtcdCommands {
     private static final long TTL_MILLIS = 900;
 
     private final SplittableRandom random;
@@ -33,7 +33,7 @@ final class EtcdCommands {
      * @param revision about the store's current revision
      * @param leases IDs that are probably in use
      */
-    EtcdCommands(SplittableRandom random, List<ByteString> keys, long revision, List<Long> leases) {
+    public EtcdCommands(SplittableRandom random, List<ByteString> keys, long revision, List<Long> leases) {
         this.random = random;
         this.keys = keys;
         this.revision = revision;
@@ -83,7 +83,7 @@ final class EtcdCommands {
                 .build();
     }
 
-    Txn txn() {
+    public Txn txn() {
         return txn(2).toBuilder().setDeletesMayOverlap(random.nextInt(4) > 0).build();
     }
 

@@ -11,6 +11,7 @@ import io.canvass.kv.store.KvQueries.FeedPage;
 import io.canvass.kv.store.KvQueries.FeedPosition;
 import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.store.KvQueries.RevisionChanges;
+import io.canvass.kv.store.model.RevisionCompactedException;
 import io.canvass.raft.simulation.InvariantViolation;
 
 /** A simulated watcher. It reads changes in small pages and switches between replicas. */

@@ -8,6 +8,8 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.store.model.StoreLimits;
+import io.canvass.kv.store.model.StoreState;
 import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -3,6 +3,8 @@ package io.canvass.kv.store;
 import java.util.Arrays;
 import java.util.Optional;
 
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.StoreState;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Example;
@@ -55,7 +57,7 @@ class KeyLayoutTest {
         boolean begins = key.length >= prefix.length
                 && Arrays.equals(prefix, 0, prefix.length, key, 0, prefix.length);
         boolean inside = Arrays.compareUnsigned(key, prefix) >= 0
-                && KeyLayout.endOf(prefix).map(end -> Arrays.compareUnsigned(key, end) < 0).orElse(true);
+                && KeySpan.endOf(prefix).map(end -> Arrays.compareUnsigned(key, end) < 0).orElse(true);
 
         assertThat(inside).isEqualTo(begins);
     }
@@ -68,8 +70,8 @@ class KeyLayoutTest {
         assertThat(KeyLayout.change(KeyLayout.DELETE, new byte[] {0x61})).containsExactly(2, 0, 0, 0, 1, 0x61);
         assertThat(KeyLayout.deleteRecord()).containsExactly(2);
         assertThat(KeyLayout.number(258)).containsExactly(0, 0, 0, 0, 0, 0, 1, 2);
-        assertThat(KeyLayout.endOf(new byte[] {0x61, (byte) 0xff}).orElseThrow()).containsExactly(0x62);
-        assertThat(KeyLayout.endOf(new byte[] {(byte) 0xff})).isEqualTo(Optional.empty());
+        assertThat(KeySpan.endOf(new byte[] {0x61, (byte) 0xff}).orElseThrow()).containsExactly(0x62);
+        assertThat(KeySpan.endOf(new byte[] {(byte) 0xff})).isEqualTo(Optional.empty());
         assertThat(new StoreState(1, 2, 3, 4, 5, 6).encode())
                 .hasSize(48)
                 .startsWith(0, 0, 0, 0, 0, 0, 0, 1)

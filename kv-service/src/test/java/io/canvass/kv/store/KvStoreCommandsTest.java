@@ -6,6 +6,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.store.model.StoreState;
+import io.canvass.kv.store.model.StoredValue;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.KeyValue;
 import io.canvass.proto.kv.v1.Precondition;

@@ -10,6 +10,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import io.canvass.kv.store.model.StoreLimits;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.Tag;

@@ -14,6 +14,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.store.model.DamagedStateException;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Put;
 import io.canvass.raft.core.Bytes;

@@ -7,6 +7,7 @@ import io.canvass.kv.store.KvQueries.Change;
 import io.canvass.kv.store.KvQueries.FeedPage;
 import io.canvass.kv.store.KvQueries.FeedPosition;
 import io.canvass.kv.store.KvQueries.Previous;
+import io.canvass.kv.store.model.RevisionCompactedException;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Operation;
 import io.canvass.proto.kv.v1.Txn;

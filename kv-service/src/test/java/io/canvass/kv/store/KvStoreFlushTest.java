@@ -3,6 +3,7 @@ package io.canvass.kv.store;
 import java.nio.file.Path;
 import java.util.List;
 
+import io.canvass.kv.store.model.StoreLimits;
 import io.canvass.raft.core.EntryKind;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -10,6 +10,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.store.model.RevisionCompactedException;
+import io.canvass.kv.store.model.RevisionInFutureException;
+import io.canvass.kv.store.model.StoreState;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Refused;
 import io.canvass.raft.core.Bytes;

@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
+import io.canvass.kv.store.model.ApplyLimits;
+import io.canvass.kv.store.model.StoreState;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.LeaseInfo;
 import io.canvass.proto.kv.v1.Operation;

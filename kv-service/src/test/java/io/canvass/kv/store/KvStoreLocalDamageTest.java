@@ -3,6 +3,9 @@ package io.canvass.kv.store;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
+import io.canvass.kv.store.model.DamagedStateException;
+import io.canvass.kv.store.model.LockName;
+import io.canvass.kv.store.model.StoreState;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.LockSpace;
 import org.junit.jupiter.api.Named;

@@ -3,6 +3,7 @@ package io.canvass.kv.store;
 import java.util.List;
 import java.util.stream.IntStream;
 
+import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.LockSpace;
 import io.canvass.proto.kv.v1.Refused;

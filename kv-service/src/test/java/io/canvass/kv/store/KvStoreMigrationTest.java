@@ -7,6 +7,9 @@ import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.store.KvQueries.FeedPosition;
+import io.canvass.kv.store.model.ApplyLimits;
+import io.canvass.kv.store.model.RevisionCompactedException;
+import io.canvass.kv.store.model.StoreState;
 import io.canvass.proto.kv.v1.Alarm;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Grant;

@@ -10,8 +10,13 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 import io.canvass.kv.store.KvQueries.RangePage;
-import io.canvass.kv.store.RangeQuery.Content;
-import io.canvass.kv.store.RangeQuery.Order;
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.RangeQuery;
+import io.canvass.kv.store.model.RangeQuery.Content;
+import io.canvass.kv.store.model.RangeQuery.Order;
+import io.canvass.kv.store.model.RevisionCompactedException;
+import io.canvass.kv.store.model.RevisionInFutureException;
+import io.canvass.kv.store.model.StoredValue;
 import io.canvass.raft.core.Bytes;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;

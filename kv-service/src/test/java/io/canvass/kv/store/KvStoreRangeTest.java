@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.store.model.StoredValue;
 import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -3,6 +3,9 @@ package io.canvass.kv.store;
 import java.util.List;
 import java.util.stream.IntStream;
 
+import io.canvass.kv.store.model.ApplyLimits;
+import io.canvass.kv.store.model.Right;
+import io.canvass.kv.store.model.StoreState;
 import io.canvass.proto.kv.v1.Authority;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Grant;

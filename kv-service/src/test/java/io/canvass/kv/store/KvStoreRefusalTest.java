@@ -9,6 +9,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 import com.google.protobuf.UnknownFieldSet;
+import io.canvass.kv.store.model.Commands;
+import io.canvass.kv.store.model.StoreException;
+import io.canvass.kv.store.model.StoreState;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Compare;
 import io.canvass.proto.kv.v1.Idempotency;

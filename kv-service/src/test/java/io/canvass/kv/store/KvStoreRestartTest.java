@@ -2,6 +2,8 @@ package io.canvass.kv.store;
 
 import java.nio.file.Path;
 
+import io.canvass.kv.store.model.StoreLimits;
+import io.canvass.kv.store.model.StoreState;
 import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -5,6 +5,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.proto.kv.v1.Add;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Compare;

@@ -7,6 +7,8 @@ import java.util.Locale;
 import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.StoredValue;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Range;
 import org.junit.jupiter.api.AfterEach;
@@ -77,7 +79,7 @@ class ListingCostTest {
                 assertThat(read.summary().getCount()).isEqualTo(keys - listed);
                 assertThat(page).hasSize(pageKeys);
                 assertThat(page.getFirst().key().toUtf8()).isEqualTo(key(listed));
-                range.getRangeBuilder().setStart(ByteString.copyFrom(KeyLayout.after(page.getLast().key().array())));
+                range.getRangeBuilder().setStart(ByteString.copyFrom(KeySpan.after(page.getLast().key().array())));
             }
         }
     }

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.store.model.AuthValidity;
 import io.canvass.proto.kv.v1.Authority;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Grant;

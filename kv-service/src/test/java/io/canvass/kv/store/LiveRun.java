@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
+import io.canvass.kv.store.model.Commands;
+import io.canvass.kv.store.model.StoreLimits;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.raft.core.Entry;
 import io.canvass.raft.core.EntryKind;

@@ -3,6 +3,7 @@ package io.canvass.kv.store;
 import java.util.List;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.store.model.AuthValidity;
 import io.canvass.proto.kv.v1.Authority;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Grant;

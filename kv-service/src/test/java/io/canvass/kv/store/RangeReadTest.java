@@ -7,6 +7,12 @@ import java.util.Random;
 import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.RangeSelection;
+import io.canvass.kv.store.model.RevisionCompactedException;
+import io.canvass.kv.store.model.StoredValue;
+import io.canvass.kv.store.model.Validity;
+import io.canvass.kv.store.model.ViewLostException;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Compare;
 import io.canvass.proto.kv.v1.KeyRange;

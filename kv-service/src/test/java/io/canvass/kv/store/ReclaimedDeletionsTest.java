@@ -3,6 +3,8 @@ package io.canvass.kv.store;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.StoreState;
 import io.canvass.proto.kv.v1.Command;
 import org.junit.jupiter.api.Test;
 import org.rocksdb.RocksDBException;

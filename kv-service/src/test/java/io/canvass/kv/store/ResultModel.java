@@ -7,6 +7,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.store.model.ApplyLimits;
+import io.canvass.kv.store.model.Commands;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Idempotency;
 import io.canvass.proto.kv.v1.Refused.Reason;

@@ -13,6 +13,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.store.model.ApplyLimits;
+import io.canvass.kv.store.model.Right;
+import io.canvass.kv.store.model.StoredValue;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Compare;
 import io.canvass.proto.kv.v1.Refused.Reason;

@@ -1,5 +1,6 @@
 package io.canvass.kv.store;
 
+import io.canvass.kv.store.model.Right;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Grant;
 import io.canvass.proto.kv.v1.Refused.Reason;

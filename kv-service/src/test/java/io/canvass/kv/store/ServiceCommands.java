@@ -8,6 +8,7 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.store.model.StoredValue;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Compare;
 import io.canvass.proto.kv.v1.Get;

@@ -13,6 +13,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
+import io.canvass.kv.store.model.Commands;
+import io.canvass.kv.store.model.StoreState;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Compact;
 import io.canvass.proto.kv.v1.DueLease;

@@ -9,6 +9,8 @@ import java.util.TreeMap;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.canvass.kv.store.model.Commands;
+import io.canvass.kv.store.model.StoredValue;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Idempotency;
 import io.canvass.proto.kv.v1.LeaseExpire;

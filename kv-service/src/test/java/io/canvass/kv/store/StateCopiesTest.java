@@ -4,6 +4,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
+import io.canvass.kv.store.model.Commands;
+import io.canvass.kv.store.model.KeyState;
+import io.canvass.kv.store.model.StoreException;
+import io.canvass.kv.store.model.StoreState;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.RaiseRevision;
 import io.canvass.proto.kv.v1.Result;

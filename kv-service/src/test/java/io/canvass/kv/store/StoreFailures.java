@@ -1,5 +1,8 @@
 package io.canvass.kv.store;
 
+import io.canvass.kv.store.model.BusyStoreException;
+import io.canvass.kv.store.model.StoreException;
+
 /** The store's exceptions and crashes, for tests in other packages. */
 public final class StoreFailures {
     private StoreFailures() {}
@@ -10,7 +13,7 @@ public final class StoreFailures {
     }
 
     public static StoreException busy() {
-        return new BusyStoreException(StoreReads.MAX_READS);
+        return new BusyStoreException(BusyStoreException.LIMIT);
     }
 
     public static StoreException damaged() {

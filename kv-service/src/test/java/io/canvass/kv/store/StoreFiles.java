@@ -10,6 +10,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 
+import io.canvass.kv.store.model.KeySpan;
 import org.rocksdb.ColumnFamilyHandle;
 
 import static org.awaitility.Awaitility.await;

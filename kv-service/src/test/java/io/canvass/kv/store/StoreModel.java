@@ -12,6 +12,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.store.model.Commands;
+import io.canvass.kv.store.model.StoredValue;
+import io.canvass.kv.store.model.Validity;
 import io.canvass.proto.kv.v1.Add;
 import io.canvass.proto.kv.v1.Added;
 import io.canvass.proto.kv.v1.Command;
@@ -40,7 +43,7 @@ import io.canvass.raft.core.RaftConfig;
  * A simple reference model of the store: sorted maps in memory, with a copy of all keys for each revision. Refusals
  * have no detail text.
  */
-final class StoreModel {
+public final class StoreModel {
     static final Comparator<ByteString> ORDER =
             (one, other) -> Arrays.compareUnsigned(one.toByteArray(), other.toByteArray());
 
@@ -275,7 +278,7 @@ final class StoreModel {
         return Deleted.newBuilder().setDeleted(found.size()).addAllTaken(previous ? found : List.of()).build();
     }
 
-    static boolean contains(KeyRange range, ByteString key) {
+    public static boolean contains(KeyRange range, ByteString key) {
         if (range.hasPrefix()) {
             return key.startsWith(range.getStart());
         }

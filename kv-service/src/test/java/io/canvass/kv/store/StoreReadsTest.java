@@ -7,6 +7,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
+import io.canvass.kv.store.model.BusyStoreException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -19,10 +20,10 @@ class StoreReadsTest {
     @Test
     void aReadOverTheLimitIsRefusedWithoutAffectingOthers() throws InterruptedException {
         CountDownLatch disk = new CountDownLatch(1);
-        CountDownLatch begun = new CountDownLatch(StoreReads.MAX_READS);
+        CountDownLatch begun = new CountDownLatch(BusyStoreException.LIMIT);
         try (ExecutorService requests = Executors.newVirtualThreadPerTaskExecutor()) {
             List<CompletableFuture<String>> answers = new ArrayList<>();
-            for (int i = 0; i < StoreReads.MAX_READS; i++) {
+            for (int i = 0; i < BusyStoreException.LIMIT; i++) {
                 answers.add(CompletableFuture.supplyAsync(() -> reads.run(() -> hang(begun, disk)), requests));
             }
             begun.await();

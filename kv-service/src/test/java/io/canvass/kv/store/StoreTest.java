@@ -3,6 +3,7 @@ package io.canvass.kv.store;
 import java.nio.file.Path;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.store.model.StoreState;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Refused;
 import io.canvass.proto.kv.v1.Result;

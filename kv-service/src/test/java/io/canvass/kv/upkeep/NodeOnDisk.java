@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import io.canvass.kv.backup.Copies;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.store.KvStore;
-import io.canvass.kv.store.StoreState;
+import io.canvass.kv.store.model.StoreState;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.Effect;
 import io.canvass.raft.core.Entry;

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 
 import io.canvass.kv.store.KvStore;
-import io.canvass.kv.store.StoreState;
+import io.canvass.kv.store.model.StoreState;
 import io.canvass.kv.tools.Kvctl;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.HardState;

@@ -11,7 +11,7 @@ import java.util.Optional;
 
 import io.canvass.kv.store.KvQueries.Change;
 import io.canvass.kv.store.KvQueries.Previous;
-import io.canvass.kv.store.StoredValue;
+import io.canvass.kv.store.model.StoredValue;
 import io.canvass.raft.core.Bytes;
 import org.jspecify.annotations.Nullable;
 

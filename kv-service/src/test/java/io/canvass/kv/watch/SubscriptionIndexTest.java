@@ -9,9 +9,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import io.canvass.kv.config.KvProperties;
-import io.canvass.kv.store.KeySpan;
 import io.canvass.kv.store.KvQueries.Change;
 import io.canvass.kv.store.KvQueries.Previous;
+import io.canvass.kv.store.model.KeySpan;
 import io.canvass.proto.kv.v1.LockSpace;
 import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.Test;

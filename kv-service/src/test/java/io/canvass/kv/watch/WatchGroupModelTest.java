@@ -10,8 +10,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 
-import io.canvass.kv.store.KeySpan;
 import io.canvass.kv.store.KvQueries.Previous;
+import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.watch.GroupModel.Written;
 import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.Test;

@@ -8,12 +8,12 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-import io.canvass.kv.store.KeySpan;
 import io.canvass.kv.store.KvQueries.Change;
 import io.canvass.kv.store.KvQueries.FeedPage;
 import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.store.KvQueries.RevisionChanges;
-import io.canvass.kv.store.StoredValue;
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.StoredValue;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.RaiseRevision;
 import io.canvass.raft.core.Bytes;

@@ -2,9 +2,9 @@ package io.canvass.kv.etcd.call;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.canvass.kv.store.KeySpan;
-import io.canvass.kv.store.StoredValue;
-import io.canvass.kv.store.Validity;
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.StoredValue;
+import io.canvass.kv.store.model.Validity;
 import io.canvass.proto.etcd.KeyValue;
 import io.canvass.proto.kv.v1.KeyRange;
 

@@ -16,7 +16,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
 import io.canvass.kv.service.ReadResult;
 import io.canvass.kv.store.RangeRead;
-import io.canvass.kv.store.StoredValue;
+import io.canvass.kv.store.model.StoredValue;
 import io.canvass.proto.etcd.KeyValue;
 import io.canvass.proto.etcd.RangeResponse;
 import io.canvass.proto.etcd.ResponseOp;

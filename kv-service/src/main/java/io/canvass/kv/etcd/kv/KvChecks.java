@@ -5,7 +5,7 @@ import java.util.stream.Stream;
 import com.google.protobuf.ByteString;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.etcd.call.EtcdError;
-import io.canvass.kv.store.ApplyLimits;
+import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.proto.etcd.Compare;
 import io.canvass.proto.etcd.DeleteRangeRequest;
 import io.canvass.proto.etcd.PutRequest;

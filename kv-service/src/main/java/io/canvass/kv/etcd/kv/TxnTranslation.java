@@ -1,8 +1,8 @@
 package io.canvass.kv.etcd.kv;
 
 import io.canvass.kv.etcd.call.EtcdKeys;
-import io.canvass.kv.store.Branches;
-import io.canvass.kv.store.RangeSelection;
+import io.canvass.kv.store.model.Branches;
+import io.canvass.kv.store.model.RangeSelection;
 import io.canvass.proto.etcd.DeleteRangeRequest;
 import io.canvass.proto.etcd.DeleteRangeResponse;
 import io.canvass.proto.etcd.PutRequest;

@@ -11,7 +11,7 @@ import io.canvass.kv.etcd.call.StoreRefusals;
 import io.canvass.kv.service.Admission.Effect;
 import io.canvass.kv.service.LeaseOperations;
 import io.canvass.kv.service.Renewals;
-import io.canvass.kv.store.ApplyLimits;
+import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.proto.etcd.LeaseGrantRequest;
 import io.canvass.proto.etcd.LeaseGrantResponse;
 import io.canvass.proto.etcd.LeaseGrpc;

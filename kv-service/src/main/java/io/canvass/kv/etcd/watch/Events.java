@@ -7,7 +7,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.canvass.kv.etcd.call.EtcdKeys;
 import io.canvass.kv.store.KvQueries.Change;
 import io.canvass.kv.store.KvQueries.Previous;
-import io.canvass.kv.store.StoredValue;
+import io.canvass.kv.store.model.StoredValue;
 import io.canvass.kv.watch.Delivery;
 import io.canvass.proto.etcd.Event;
 import io.canvass.proto.etcd.KeyValue;

@@ -12,7 +12,7 @@ import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.RequestHeaders;
 import io.canvass.kv.service.ClusterOperations;
 import io.canvass.kv.service.ReadBarrier;
-import io.canvass.kv.store.Right;
+import io.canvass.kv.store.model.Right;
 import io.canvass.proto.kv.v1.Alarm;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;

@@ -16,7 +16,7 @@ import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RequestHeaders;
 import io.canvass.kv.service.ClusterOperations;
 import io.canvass.kv.service.ReadBarrier;
-import io.canvass.kv.store.Right;
+import io.canvass.kv.store.model.Right;
 import io.canvass.proto.kv.v1.AdminReply;
 import io.canvass.proto.kv.v1.AdminRequest;
 import io.canvass.proto.kv.v1.ClusterDescription;

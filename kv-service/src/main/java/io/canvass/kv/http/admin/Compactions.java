@@ -15,7 +15,7 @@ import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RequestHeaders;
 import io.canvass.kv.service.Repeat;
 import io.canvass.kv.service.Writes;
-import io.canvass.kv.store.Right;
+import io.canvass.kv.store.model.Right;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Compact;
 import io.canvass.proto.kv.v1.Result;

@@ -19,7 +19,7 @@ import io.canvass.kv.http.request.RequestHeaders;
 import io.canvass.kv.service.Migrations;
 import io.canvass.kv.service.ReadBarrier;
 import io.canvass.kv.store.KvQueries.Migrated;
-import io.canvass.kv.store.Right;
+import io.canvass.kv.store.model.Right;
 import io.canvass.proto.kv.v1.MigrationStep;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.raft.core.Bytes;

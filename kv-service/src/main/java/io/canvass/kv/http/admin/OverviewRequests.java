@@ -14,7 +14,7 @@ import io.canvass.kv.overview.Overview;
 import io.canvass.kv.overview.Timeline;
 import io.canvass.kv.service.ClusterOperations;
 import io.canvass.kv.service.ReadBarrier;
-import io.canvass.kv.store.Right;
+import io.canvass.kv.store.model.Right;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import org.springframework.http.MediaType;

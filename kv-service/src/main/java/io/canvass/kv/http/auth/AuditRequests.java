@@ -13,7 +13,7 @@ import io.canvass.kv.http.request.Pages;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.security.AuditLog;
 import io.canvass.kv.service.ReadBarrier;
-import io.canvass.kv.store.Right;
+import io.canvass.kv.store.model.Right;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import org.springframework.http.MediaType;

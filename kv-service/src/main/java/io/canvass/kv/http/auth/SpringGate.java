@@ -3,7 +3,7 @@ package io.canvass.kv.http.auth;
 import java.util.Optional;
 
 import io.canvass.kv.http.request.Access;
-import io.canvass.kv.store.Right;
+import io.canvass.kv.store.model.Right;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;

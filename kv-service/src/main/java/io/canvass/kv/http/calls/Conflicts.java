@@ -8,7 +8,7 @@ import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.request.ETagCondition;
 import io.canvass.kv.http.request.EntityTags;
-import io.canvass.kv.store.StoredValue;
+import io.canvass.kv.store.model.StoredValue;
 import jakarta.servlet.http.HttpServletRequest;
 
 /** Builds 412 responses. They include the key's current state, which saves the client a read. */

@@ -12,7 +12,7 @@ import io.canvass.kv.http.request.RequestIds;
 import io.canvass.kv.replica.Replication.ClusterView;
 import io.canvass.kv.service.Admitted;
 import io.canvass.kv.service.Freshness;
-import io.canvass.kv.store.StoredValue;
+import io.canvass.kv.store.model.StoredValue;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import org.springframework.http.MediaType;

@@ -4,7 +4,7 @@ import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
-import io.canvass.kv.store.StoredValue;
+import io.canvass.kv.store.model.StoredValue;
 import io.canvass.proto.kv.v1.KeyValue;
 import io.canvass.proto.kv.v1.Refused;
 import io.canvass.raft.core.Bytes;

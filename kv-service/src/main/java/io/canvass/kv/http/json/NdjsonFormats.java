@@ -1,7 +1,7 @@
 package io.canvass.kv.http.json;
 
-import io.canvass.kv.store.RangeQuery;
-import io.canvass.kv.store.StoredValue;
+import io.canvass.kv.store.model.RangeQuery;
+import io.canvass.kv.store.model.StoredValue;
 import io.canvass.raft.core.Bytes;
 import tools.jackson.core.JsonGenerator;
 

@@ -18,7 +18,7 @@ import io.canvass.kv.service.GuardedQueries;
 import io.canvass.kv.service.ReadBarrier;
 import io.canvass.kv.service.Series;
 import io.canvass.kv.service.Writes;
-import io.canvass.kv.store.Right;
+import io.canvass.kv.store.model.Right;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import org.springframework.http.MediaType;

@@ -21,7 +21,7 @@ import io.canvass.kv.http.request.RequestHeaders;
 import io.canvass.kv.service.Refusal;
 import io.canvass.kv.service.Series;
 import io.canvass.kv.service.Writes;
-import io.canvass.kv.store.Right;
+import io.canvass.kv.store.model.Right;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import org.springframework.http.MediaType;

@@ -14,7 +14,7 @@ import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.request.KeyPath;
 import io.canvass.kv.http.request.KeySpans;
 import io.canvass.kv.http.request.QueryParameters;
-import io.canvass.kv.store.KeySpan;
+import io.canvass.kv.store.model.KeySpan;
 import io.canvass.proto.kv.v1.KeyRange;
 import io.canvass.raft.core.Bytes;
 

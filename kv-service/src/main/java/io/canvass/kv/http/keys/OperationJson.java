@@ -15,7 +15,7 @@ import io.canvass.kv.http.problem.Excerpt;
 import io.canvass.kv.http.request.Durations;
 import io.canvass.kv.http.request.KeyPath;
 import io.canvass.kv.service.CommandLimits;
-import io.canvass.kv.store.ApplyLimits;
+import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.proto.kv.v1.Delete;
 import io.canvass.proto.kv.v1.Get;
 import io.canvass.proto.kv.v1.KeyRange;

@@ -7,7 +7,7 @@ import io.canvass.kv.http.calls.WriteRefusals;
 import io.canvass.kv.http.json.JsonReader;
 import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.problem.Excerpt;
-import io.canvass.kv.store.RangeQuery;
+import io.canvass.kv.store.model.RangeQuery;
 import io.canvass.proto.kv.v1.KeyValue;
 import io.canvass.proto.kv.v1.Range;
 import io.canvass.proto.kv.v1.Ranged;

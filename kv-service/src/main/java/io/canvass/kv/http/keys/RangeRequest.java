@@ -9,10 +9,10 @@ import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.request.KeyPath;
 import io.canvass.kv.http.request.KeySpans;
 import io.canvass.kv.http.request.QueryParameters;
-import io.canvass.kv.store.KeySpan;
-import io.canvass.kv.store.RangeQuery;
-import io.canvass.kv.store.RangeQuery.Content;
-import io.canvass.kv.store.RangeQuery.Order;
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.RangeQuery;
+import io.canvass.kv.store.model.RangeQuery.Content;
+import io.canvass.kv.store.model.RangeQuery.Order;
 import io.canvass.raft.core.Bytes;
 
 /** The keys, order and content of a range read, without its page size and revision. */

@@ -21,7 +21,7 @@ import io.canvass.kv.service.Consistency;
 import io.canvass.kv.service.GuardedQueries;
 import io.canvass.kv.service.ReadBarrier;
 import io.canvass.kv.store.KvQueries;
-import io.canvass.kv.store.Right;
+import io.canvass.kv.store.model.Right;
 import io.canvass.raft.core.Bytes;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;

@@ -33,7 +33,7 @@ import io.canvass.kv.service.locks.QueueOutcome;
 import io.canvass.kv.service.locks.QueueRequest;
 import io.canvass.kv.service.locks.Queues;
 import io.canvass.kv.store.KvQueries.LockQueue;
-import io.canvass.kv.store.Right;
+import io.canvass.kv.store.model.Right;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Refused;
 import io.canvass.proto.kv.v1.Result;

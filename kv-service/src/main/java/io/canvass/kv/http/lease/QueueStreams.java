@@ -21,7 +21,7 @@ import io.canvass.kv.service.streams.StreamEvents;
 import io.canvass.kv.service.streams.StreamOptions;
 import io.canvass.kv.service.streams.Watches;
 import io.canvass.kv.store.KvQueries;
-import io.canvass.kv.store.Right;
+import io.canvass.kv.store.model.Right;
 import io.canvass.kv.watch.WatchFilter;
 import io.canvass.raft.core.Bytes;
 import jakarta.servlet.http.HttpServletRequest;

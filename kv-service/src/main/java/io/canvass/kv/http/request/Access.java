@@ -3,13 +3,13 @@ package io.canvass.kv.http.request;
 import java.util.List;
 import java.util.function.Function;
 
-import io.canvass.kv.store.RequiredPermission;
-import io.canvass.kv.store.Right;
+import io.canvass.kv.store.model.RequiredPermission;
+import io.canvass.kv.store.model.Right;
 import jakarta.servlet.http.HttpServletRequest;
 
 /**
  * The rights needed to call an endpoint, checked before its handler runs. The keys that the handler then reads and writes are
- * checked separately ({@link io.canvass.kv.service.GuardedQueries}, {@link io.canvass.kv.store.CommandNeeds}).
+ * checked separately ({@link io.canvass.kv.service.GuardedQueries}, {@link io.canvass.kv.store.model.CommandNeeds}).
  *
  * @param needs the rights that a request needs; if empty, any authenticated caller is allowed
  * @param isOpen whether unauthenticated callers are allowed

@@ -10,7 +10,7 @@ import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.service.CommandLimits;
-import io.canvass.kv.store.ApplyLimits;
+import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.raft.core.Bytes;
 
 /**

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 import io.canvass.kv.http.problem.ProblemException;
-import io.canvass.kv.store.KeySpan;
+import io.canvass.kv.store.model.KeySpan;
 import io.canvass.raft.core.Bytes;
 
 /**

@@ -8,7 +8,7 @@ import io.canvass.kv.service.streams.StreamEvents;
 import io.canvass.kv.store.KvQueries.Change;
 import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.store.KvQueries.RevisionChanges;
-import io.canvass.kv.store.StoredValue;
+import io.canvass.kv.store.model.StoredValue;
 import jakarta.servlet.http.HttpServletResponse;
 import tools.jackson.core.JsonGenerator;
 

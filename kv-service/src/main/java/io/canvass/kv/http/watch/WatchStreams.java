@@ -16,7 +16,7 @@ import io.canvass.kv.service.ReadOptions;
 import io.canvass.kv.service.streams.KeyWatch;
 import io.canvass.kv.service.streams.StreamEvents;
 import io.canvass.kv.service.streams.Watches;
-import io.canvass.kv.store.Right;
+import io.canvass.kv.store.model.Right;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import org.springframework.stereotype.Component;

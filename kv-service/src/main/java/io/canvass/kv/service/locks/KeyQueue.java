@@ -13,11 +13,11 @@ import java.util.function.Supplier;
 
 import io.canvass.kv.service.Timers;
 import io.canvass.kv.service.locks.OldestKeys.Place;
-import io.canvass.kv.store.BusyStoreException;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.KvQueries.Change;
 import io.canvass.kv.store.KvQueries.RevisionChanges;
-import io.canvass.kv.store.RevisionCompactedException;
+import io.canvass.kv.store.model.BusyStoreException;
+import io.canvass.kv.store.model.RevisionCompactedException;
 import io.canvass.kv.watch.Watch;
 import io.canvass.kv.watch.WatchFilter;
 import io.canvass.kv.watch.WatchHub;

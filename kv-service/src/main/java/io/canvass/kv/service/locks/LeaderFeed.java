@@ -9,11 +9,11 @@ import io.canvass.kv.service.Consistency;
 import io.canvass.kv.service.Wait;
 import io.canvass.kv.service.locks.KeyLocks.Leader;
 import io.canvass.kv.service.locks.KeyQueue.Lead;
-import io.canvass.kv.store.KeySpan;
-import io.canvass.kv.store.RequiredPermission;
-import io.canvass.kv.store.RevisionCompactedException;
-import io.canvass.kv.store.Right;
-import io.canvass.kv.store.StoredValue;
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.RequiredPermission;
+import io.canvass.kv.store.model.RevisionCompactedException;
+import io.canvass.kv.store.model.Right;
+import io.canvass.kv.store.model.StoredValue;
 import io.canvass.raft.core.Bytes;
 
 /**

@@ -9,11 +9,11 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 
-import io.canvass.kv.store.KeySpan;
 import io.canvass.kv.store.KvQueries;
-import io.canvass.kv.store.RangeQuery;
-import io.canvass.kv.store.RevisionCompactedException;
-import io.canvass.kv.store.StoredValue;
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.RangeQuery;
+import io.canvass.kv.store.model.RevisionCompactedException;
+import io.canvass.kv.store.model.StoredValue;
 import io.canvass.raft.core.Bytes;
 
 /**

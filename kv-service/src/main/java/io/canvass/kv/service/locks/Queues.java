@@ -13,8 +13,8 @@ import io.canvass.kv.service.Refusal;
 import io.canvass.kv.service.Wait;
 import io.canvass.kv.service.Waits;
 import io.canvass.kv.service.Writes;
-import io.canvass.kv.store.RequiredPermission;
-import io.canvass.kv.store.Right;
+import io.canvass.kv.store.model.RequiredPermission;
+import io.canvass.kv.store.model.Right;
 import org.springframework.stereotype.Component;
 
 /** Acquires locks and elections, and waits in their queues. Thread-safe. */

@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 import io.canvass.kv.service.GuardedQueries;
 import io.canvass.kv.service.Wait;
 import io.canvass.kv.service.Waiting;
-import io.canvass.kv.store.StoredValue;
+import io.canvass.kv.store.model.StoredValue;
 import io.canvass.kv.watch.ChangeSignal;
 import io.canvass.raft.core.Bytes;
 import org.jspecify.annotations.Nullable;

@@ -3,8 +3,8 @@ package io.canvass.kv.service.streams;
 import java.util.OptionalLong;
 import java.util.Set;
 
-import io.canvass.kv.store.KeySpan;
 import io.canvass.kv.store.KvQueries;
+import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.watch.Watch;
 import io.canvass.kv.watch.WatchFilter;
 import io.canvass.raft.core.Bytes;

@@ -3,7 +3,7 @@ package io.canvass.kv.service.streams;
 import java.io.IOException;
 
 import io.canvass.kv.store.KvQueries;
-import io.canvass.kv.store.StoredValue;
+import io.canvass.kv.store.model.StoredValue;
 
 /** Where a stream's events go. A method may block until the client has read earlier events. */
 public interface StreamEvents {

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.etcd.EtcdNode;
-import io.canvass.kv.store.ApplyLimits;
+import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.proto.etcd.Compare;
 import io.canvass.proto.etcd.DeleteRangeRequest;
 import io.canvass.proto.etcd.DeleteRangeResponse;

@@ -9,7 +9,7 @@ import com.google.protobuf.ByteString;
 import io.canvass.kv.etcd.EtcdNode;
 import io.canvass.kv.service.Repeat;
 import io.canvass.kv.service.Writes;
-import io.canvass.kv.store.ApplyLimits;
+import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.proto.etcd.LeaseGrantRequest;
 import io.canvass.proto.etcd.LeaseGrantResponse;
 import io.canvass.proto.etcd.LeaseGrpc;

@@ -21,7 +21,7 @@ import io.canvass.kv.service.Admission;
 import io.canvass.kv.service.Admitted;
 import io.canvass.kv.service.Client;
 import io.canvass.kv.service.streams.WatcherStreams;
-import io.canvass.kv.store.Right;
+import io.canvass.kv.store.model.Right;
 import io.canvass.proto.etcd.ResponseHeader;
 import io.canvass.proto.etcd.WatchRequest;
 import io.canvass.proto.etcd.WatchResponse;

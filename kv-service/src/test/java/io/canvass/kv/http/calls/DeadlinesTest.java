@@ -7,7 +7,7 @@ import java.util.Map;
 import io.canvass.client.CanvassClient;
 import io.canvass.kv.api.ApiTest;
 import io.canvass.kv.api.Wire;
-import io.canvass.kv.store.Commands;
+import io.canvass.kv.store.model.Commands;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Refused;
 import org.junit.jupiter.api.BeforeEach;

@@ -12,7 +12,7 @@ import io.canvass.kv.api.ApiTest;
 import io.canvass.kv.api.Wire;
 import io.canvass.kv.replica.ReplicationException;
 import io.canvass.kv.replica.ReplicationException.Reason;
-import io.canvass.kv.store.ApplyLimits;
+import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Result;
 import org.junit.jupiter.api.Test;

@@ -5,7 +5,7 @@ import java.util.Map;
 import com.google.protobuf.ByteString;
 import io.canvass.kv.api.ApiTest;
 import io.canvass.kv.api.Wire;
-import io.canvass.kv.store.ApplyLimits;
+import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Operation;
 import io.canvass.proto.kv.v1.Put;

@@ -10,7 +10,7 @@ import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
 import io.canvass.kv.replica.ReplicationException;
 import io.canvass.kv.replica.ReplicationException.Reason;
-import io.canvass.kv.store.StoredValue;
+import io.canvass.kv.store.model.StoredValue;
 import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

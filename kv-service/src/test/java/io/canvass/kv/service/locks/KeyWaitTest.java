@@ -19,7 +19,7 @@ import io.canvass.kv.service.RefusedCommand;
 import io.canvass.kv.service.ServiceTest;
 import io.canvass.kv.service.Writes;
 import io.canvass.kv.service.locks.KeyWait.Ending;
-import io.canvass.kv.store.Right;
+import io.canvass.kv.store.model.Right;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.AfterEach;

@@ -15,7 +15,7 @@ import io.canvass.kv.api.Rights;
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
 import io.canvass.kv.replica.ReplicationException;
-import io.canvass.kv.store.Right;
+import io.canvass.kv.store.model.Right;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.transport.TestAuthority;

@@ -1,9 +1,0 @@
-package io.canvass.kv.store;
-
-/**
- * Identifies a lock or election. The array must not be modified.
- *
- * @param space the number of a {@link io.canvass.proto.kv.v1.LockSpace}
- */
-@SuppressWarnings("ArrayRecordComponent") // Never compared.
-record LockName(byte space, byte[] name) {}

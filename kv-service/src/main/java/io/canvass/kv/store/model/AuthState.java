@@ -1,0 +1,110 @@
+package io.canvass.kv.store.model;
+
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The roles and principals at one auth revision. Immutable. */
+public final class AuthState {
+    /** The state before any role or principal is created. */
+    public static final AuthState EMPTY = new AuthState(0, new TreeMap<>(), new TreeMap<>());
+
+    private final long revision;
+    private final SortedMap<String, Role> roles;
+    private final SortedMap<String, Principal> principals;
+    private final SortedMap<String, Principal> certificates;
+
+    public AuthState(long revision, Map<String, Role> roles, Map<String, Principal> principals) {
+        this(revision, new TreeMap<>(roles), new TreeMap<>(principals), new TreeMap<>());
+        principals.values().forEach(principal -> certificateOf(principal).ifPresent(identity -> certificates.put(identity, principal)));
+    }
+
+    /** The maps never change afterwards, so successive states share those that a command leaves alone. */
+    private AuthState(
+            long revision, SortedMap<String, Role> roles, SortedMap<String, Principal> principals,
+            SortedMap<String, Principal> certificates) {
+        this.revision = revision;
+        this.roles = roles;
+        this.principals = principals;
+        this.certificates = certificates;
+    }
+
+    private static Optional<String> certificateOf(Principal principal) {
+        return principal.credential() instanceof Principal.Credential.Certificate(String identity)
+                ? Optional.of(identity)
+                : Optional.empty();
+    }
+
+    /** How many commands have changed roles or principals so far. */
+    public long revision() {
+        return revision;
+    }
+
+    public Map<String, Role> roles() {
+        return Collections.unmodifiableMap(roles);
+    }
+
+    public Map<String, Principal> principals() {
+        return Collections.unmodifiableMap(principals);
+    }
+
+    public Optional<Principal> principal(String name) {
+        return Optional.ofNullable(principals.get(name));
+    }
+
+    /** The principal that is identified by this certificate name. */
+    public Optional<Principal> ofCertificate(String identity) {
+        return Optional.ofNullable(certificates.get(identity));
+    }
+
+    /** Whether one of the principal's roles grants {@code need}. Does not check whether the principal has expired. */
+    public boolean grants(Principal principal, RequiredPermission need) {
+        for (String name : principal.roles()) {
+            Role role = roles.get(name);
+            if (role != null && role.covers(need)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The named principal, unless it was deleted or replaced after {@code authRevision}. */
+    public Optional<Principal> author(String name, long authRevision) {
+        return principal(name).filter(principal -> principal.since() <= authRevision);
+    }
+
+    public AuthState with(Role role) {
+        return new AuthState(revision + 1, changed(roles, role.name(), Optional.of(role)), principals, certificates);
+    }
+
+    public AuthState withoutRole(String name) {
+        return new AuthState(revision + 1, changed(roles, name, Optional.empty()), principals, certificates);
+    }
+
+    public AuthState with(Principal principal) {
+        return withPrincipal(principal.name(), Optional.of(principal));
+    }
+
+    public AuthState withoutPrincipal(String name) {
+        return withPrincipal(name, Optional.empty());
+    }
+
+    private AuthState withPrincipal(String name, Optional<Principal> after) {
+        SortedMap<String, Principal> freed = principal(name).flatMap(AuthState::certificateOf)
+                .map(identity -> changed(certificates, identity, Optional.empty()))
+                .orElse(certificates);
+        SortedMap<String, Principal> taken = after.flatMap(AuthState::certificateOf)
+                .map(identity -> changed(freed, identity, after))
+                .orElse(freed);
+        return new AuthState(revision + 1, roles, changed(principals, name, after), taken);
+    }
+
+    /** Copying a sorted map takes linear time and compares no keys. */
+    private static <T> SortedMap<String, T> changed(SortedMap<String, T> map, String key, Optional<T> value) {
+        SortedMap<String, T> copy = new TreeMap<>(map);
+        value.ifPresentOrElse(present -> copy.put(key, present), () -> copy.remove(key));
+        return copy;
+    }
+}

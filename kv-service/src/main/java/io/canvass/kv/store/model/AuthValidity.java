@@ -1,0 +1,114 @@
+package io.canvass.kv.store.model;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+import com.google.protobuf.ByteString;
+import io.canvass.proto.kv.v1.Authority;
+import io.canvass.proto.kv.v1.Grant;
+import io.canvass.proto.kv.v1.PrincipalPut;
+import io.canvass.proto.kv.v1.Refused;
+import io.canvass.proto.kv.v1.RolePut;
+import io.canvass.proto.kv.v1.TokenRotate;
+
+/** Validates role and principal commands without reading the store. Used by {@link Validity}. */
+public final class AuthValidity {
+    public static final int HASH_BYTES = 32;
+    /** The allowed prefixes of a certificate name. */
+    public static final List<String> CERTIFICATE_KINDS = List.of("subject:", "dns:", "uri:", "email:");
+
+    private static final Pattern NAME =
+            Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0," + (ApplyLimits.MAX_AUTH_NAME_BYTES - 1) + "}");
+
+    private AuthValidity() {}
+
+    public static boolean isName(String name) {
+        return NAME.matcher(name).matches();
+    }
+
+    static Optional<Refused> ofRole(RolePut put) {
+        return ofName(put.getName()).or(() -> ofGrants(put.getGrantList()));
+    }
+
+    private static Optional<Refused> ofGrants(List<Grant> grants) {
+        if (grants.isEmpty() || grants.size() > ApplyLimits.MAX_GRANTS) {
+            return invalid("A role must grant 1 to " + ApplyLimits.MAX_GRANTS + " rights.");
+        }
+        int bytes = 0;
+        for (Grant grant : grants) {
+            Optional<Right> right = Right.of(grant.getRight());
+            if (right.isEmpty()) {
+                return invalid("The role grants an unknown right.");
+            }
+            if (!right.get().isOnNames() && !grant.getPrefix().isEmpty()) {
+                return invalid("The right '" + right.get().word() + "' applies to the whole cluster and must not have a prefix.");
+            }
+            bytes += grant.getPrefix().size();
+        }
+        return bytes > ApplyLimits.MAX_ROLE_BYTES
+                ? invalid("The prefixes of a role must not exceed " + ApplyLimits.MAX_ROLE_BYTES + " bytes in total.")
+                : Optional.empty();
+    }
+
+    static Optional<Refused> ofPrincipal(PrincipalPut put) {
+        Optional<Refused> name = ofName(put.getName());
+        if (name.isPresent()) {
+            return name;
+        }
+        List<String> roles = put.getRoleList();
+        if (roles.isEmpty()
+                || roles.size() > ApplyLimits.MAX_PRINCIPAL_ROLES
+                || new TreeSet<>(roles).size() < roles.size()) {
+            return invalid("A principal must have 1 to " + ApplyLimits.MAX_PRINCIPAL_ROLES + " distinct roles.");
+        }
+        if (put.getExpiresMillis() < 0) {
+            return invalid("A principal's expiry time must be after 1970.");
+        }
+        return switch (put.getCredentialCase()) {
+            case TOKEN_HASH -> ofHash(put.getTokenHash());
+            case CERTIFICATE -> ofCertificate(put.getCertificate());
+            case CREDENTIAL_NOT_SET -> invalid("A principal needs a token or a certificate.");
+        };
+    }
+
+    static Optional<Refused> ofRotation(TokenRotate rotate) {
+        return ofName(rotate.getName())
+                .or(() -> ofHash(rotate.getTokenHash()))
+                .or(() -> rotate.getExpiresMillis() < 0 || rotate.getPreviousUntilMillis() < 0
+                        ? invalid("The expiry times of the new and the previous token must be after 1970.")
+                        : Optional.empty());
+    }
+
+    private static Optional<Refused> ofHash(ByteString hash) {
+        return hash.size() == HASH_BYTES
+                ? Optional.empty()
+                : invalid("A token hash must be " + HASH_BYTES + " bytes long.");
+    }
+
+    private static Optional<Refused> ofCertificate(String identity) {
+        boolean known = CERTIFICATE_KINDS.stream()
+                .anyMatch(kind -> identity.startsWith(kind) && identity.length() > kind.length());
+        return known && identity.getBytes(StandardCharsets.UTF_8).length <= ApplyLimits.MAX_CERTIFICATE_BYTES
+                ? Optional.empty()
+                : invalid("A certificate name must begin with one of " + String.join(", ", CERTIFICATE_KINDS)
+                        + " and be at most " + ApplyLimits.MAX_CERTIFICATE_BYTES + " bytes long.");
+    }
+
+    static Optional<Refused> ofAuthority(Authority authority) {
+        return ofName(authority.getPrincipal());
+    }
+
+    static Optional<Refused> ofName(String name) {
+        return isName(name)
+                ? Optional.empty()
+                : invalid("A role or principal name must consist of 1 to " + ApplyLimits.MAX_AUTH_NAME_BYTES
+                        + " letters, digits, '.', '_' or '-', and begin with a letter or digit.");
+    }
+
+    private static Optional<Refused> invalid(String detail) {
+        return Optional.of(CommandRefusals.invalid(detail));
+    }
+}

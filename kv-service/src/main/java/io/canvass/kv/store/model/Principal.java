@@ -1,0 +1,74 @@
+package io.canvass.kv.store.model;
+
+import java.security.MessageDigest;
+import java.util.List;
+import java.util.Optional;
+
+import io.canvass.raft.core.Bytes;
+
+/**
+ * A client identity and its roles. Immutable.
+ *
+ * @param expiresMillis the expiry in milliseconds since 1970, on the clock of the node that checks it; 0 for none
+ * @param createdMillis the creation time in log time
+ * @param since the auth revision that created it, which distinguishes principals that have had the same name
+ * @param leaseName a unique owner name for its leases. Empty if an earlier release created the principal; its leases
+ *     are then owned by its name, and it may not use unowned leases
+ */
+public record Principal(
+        String name,
+        Credential credential,
+        List<String> roles,
+        long expiresMillis,
+        long createdMillis,
+        long since,
+        Optional<String> leaseName) {
+    public Principal {
+        roles = List.copyOf(roles);
+    }
+
+    public boolean isExpired(long nowMillis) {
+        return expiresMillis != 0 && nowMillis >= expiresMillis;
+    }
+
+    /** Whether this principal may use a lease with the given owner. */
+    public boolean owns(String leaseOwner) {
+        return leaseOwner.isEmpty() ? leaseName.isPresent() : leaseOwner.equals(leaseOwner());
+    }
+
+    /** The owner name for leases that this principal creates. */
+    public String leaseOwner() {
+        return leaseName.orElse(name);
+    }
+
+    /** How a principal authenticates. */
+    public sealed interface Credential {
+        /**
+         * @param sha256 the hash of the secret; the secret itself is never stored
+         * @param previous the replaced secrets, newest first, including expired ones
+         */
+        record Token(Bytes sha256, List<Previous> previous) implements Credential {
+            public Token {
+                previous = List.copyOf(previous);
+            }
+
+            /** Whether the secret with this hash is currently valid. */
+            public boolean accepts(Bytes hash, long nowMillis) {
+                return MessageDigest.isEqual(hash.array(), sha256.array())
+                        || previous.stream()
+                                .filter(before -> nowMillis < before.untilMillis())
+                                .anyMatch(before -> MessageDigest.isEqual(hash.array(), before.sha256().array()));
+            }
+        }
+
+        /** @param identity the name that the certificate must have, prefixed with its kind */
+        record Certificate(String identity) implements Credential {}
+    }
+
+    /**
+     * A replaced secret.
+     *
+     * @param untilMillis its expiry in milliseconds since 1970, on the clock of the node that checks it
+     */
+    public record Previous(Bytes sha256, long untilMillis) {}
+}
