@@ -1,8 +1,11 @@
 package io.canvass.kv.service;
 
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.replica.Replication;
@@ -22,6 +25,7 @@ public final class ReadBarrier {
     private final Replication replication;
     private final Duration timeout;
     private final Waits waits;
+    private final Map<Executor, CompletableFuture<Void>> forming = new ConcurrentHashMap<>();
 
     ReadBarrier(Replication replication, KvProperties settings, Waits waits) {
         this.replication = replication;
@@ -37,6 +41,16 @@ public final class ReadBarrier {
     /** Starts a linearizable read, without blocking. Pass the result to {@link #await}. */
     public CompletableFuture<Void> begin() {
         return begin(timeout);
+    }
+
+    /**
+     * Like {@link #begin()}, but the reads that arrive together on an event loop share one confirmation by the leader. The group
+     * closes before the leader is asked, so no read gets a confirmation that is older than itself.
+     *
+     * @param loop the caller's event loop, which runs a task after it has started the requests that it has received
+     */
+    public CompletableFuture<Void> beginInGroup(Executor loop) {
+        return forming.computeIfAbsent(loop, _ -> CompletableFuture.runAsync(() -> forming.remove(loop), loop).thenCompose(_ -> begin()));
     }
 
     private CompletableFuture<Void> begin(Duration within) {

@@ -1,6 +1,7 @@
 package io.canvass.kv.etcd.call;
 
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 import io.canvass.kv.service.Admission.Effect;
@@ -26,6 +27,11 @@ public interface Calls {
      * @param otherwise also serves the call if it cannot begin on the loop
      */
     <R> void quick(StreamObserver<R> out, Effect effect, Supplier<Pending<Optional<R>>> begin, Supplier<R> otherwise);
+
+    /** The event loop that is running the {@code begin} of {@link #quick}. */
+    static Executor loop() {
+        return Exchange.current().link().loop();
+    }
 
     /** Like {@link #unary}, for calls that must work without a leader. The revision may be 0. */
     <R> void local(StreamObserver<R> out, Supplier<R> work);

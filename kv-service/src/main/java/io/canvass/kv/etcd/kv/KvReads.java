@@ -1,13 +1,10 @@
 package io.canvass.kv.etcd.kv;
 
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-
 import com.google.protobuf.Message;
+import io.canvass.kv.etcd.call.Calls;
 import io.canvass.kv.etcd.call.EtcdKeys;
 import io.canvass.kv.etcd.call.Headers;
 import io.canvass.kv.etcd.call.PagedResponse;
-import io.canvass.kv.etcd.call.ReadGroups;
 import io.canvass.kv.service.Consistency;
 import io.canvass.kv.service.GuardedQueries;
 import io.canvass.kv.service.Pending;
@@ -23,6 +20,8 @@ import io.canvass.proto.etcd.TxnResponse;
 import io.canvass.proto.kv.v1.Operation;
 import io.canvass.proto.kv.v1.Txn;
 import io.canvass.raft.core.Bytes;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
@@ -36,15 +35,13 @@ final class KvReads {
 
     private final KvChecks checks;
     private final ReadBarrier barrier;
-    private final ReadGroups groups;
     private final GuardedQueries queries;
     private final RangeReads ranges;
     private final Headers headers;
 
-    KvReads(KvChecks checks, ReadBarrier barrier, ReadGroups groups, GuardedQueries queries, RangeReads ranges, Headers headers) {
+    KvReads(KvChecks checks, ReadBarrier barrier, GuardedQueries queries, RangeReads ranges, Headers headers) {
         this.checks = checks;
         this.barrier = barrier;
-        this.groups = groups;
         this.queries = queries;
         this.ranges = ranges;
         this.headers = headers;
@@ -68,7 +65,7 @@ final class KvReads {
                     return headers.isCaughtUp() ? cached() : Optional.empty();
                 });
             }
-            CompletableFuture<Void> round = groups.confirm();
+            CompletableFuture<Void> round = barrier.beginInGroup(Calls.loop());
             confirmed = round;
             return new Pending<>(round, () -> {
                 barrier.await(round);

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 
@@ -28,7 +29,6 @@ import io.canvass.kv.http.request.Parking;
 import io.canvass.kv.http.request.PendingReply;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RawPath;
-import io.canvass.kv.http.request.ReadGroup;
 import io.canvass.kv.http.request.RequestHeaders;
 import io.canvass.kv.http.watch.LongPoll;
 import io.canvass.kv.service.Consistency;
@@ -86,7 +86,8 @@ final class KvReads implements Endpoints {
         Bytes key = KeyPath.KEYS.parse(RawPath.of(request));
         RequestHeaders.requireAccepts(request, Format.RAW.mediaType, Format.RAW.advice);
         ETagCondition condition = ETagCondition.of(request);
-        CompletableFuture<Void> confirmed = ReadGroup.confirm(request, reads::begin);
+        CompletableFuture<Void> confirmed =
+                request.getAttribute(PendingReply.LOOP) instanceof Executor loop ? reads.beginInGroup(loop) : reads.begin();
         AtomicReference<Optional<KvReader.Lookup>> cached = new AtomicReference<>(Optional.empty());
         BooleanSupplier inMemory = () -> {
             // Skip the cache for a key with a lease, because the lease may have to be read from disk.

@@ -16,6 +16,9 @@ import jakarta.servlet.http.HttpServletResponse;
  * @param finish writes the response; must run exactly once
  */
 public record PendingReply(CompletableFuture<?> ready, BooleanSupplier inMemory, Step finish) {
+    /** The attribute of a request that begins on an event loop: an {@code Executor} for {@code ReadBarrier.beginInGroup}. */
+    public static final String LOOP = "io.canvass.kv.loop";
+
     private static final CompletableFuture<?> NOW = CompletableFuture.completedFuture(true);
 
     /** For a request whose response is already written. */

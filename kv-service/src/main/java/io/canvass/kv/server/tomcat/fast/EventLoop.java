@@ -11,13 +11,13 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 
 import io.canvass.kv.http.request.PendingReply;
-import io.canvass.kv.http.request.ReadGroup;
 import jakarta.servlet.ServletContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,7 +41,8 @@ final class EventLoop implements Runnable {
     private final Set<LentConnection> connections = new HashSet<>();
     private final Queue<LentConnection> readable = new ArrayDeque<>();
     private final Queue<LentConnection> received = new ArrayDeque<>();
-    private ReadGroup reads = new ReadGroup();
+    private final Queue<Runnable> afterStarts = new ArrayDeque<>();
+    private final Executor whenStarted = afterStarts::add;
     private long sweptNanos = System.nanoTime();
     private volatile boolean stopping;
 
@@ -129,7 +130,7 @@ final class EventLoop implements Runnable {
             LentConnection connection = received.remove();
             connection.run(() -> connection.begin(routes));
         }
-        reads = new ReadGroup();
+        drain(afterStarts);
         drain(tasks);
         sweep();
     }
@@ -173,7 +174,7 @@ final class EventLoop implements Runnable {
     /** Takes the socket's request. The request starts after all ready sockets have been read in this turn of the loop. */
     LoopRequest enqueue(LentConnection connection, LentSocket socket) throws IOException {
         LoopRequest request = socket.take(context);
-        reads.add(request);
+        request.setAttribute(PendingReply.LOOP, whenStarted);
         received.add(connection);
         return request;
     }
