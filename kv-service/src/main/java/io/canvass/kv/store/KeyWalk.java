@@ -2,26 +2,27 @@ package io.canvass.kv.store;
 
 import java.util.Arrays;
 
+import com.google.protobuf.ByteString;
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.KeyState;
+import io.canvass.kv.store.model.RangeQuery.Order;
 import io.canvass.kv.store.model.StoredValue;
 import io.canvass.raft.core.Bytes;
 import org.rocksdb.ReadOptions;
 
-/** A cursor over the keys of a span that exist at one revision. Not thread-safe. */
+/** A cursor over the keys of a span that exist at one revision, in one order. Not thread-safe. */
 abstract sealed class KeyWalk implements AutoCloseable {
-    /** Moves to the first key at or after {@code start}. */
-    abstract void first(byte[] start);
+    /** @param revision a revision that the view can read */
+    static KeyWalk open(Database database, ReadView view, KeySpan span, long revision, Order order) {
+        return revision == view.state().revision()
+                ? new Current(database, view, span, order)
+                : new Past(database, view.options(), span, revision, order);
+    }
 
-    /** Moves to the last key before {@code end}. */
-    abstract void lastBefore(byte[] end);
-
-    /** Moves to the last key. */
-    abstract void last();
+    /** Moves to the first key, in the walk's order, of what is left of the span. */
+    abstract void start(KeySpan rest);
 
     abstract void next();
-
-    abstract void previous();
 
     abstract boolean isValid();
 
@@ -32,11 +33,23 @@ abstract sealed class KeyWalk implements AutoCloseable {
     /** The key's metadata, without reading its value. */
     abstract KeyState state();
 
+    StoredValue withoutValue() {
+        return state().entry(key(), ByteString.EMPTY);
+    }
+
     /** The length of the key's value, without copying it. */
     abstract int valueBytes();
 
     @Override
     public abstract void close();
+
+    private static void enter(Cursor rows, KeySpan rest, Order order) {
+        if (order == Order.ASCENDING) {
+            rows.seek(rest.start().array());
+        } else {
+            rest.end().map(Bytes::array).ifPresentOrElse(rows::lastBefore, rows::last);
+        }
+    }
 
     /** Iterates over the current keys by reading the {@code index} column family. */
     static final class Current extends KeyWalk {
@@ -44,8 +57,10 @@ abstract sealed class KeyWalk implements AutoCloseable {
         private final ReadOptions options;
         private final Cursor index;
         private final AscendingValues values;
+        private final Order order;
 
-        Current(Database database, ReadView view, KeySpan span) {
+        Current(Database database, ReadView view, KeySpan span, Order order) {
+            this.order = order;
             this.database = database;
             this.options = view.options();
             index = view.keys(span);
@@ -53,28 +68,17 @@ abstract sealed class KeyWalk implements AutoCloseable {
         }
 
         @Override
-        void first(byte[] start) {
-            index.seek(start);
-        }
-
-        @Override
-        void lastBefore(byte[] end) {
-            index.lastBefore(end);
-        }
-
-        @Override
-        void last() {
-            index.last();
+        void start(KeySpan rest) {
+            enter(index, rest, order);
         }
 
         @Override
         void next() {
-            index.next();
-        }
-
-        @Override
-        void previous() {
-            index.previous();
+            if (order == Order.ASCENDING) {
+                index.next();
+            } else {
+                index.previous();
+            }
         }
 
         @Override
@@ -118,49 +122,43 @@ abstract sealed class KeyWalk implements AutoCloseable {
 
         private final Cursor versions;
         private final long revision;
+        private final Order order;
         /** The user key at the iterator's position, while the iterator is valid. */
         private byte[] key = new byte[0];
         /** The record at the iterator's position, up to its value. */
         private final byte[] head = new byte[KeyLayout.VALUE_OFFSET];
         private int recordBytes;
 
-        Past(Database database, ReadOptions options, KeySpan span, long revision) {
+        Past(Database database, ReadOptions options, KeySpan span, long revision, Order order) {
+            this.order = order;
             versions = database.cursor(database.versions(), options, KeyLayout.versionsOf(span));
             this.revision = revision;
         }
 
         @Override
-        void first(byte[] start) {
-            versions.seek(KeyLayout.versionsStart(start));
-            settleForward();
-        }
-
-        @Override
-        void lastBefore(byte[] end) {
-            versions.lastBefore(KeyLayout.versionsStart(end));
-            settleBackward();
-        }
-
-        @Override
-        void last() {
-            versions.last();
-            settleBackward();
+        void start(KeySpan rest) {
+            enter(versions, KeyLayout.versionsOf(rest), order);
+            settle();
         }
 
         @Override
         void next() {
-            if (state().version() <= MAX_STEPPED_VERSION) {
+            if (order == Order.DESCENDING) {
+                versions.lastBefore(KeyLayout.versionsStart(key));
+            } else if (state().version() <= MAX_STEPPED_VERSION) {
                 advanceTo(KeyLayout.versionsEnd(key));
             } else {
                 versions.seek(KeyLayout.versionsEnd(key));
             }
-            settleForward();
+            settle();
         }
 
-        @Override
-        void previous() {
-            versions.lastBefore(KeyLayout.versionsStart(key));
-            settleBackward();
+        private void settle() {
+            if (order == Order.ASCENDING) {
+                settleForward();
+            } else {
+                settleBackward();
+            }
         }
 
         /** Moves to the first row at or after {@code target}, which must be after the current row. */

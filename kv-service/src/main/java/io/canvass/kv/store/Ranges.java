@@ -5,7 +5,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-import com.google.protobuf.ByteString;
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.RangeQuery;
 import io.canvass.kv.store.model.RangeQuery.Content;
@@ -41,9 +40,7 @@ final class Ranges {
         if (isCountOfAll(query) && revision == state.revision() && state.keyCount() <= query.limit()) {
             return new KvQueries.RangePage(revision, List.of(), List.of(), List.of(), state.keyCount(), false, Optional.empty());
         }
-        try (KeyWalk walk = revision == state.revision()
-                ? new KeyWalk.Current(database, view, query.span())
-                : new KeyWalk.Past(database, view.options(), query.span(), revision)) {
+        try (KeyWalk walk = KeyWalk.open(database, view, query.span(), revision, query.order())) {
             return new Ranges(query, walk).read(revision);
         }
     }
@@ -56,36 +53,22 @@ final class Ranges {
     }
 
     private KvQueries.RangePage read(long revision) {
-        boolean more = !query.span().isEmpty() && begin() && fill();
+        Optional<KeySpan> rest = query.after().isPresent() ? after(query.after().get().array()) : Optional.of(query.span());
+        boolean more = start(rest) && fill();
         return new KvQueries.RangePage(revision, items, valueBytes, folders, count, more, last);
     }
 
-    /** Moves to the page's first key. Returns false if the page must be empty. */
-    private boolean begin() {
-        byte[] start = query.span().start().array();
-        if (query.order() == Order.DESCENDING) {
-            Optional<Bytes> end = query.after()
-                    .filter(after -> query.span().endsAfter(after.array()))
-                    .or(query.span()::end);
-            end.map(Bytes::array).ifPresentOrElse(walk::lastBefore, walk::last);
-            return true;
-        }
-        if (query.after().isPresent()) {
-            byte[] after = query.after().get().array();
-            Optional<byte[]> behind =
-                    isFolder(after) ? KeySpan.endOf(after) : Optional.of(KeySpan.after(after));
-            if (behind.isEmpty()) {
-                return false;
-            }
-            start = Arrays.compareUnsigned(behind.get(), start) > 0 ? behind.get() : start;
-        }
-        walk.first(start);
-        return true;
+    private boolean start(Optional<KeySpan> rest) {
+        rest.ifPresent(walk::start);
+        return rest.isPresent();
     }
 
-    /** A result with a separator after the prefix must be a folder, because such keys are never returned as items. */
-    private boolean isFolder(byte[] last) {
-        return folderOf(last).isPresent();
+    /** The keys that follow a result; empty if none can. A result with a separator after the prefix is always a folder. */
+    private Optional<KeySpan> after(byte[] result) {
+        if (query.order() == Order.DESCENDING) {
+            return Optional.of(query.span().endingBefore(result));
+        }
+        return (folderOf(result).isPresent() ? KeySpan.endOf(result) : Optional.of(KeySpan.after(result))).map(query.span()::startingAt);
     }
 
     /** @return whether more results follow this page */
@@ -99,7 +82,9 @@ final class Ranges {
             if (!fits) {
                 return true;
             }
-            if (!advance(folder)) {
+            if (folder.isEmpty()) {
+                walk.next();
+            } else if (!start(after(folder.get().array()))) {
                 return false;
             }
         }
@@ -124,12 +109,11 @@ final class Ranges {
             if (measuredBytes >= MAX_MEASURED_BYTES || !hasRoom(key.size())) {
                 return false;
             }
-            items.add(walk.state().entry(key.array(), ByteString.EMPTY));
+            items.add(walk.withoutValue());
             valueBytes.add(walk.valueBytes());
             measuredBytes += valueBytes.getLast();
         } else if (query.content() != Content.COUNT) {
-            StoredValue entry = walk.entry();
-            StoredValue item = query.content() == Content.KEYS ? entry.withoutValue() : entry;
+            StoredValue item = query.content() == Content.KEYS ? walk.withoutValue() : walk.entry();
             if (!hasRoom((long) key.size() + item.value().size())) {
                 return false;
             }
@@ -143,21 +127,6 @@ final class Ranges {
     private boolean hasRoom(long more) {
         bytes += more;
         return query.content() == Content.COUNT || bytes <= query.maxBytes() || count == 0;
-    }
-
-    /** @return false if no key can follow this folder */
-    private boolean advance(Optional<Bytes> folder) {
-        if (query.order() == Order.DESCENDING) {
-            folder.map(Bytes::array).ifPresentOrElse(walk::lastBefore, walk::previous);
-            return true;
-        }
-        if (folder.isEmpty()) {
-            walk.next();
-            return true;
-        }
-        Optional<byte[]> end = KeySpan.endOf(folder.get().array());
-        end.ifPresent(walk::first);
-        return end.isPresent();
     }
 
     private Optional<Bytes> folderOf(byte[] key) {

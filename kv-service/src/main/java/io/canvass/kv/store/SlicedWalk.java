@@ -3,7 +3,6 @@ package io.canvass.kv.store;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 
-import com.google.protobuf.ByteString;
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.KeyState;
 import io.canvass.kv.store.model.RangeQuery.Order;
@@ -65,11 +64,9 @@ final class SlicedWalk {
     /** @return whether the slice reached the end */
     private boolean slice(BooleanSupplier visitor) {
         return view.read(need, (database, state) -> {
-            try (KeyWalk keys = revision == state.state().revision()
-                    ? new KeyWalk.Current(database, state, rest)
-                    : new KeyWalk.Past(database, state.options(), rest, revision)) {
+            try (KeyWalk keys = KeyWalk.open(database, state, rest, revision, order)) {
                 walk = keys;
-                return rest.isEmpty() || visit(keys, visitor);
+                return visit(keys, visitor);
             } finally {
                 walk = null;
             }
@@ -77,24 +74,15 @@ final class SlicedWalk {
     }
 
     private boolean visit(KeyWalk keys, BooleanSupplier visitor) {
-        boolean ascending = order == Order.ASCENDING;
-        if (ascending) {
-            keys.first(rest.start().array());
-        } else {
-            keys.last();
-        }
+        keys.start(rest);
         sliceBytes = 0;
         for (int count = 1; keys.isValid(); count++) {
             byte[] key = keys.key();
             boolean goesOn = visitor.getAsBoolean() && count < SLICE_KEYS && sliceBytes < SLICE_BYTES;
             visited++;
-            if (ascending) {
-                keys.next();
-            } else {
-                keys.previous();
-            }
+            keys.next();
             if (!goesOn) {
-                rest = ascending ? rest.startingAt(KeySpan.after(key)) : rest.endingBefore(key);
+                rest = order == Order.ASCENDING ? rest.startingAt(KeySpan.after(key)) : rest.endingBefore(key);
                 break;
             }
         }
@@ -110,7 +98,7 @@ final class SlicedWalk {
     }
 
     StoredValue withoutValue() {
-        return state().entry(key(), ByteString.EMPTY);
+        return current().withoutValue();
     }
 
     int valueBytes() {

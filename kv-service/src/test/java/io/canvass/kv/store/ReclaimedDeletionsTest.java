@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.RangeQuery;
 import io.canvass.kv.store.model.StoreState;
 import io.canvass.proto.kv.v1.Command;
 import org.junit.jupiter.api.Test;
@@ -48,8 +49,8 @@ class ReclaimedDeletionsTest extends StoreTest {
     }
 
     private static boolean hasKeyAt(Database database, long revision) {
-        try (KeyWalk past = new KeyWalk.Past(database, database.latest(), KeySpan.ALL, revision)) {
-            past.first(new byte[0]);
+        try (KeyWalk past = new KeyWalk.Past(database, database.latest(), KeySpan.ALL, revision, RangeQuery.Order.ASCENDING)) {
+            past.start(KeySpan.ALL);
             return past.isValid();
         }
     }
