@@ -12,46 +12,52 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
-import io.canvass.kv.service.ReadResult;
 import io.canvass.kv.store.RangeRead;
 import io.canvass.kv.store.model.StoredValue;
-import io.canvass.proto.etcd.KeyValue;
 import io.canvass.proto.etcd.RangeResponse;
 import io.canvass.proto.etcd.ResponseOp;
 import io.canvass.proto.etcd.TxnResponse;
+import io.canvass.proto.etcd.WatchResponse;
 import io.grpc.Drainable;
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
 
 /**
- * A response to a range or a transaction that is too large for the heap. Its entries are read from the store while it is
- * encoded, which blocks, and must happen once and inside the request.
+ * A response that is too large for the heap. Its entries or events are read from the store while it is encoded, which blocks, and
+ * must happen once and inside the request.
  */
 public final class PagedResponse {
     private static final int BUFFER_BYTES = 32 << 10;
-    private static final int JSON_NAMES_BYTES =
-            "{'key':'','create_revision':'','mod_revision':'','version':'','value':'','lease':''},".length();
 
     private final Message outline;
     @SuppressWarnings("IdentityHashMapUsage") // Two ranges can have equal outlines.
-    private final Map<RangeResponse, ReadResult.Entries> entries = new IdentityHashMap<>();
+    private final Map<Message, Items> items = new IdentityHashMap<>();
 
     /**
-     * @param outline a {@link RangeResponse} or {@link TxnResponse} without entries
-     * @param paged the entries of each range, depth first, measured with {@link #encoding}
+     * The entries of one range, or the events of one revision.
+     *
+     * @param encodedBytes exactly the sum of their {@link #bytesOf} or {@link #entryBytes}
+     * @param source passes each of them to its argument
      */
-    public PagedResponse(Message outline, List<ReadResult.Entries> paged) {
+    public record Items(long encodedBytes, Consumer<Consumer<Message>> source) {}
+
+    /**
+     * @param outline a {@link RangeResponse}, {@link TxnResponse} or {@link WatchResponse} without entries or events
+     * @param paged what the outline lacks, depth first
+     */
+    public PagedResponse(Message outline, List<Items> paged) {
         this.outline = outline;
         assign(outline, paged.iterator());
     }
 
-    private void assign(Message part, Iterator<ReadResult.Entries> paged) {
+    private void assign(Message part, Iterator<Items> paged) {
         if (part instanceof TxnResponse txn) {
             txn.getResponsesList().forEach(operation -> assign(inner(operation), paged));
         } else {
-            entries.put((RangeResponse) part, paged.next());
+            items.put(part, paged.next());
         }
     }
 
@@ -61,17 +67,16 @@ public final class PagedResponse {
 
     /** Measures entries as the current call will send them. */
     public static RangeRead.Encoding encoding() {
-        return Exchange.current().link().isJson() ? PagedResponse::jsonBytes : PagedResponse::entryBytes;
+        return Exchange.current().link().isJson() ? (entry, valueBytes) -> entryBytes(entry, valueBytes) * 4 / 3 + 128 : PagedResponse::entryBytes;
     }
 
-    /** An upper bound. */
-    private static long jsonBytes(StoredValue entry, int valueBytes) {
-        long digits = 3L * Long.toString(entry.modRevision()).length() + (entry.lease() == 0 ? 0 : Long.toString(entry.lease()).length());
-        return JSON_NAMES_BYTES + digits + 4L * Math.ceilDiv(entry.key().size(), 3) + 4L * Math.ceilDiv(valueBytes, 3);
+    /** The bytes that an entry or event adds to its response. */
+    public static long bytesOf(Message item) {
+        return fieldBytes(item.getSerializedSize());
     }
 
     /** The bytes that an entry adds to a {@link RangeResponse}, if its value has this length. */
-    private static long entryBytes(StoredValue entry, int valueBytes) {
+    public static long entryBytes(StoredValue entry, int valueBytes) {
         long bytes = fieldBytes(entry.key().size()) + (valueBytes == 0 ? 0 : fieldBytes(valueBytes));
         for (long number : new long[] {entry.createRevision(), entry.modRevision(), entry.version(), entry.lease()}) {
             bytes += number == 0 ? 0 : 1 + CodedOutputStream.computeInt64SizeNoTag(number);
@@ -88,17 +93,26 @@ public final class PagedResponse {
         return outline;
     }
 
-    /** @param range the same object as in the outline; take the ranges in their order */
-    public void forEachEntry(RangeResponse range, Consumer<KeyValue> action) {
-        entriesOf(range).forEach(entry -> action.accept(EtcdKeys.entry(entry)));
+    /** The field that holds the items of a range's or a watcher's response. */
+    public static FieldDescriptor fieldOf(Message part) {
+        return part.getDescriptorForType()
+                .findFieldByNumber(part instanceof WatchResponse ? WatchResponse.EVENTS_FIELD_NUMBER : RangeResponse.KVS_FIELD_NUMBER);
     }
 
-    private ReadResult.Entries entriesOf(RangeResponse range) {
-        return Objects.requireNonNull(entries.get(range), "The range is not part of this response");
+    /** Reads the items that a message in the outline lacks, if any. Pass the outline's own objects, in their order. */
+    public void forEachItem(Message part, Consumer<Message> action) {
+        Items lacking = items.get(part);
+        if (lacking != null) {
+            lacking.source().accept(action);
+        }
     }
 
-    /** Like {@code plain}, but also sends a {@code PagedResponse}. */
-    public static <T> MethodDescriptor.Marshaller<Object> marshaller(MethodDescriptor.Marshaller<T> plain, Class<T> type) {
+    /** Returns a method that may also answer with a {@code PagedResponse}. */
+    public static <Q, R> MethodDescriptor<Q, Object> allowedIn(MethodDescriptor<Q, R> method, Class<R> response) {
+        return method.toBuilder(method.getRequestMarshaller(), marshaller(method.getResponseMarshaller(), response)).build();
+    }
+
+    private static <T> MethodDescriptor.Marshaller<Object> marshaller(MethodDescriptor.Marshaller<T> plain, Class<T> type) {
         return new MethodDescriptor.Marshaller<>() {
             @Override
             public InputStream stream(Object response) {
@@ -112,12 +126,12 @@ public final class PagedResponse {
         };
     }
 
-    private long bytesOf(Message part) {
+    private long sizeOf(Message part) {
         if (part instanceof TxnResponse txn) {
             return withoutResponses(txn).getSerializedSize()
-                    + txn.getResponsesList().stream().mapToLong(operation -> fieldBytes(fieldBytes(bytesOf(inner(operation))))).sum();
+                    + txn.getResponsesList().stream().mapToLong(operation -> fieldBytes(fieldBytes(sizeOf(inner(operation))))).sum();
         }
-        return part.getSerializedSize() + entriesOf((RangeResponse) part).encodedBytes();
+        return part.getSerializedSize() + Objects.requireNonNull(items.get(part)).encodedBytes();
     }
 
     private static TxnResponse withoutResponses(TxnResponse txn) {
@@ -128,7 +142,7 @@ public final class PagedResponse {
         if (part instanceof TxnResponse txn) {
             withoutResponses(txn).writeTo(out);
             for (ResponseOp operation : txn.getResponsesList()) {
-                long bytes = bytesOf(inner(operation));
+                long bytes = sizeOf(inner(operation));
                 begin(TxnResponse.RESPONSES_FIELD_NUMBER, fieldBytes(bytes), out);
                 begin(operation.getResponseCase().getNumber(), bytes, out);
                 write(inner(operation), out);
@@ -136,9 +150,10 @@ public final class PagedResponse {
             return;
         }
         part.writeTo(out);
-        forEachEntry((RangeResponse) part, entry -> {
+        int field = fieldOf(part).getNumber();
+        forEachItem(part, item -> {
             try {
-                out.writeMessage(RangeResponse.KVS_FIELD_NUMBER, entry);
+                out.writeMessage(field, item);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -152,7 +167,7 @@ public final class PagedResponse {
 
     /** gRPC drains a stream of known length straight into the connection's direct buffers. */
     private final class Encoded extends InputStream implements KnownLength, Drainable {
-        private int left = Math.toIntExact(bytesOf(outline));
+        private int left = Math.toIntExact(sizeOf(outline));
 
         @Override
         public int available() {

@@ -11,7 +11,6 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.canvass.kv.etcd.call.PagedResponse;
 import io.canvass.kv.etcd.call.Statuses;
-import io.canvass.proto.etcd.RangeResponse;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
 import org.jspecify.annotations.Nullable;
@@ -103,18 +102,18 @@ final class MessageWriter {
                 value(field, value);
             }
         });
-        if (paged != null && message instanceof RangeResponse range) {
-            entries(paged, range);
+        if (paged != null) {
+            items(paged, message);
         }
         json.writeEndObject();
     }
 
-    private void entries(PagedResponse large, RangeResponse range) {
-        large.forEachEntry(range, entry -> {
+    private void items(PagedResponse large, Message part) {
+        large.forEachItem(part, item -> {
             if (!json.streamWriteContext().inArray()) {
-                json.writeArrayPropertyStart("kvs");
+                json.writeArrayPropertyStart(PagedResponse.fieldOf(part).getName());
             }
-            message(entry);
+            message(item);
         });
         if (json.streamWriteContext().inArray()) {
             json.writeEndArray();

@@ -1,5 +1,8 @@
 package io.canvass.kv.etcd.kv;
 
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
 import com.google.protobuf.Message;
 import io.canvass.kv.etcd.call.Calls;
 import io.canvass.kv.etcd.call.EtcdKeys;
@@ -20,8 +23,6 @@ import io.canvass.proto.etcd.TxnResponse;
 import io.canvass.proto.kv.v1.Operation;
 import io.canvass.proto.kv.v1.Txn;
 import io.canvass.raft.core.Bytes;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
@@ -152,6 +153,10 @@ final class KvReads {
     }
 
     private static Object sendable(Message outline, ReadResult result) {
-        return result.paged().isEmpty() ? outline : new PagedResponse(outline, result.paged());
+        return result.paged().isEmpty() ? outline : new PagedResponse(outline, result.paged().stream().map(KvReads::items).toList());
+    }
+
+    private static PagedResponse.Items items(ReadResult.Entries entries) {
+        return new PagedResponse.Items(entries.encodedBytes(), sink -> entries.forEach(entry -> sink.accept(EtcdKeys.entry(entry))));
     }
 }

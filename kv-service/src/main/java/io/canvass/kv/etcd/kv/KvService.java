@@ -14,7 +14,6 @@ import io.canvass.proto.etcd.RangeResponse;
 import io.canvass.proto.etcd.TxnRequest;
 import io.canvass.proto.etcd.TxnResponse;
 import io.grpc.BindableService;
-import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
@@ -39,8 +38,8 @@ final class KvService implements BindableService {
     @Override
     public ServerServiceDefinition bindService() {
         return ServerServiceDefinition.builder(KVGrpc.SERVICE_NAME)
-                .addMethod(paged(KVGrpc.getRangeMethod(), RangeResponse.class), ServerCalls.asyncUnaryCall(this::range))
-                .addMethod(paged(KVGrpc.getTxnMethod(), TxnResponse.class), ServerCalls.asyncUnaryCall(this::txn))
+                .addMethod(PagedResponse.allowedIn(KVGrpc.getRangeMethod(), RangeResponse.class), ServerCalls.asyncUnaryCall(this::range))
+                .addMethod(PagedResponse.allowedIn(KVGrpc.getTxnMethod(), TxnResponse.class), ServerCalls.asyncUnaryCall(this::txn))
                 .addMethod(KVGrpc.getPutMethod(), ServerCalls.asyncUnaryCall(this::put))
                 .addMethod(KVGrpc.getRangeStreamMethod(),
                         ServerCalls.asyncServerStreamingCall((request, out) -> chunks.send(request, calls.open(out, Effect.READ))))
@@ -49,10 +48,6 @@ final class KvService implements BindableService {
                 .addMethod(KVGrpc.getCompactMethod(),
                         ServerCalls.asyncUnaryCall((request, out) -> calls.unary(out, Effect.ADMINISTER, () -> writes.compact(request))))
                 .build();
-    }
-
-    private static <Q, R> MethodDescriptor<Q, Object> paged(MethodDescriptor<Q, R> method, Class<R> response) {
-        return method.toBuilder(method.getRequestMarshaller(), PagedResponse.marshaller(method.getResponseMarshaller(), response)).build();
     }
 
     private void range(RangeRequest request, StreamObserver<Object> out) {
