@@ -1,4 +1,9 @@
-/** Health probes, reports and metrics, served from memory. */
+/**
+ * Health probes, reports and metrics, served from memory.
+ *
+ * <p>For probes, read {@code NodeHealth}, then {@code Outages}. For reports, read {@code RaftEndpoint}. Each class whose name
+ * ends in {@code Meters} stands alone.
+ */
 @NullMarked
 package io.canvass.kv.health;
 

@@ -1,6 +1,9 @@
 /**
- * This node's replica. It connects the state machine to the Raft module, runs reads and writes, forwards writes to the
- * leader, and provides the calls that other packages make to peers.
+ * Runs reads and writes on this node's replica, forwards writes to the leader, and provides
+ * the calls that other packages make to peers.
+ *
+ * <p>Read {@code Replication} and {@code ReplicatedStore}, then {@code ReadAttempt} and {@code WriteAttempt}. A forwarded write
+ * goes from {@code ForwardClient} to the leader's {@code ForwardService}, and {@code WriteFates} learns its outcome.
  */
 @NullMarked
 package io.canvass.kv.replica;

@@ -7,6 +7,9 @@
  * {@link io.canvass.raft.core.Outcome} lists the caller's duties.
  *
  * <p>The terms come from Kafka's KRaft: an epoch is a Raft term, and an observer is a learner.
+ *
+ * <p>Read {@code Input}, {@code Effect} and {@code RaftCore} first. For elections, go on with {@code Role}, {@code Elections},
+ * {@code Round} and {@code VoteJudge}. For the log, read {@code LogSender}, {@code Progress} and {@code Replication}.
  */
 @NullMarked
 package io.canvass.raft.core;
