@@ -1,10 +1,15 @@
 package io.canvass.kv;
 
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
 import java.util.Timer;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 
 import com.tngtech.archunit.core.domain.JavaCall;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -18,7 +23,11 @@ import io.canvass.kv.store.KvStore;
 import io.canvass.kv.watch.WatchHub;
 import io.canvass.raft.core.Bytes;
 import org.rocksdb.AbstractRocksIterator;
+import org.slf4j.Logger;
+import org.springframework.core.io.ClassPathResource;
 import org.springframework.stereotype.Component;
+import org.springframework.test.util.ReflectionTestUtils;
+import org.springframework.util.ClassUtils;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
@@ -29,6 +38,10 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPac
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.toSet;
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** Holds all rules that need more than one package's classes, because importing them takes seconds. */
 @AnalyzeClasses(
@@ -101,6 +114,11 @@ class ArchitectureTest {
     static final ArchRule HTTP_PACKAGES_HAVE_NO_CYCLES = slices().matching("io.canvass.kv.http.(*)..").should().beFreeOfCycles();
 
     @ArchTest
+    static final ArchRule EVERY_PART_STANDS_ABOVE_OR_BELOW_ITS_PARENT = slices().matching("io.canvass.kv.(**)")
+            .that(describe("belong to the store or the service layer", slice -> slice.getNamePart(1).matches("(store|service).*")))
+            .should().beFreeOfCycles();
+
+    @ArchTest
     static final ArchRule ETCD_PACKAGES_HAVE_NO_CYCLES = slices().matching("io.canvass.kv.etcd.(*)..").should().beFreeOfCycles();
 
     @ArchTest
@@ -133,6 +151,24 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule EVERY_COMPONENT_IS_SCANNED = noClasses().that().areMetaAnnotatedWith(Component.class).should().haveNameNotMatching(
             "io\\.canvass\\.kv\\.(CanvassApplication|StartLine|\\w+\\.\\w+Configuration|(console|etcd|health|http|server|service)\\..+)");
+
+    /** Operators name loggers in their settings, so a class that moves keeps its logger's name. */
+    @ArchTest
+    static void loggersKeepTheirReleasedNames(JavaClasses classes) throws IOException {
+        List<String> names = classes.stream()
+                .filter(type -> type.getPackageName().startsWith("io.canvass.kv"))
+                .flatMap(type -> type.getFields().stream())
+                .filter(field -> field.getRawType().isEquivalentTo(Logger.class) && field.getModifiers().contains(JavaModifier.STATIC))
+                .map(field -> (Logger) requireNonNull(ReflectionTestUtils.getField(field.getOwner().reflect(), field.getName())))
+                .map(Logger::getName)
+                .toList();
+        Set<String> classNames = names.stream().map(ClassUtils::getShortName).collect(toSet());
+        List<String> released = new ClassPathResource("released-loggers.txt").getContentAsString(UTF_8).lines()
+                .filter(name -> classNames.contains(ClassUtils.getShortName(name)))
+                .toList();
+
+        assertThat(released).isNotEmpty().isSubsetOf(names);
+    }
 
     /** Leaves out the code that protoc generates, and the other modules' test jars. */
     static final class WrittenByHand implements ImportOption {
