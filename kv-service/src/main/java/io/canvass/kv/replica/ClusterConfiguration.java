@@ -154,11 +154,6 @@ public class ClusterConfiguration {
     }
 
     @Bean
-    NodeLifecycle nodeLifecycle(NodeGate gate) {
-        return new NodeLifecycle(gate);
-    }
-
-    @Bean
     LeadershipHandover leadershipHandover(RaftAccess raft, KvProperties properties) {
         return new LeadershipHandover(raft, properties.raft().electionTimeout());
     }

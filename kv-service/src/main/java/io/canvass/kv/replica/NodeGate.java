@@ -3,9 +3,14 @@ package io.canvass.kv.replica;
 import java.util.Optional;
 
 import io.canvass.kv.replica.ReplicationException.Reason;
+import org.springframework.boot.web.server.context.WebServerApplicationContext;
+import org.springframework.context.SmartLifecycle;
 
-/** Tracks whether this node accepts requests. Thread-safe. */
-public final class NodeGate {
+/**
+ * Tracks whether this node accepts requests. It opens before the web server starts, and closes after the server has drained. The
+ * stores, transport and replica are beans, so they open earlier and close later. Thread-safe.
+ */
+public final class NodeGate implements SmartLifecycle {
     private volatile State state = State.STARTING;
     private volatile String whyNoMember = "";
 
@@ -56,11 +61,23 @@ public final class NodeGate {
         };
     }
 
-    void open() {
+    @Override
+    public void start() {
         state = State.OPEN;
     }
 
-    void drain() {
+    @Override
+    public void stop() {
         state = State.DRAINING;
+    }
+
+    @Override
+    public boolean isRunning() {
+        return state == State.OPEN;
+    }
+
+    @Override
+    public int getPhase() {
+        return WebServerApplicationContext.START_STOP_LIFECYCLE_PHASE - 1024;
     }
 }

@@ -1,7 +1,9 @@
 package io.canvass.kv.store;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongPredicate;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.store.model.AuthState;
@@ -37,6 +39,15 @@ import org.rocksdb.RocksDBException;
  * <p>The result must depend only on the store and the entries, or replicas would diverge.
  */
 final class CommandBatch implements AutoCloseable {
+    /**
+     * A batch takes no more entries once its results and writes reach this size. An entry's size does not predict them: a small
+     * one can return megabytes, or delete thousands of keys.
+     */
+    private static final long MAX_BYTES = 8L << 20;
+
+    /** A batch also ends once its scans have stepped over this many of its own deletions, which each further scan would repeat. */
+    private static final long MAX_SKIPPED_DELETIONS = 1024;
+
     private final StateSamples samples;
     private final ApplyBatch batch;
     private final Leases leases;
@@ -48,6 +59,7 @@ final class CommandBatch implements AutoCloseable {
     private final AtMostOnce once;
     private final Auth auth;
     private final Migration migration;
+    /** A step of a migration ends its batch. It may discard rows, and observers must see the start and the end of a migration. */
     private boolean complete;
 
     private long appliedIndex;
@@ -70,18 +82,33 @@ final class CommandBatch implements AutoCloseable {
     }
 
     /**
-     * @return the result, or an empty one if it is not needed
-     * @throws StoreException if the entry is out of order, its command is unknown to this release, or the state is damaged
-     * @throws EntryFaultException if a bug prevents this release from applying the entry; discard the batch
+     * @param awaited whether a caller is waiting for the result at an index; other results are empty
+     * @return the results of the leading entries that fit in the batch; at least one
+     * @throws StoreException if an entry is out of order, its command is unknown to this release, or the state is damaged
+     * @throws EntryFaultException if a bug prevents this release from applying an entry; discard the batch
      */
-    Result apply(Entry entry, ApplyRun.Answer answer) throws EntryFaultException {
+    List<Result> fill(List<Entry> entries, LongPredicate awaited) throws EntryFaultException {
+        List<Result> results = new ArrayList<>();
+        long resultBytes = 0;
+        for (Entry entry : entries) {
+            Result result = apply(entry, awaited.test(entry.index()));
+            results.add(result);
+            resultBytes += result.getSerializedSize();
+            if (complete || resultBytes + batch.writtenBytes() >= MAX_BYTES || batch.skippedDeletions() >= MAX_SKIPPED_DELETIONS) {
+                break;
+            }
+        }
+        return results;
+    }
+
+    private Result apply(Entry entry, boolean awaited) throws EntryFaultException {
         requireNext(entry);
         Result result = switch (entry.kind()) {
             case LEADER_CHANGE, CONFIGURATION -> Result.getDefaultInstance();
-            case COMMAND -> command(entry, answer);
+            case COMMAND -> command(entry, awaited);
         };
         applied(entry);
-        return answer == ApplyRun.Answer.AWAITED ? result : Result.getDefaultInstance();
+        return awaited ? result : Result.getDefaultInstance();
     }
 
     /**
@@ -112,7 +139,7 @@ final class CommandBatch implements AutoCloseable {
         }
     }
 
-    private Result command(Entry entry, ApplyRun.Answer answer) throws EntryFaultException {
+    private Result command(Entry entry, boolean awaited) throws EntryFaultException {
         Command command;
         try {
             command = Commands.parse(entry.data());
@@ -123,7 +150,7 @@ final class CommandBatch implements AutoCloseable {
                     + " newer version.", e);
         }
         // The result of a command with an idempotency key is stored, so it is needed in full.
-        keys.show(answer == ApplyRun.Answer.AWAITED || command.hasIdempotency() ? Keys.Shown.VALUES : Keys.Shown.VERSIONS);
+        keys.show(awaited || command.hasIdempotency() ? Keys.Shown.VALUES : Keys.Shown.VERSIONS);
         try {
             raiseFormat(Commands.versionOfEffect(command));
             batch.reach(entry.timestampMillis());
@@ -251,11 +278,6 @@ final class CommandBatch implements AutoCloseable {
         return migration.apply(step, entry.index());
     }
 
-    /** A step of a migration ends its batch. It may discard rows, and observers must see the start and the end of a migration. */
-    boolean isComplete() {
-        return complete;
-    }
-
     private Result.Builder firstRevision() {
         batch.reachFirstRevision();
         return Result.newBuilder();
@@ -334,16 +356,6 @@ final class CommandBatch implements AutoCloseable {
     /** The tokens of the tickets that reached the front of their queue or were removed. */
     List<Long> changedTickets() {
         return batch.changedTickets();
-    }
-
-    /** The in-memory size of the pending writes. */
-    long writtenBytes() {
-        return batch.writtenBytes();
-    }
-
-    /** The number of pending deletions that scans have stepped over. */
-    long skippedDeletions() {
-        return batch.skippedDeletions();
     }
 
     /** The roles and principals, including this batch's changes. */

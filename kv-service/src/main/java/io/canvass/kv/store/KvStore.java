@@ -207,7 +207,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
     /**
      * {@inheritDoc}
      *
-     * <p>Applies as many entries as the memory limit of {@link ApplyRun} allows. The result of an entry that triggers
+     * <p>Applies as many entries as the memory limit of {@link CommandBatch} allows. The result of an entry that triggers
      * a bug is {@link #OUTCOME_UNKNOWN}.
      *
      * @throws StoreException if the state cannot be read or written, or if an entry is out of order or unknown to this
@@ -223,7 +223,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
     private List<Result> applySome(Database database, List<Entry> entries, LongPredicate awaited) {
         status.requireWritable();
         try {
-            return applyRun(database, entries, batch -> ApplyRun.fill(batch, entries, awaited));
+            return applyRun(database, entries, batch -> batch.fill(entries, awaited));
         } catch (EntryFaultException fault) {
             // Nothing was written. Reapply the earlier entries, and deal with this one when it is first in a batch.
             List<Entry> before = entries.subList(
@@ -240,7 +240,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
     private void applyWithoutResult(Database database, EntryFaultException fault) {
         List<Entry> only = List.of(fault.entry());
         try {
-            applyRun(database, only, batch -> ApplyRun.fill(batch, only, _ -> false));
+            applyRun(database, only, batch -> batch.fill(only, _ -> false));
             RefusedEntries.logLostResult(fault);
         } catch (EntryFaultException again) {
             refuse(database, again);

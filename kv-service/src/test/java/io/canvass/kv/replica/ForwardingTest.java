@@ -52,7 +52,7 @@ class ForwardingTest {
     private final ReplicatedStore store = store(forwards);
 
     ForwardingTest() {
-        gate.open();
+        gate.start();
         peers.serve("kv-0", service);
     }
 

@@ -10,13 +10,13 @@ public final class Gates {
 
     public static NodeGate open() {
         NodeGate gate = new NodeGate();
-        gate.open();
+        gate.start();
         return gate;
     }
 
     public static NodeGate draining() {
         NodeGate gate = open();
-        gate.drain();
+        gate.stop();
         return gate;
     }
 }

@@ -46,7 +46,7 @@ class ReplicatedStoreTest {
     private final ReplicatedStore store = store(10);
 
     ReplicatedStoreTest() {
-        gate.open();
+        gate.start();
     }
 
     @Test
@@ -223,14 +223,14 @@ class ReplicatedStoreTest {
 
     @Test
     void aStoppingNodeRejectsNewRequests() {
-        gate.drain();
+        gate.stop();
         assertFailed(write(), Reason.DRAINING, "This node is stopping");
     }
 
     @Test
     void aWriteThatWaitsForALeaderEndsWhenTheNodeStops() {
         CompletableFuture<Result> write = write();
-        gate.drain();
+        gate.stop();
         delays.pass(LONG_ENOUGH_TO_RETRY);
         assertFailed(write, Reason.DRAINING, "This node is stopping; the write was not started");
     }
