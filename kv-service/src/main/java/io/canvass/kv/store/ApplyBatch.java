@@ -50,11 +50,13 @@ final class ApplyBatch implements AutoCloseable {
     /** The changes of the revision being built. */
     private final List<byte[]> changes = new ArrayList<>();
 
+    private final List<DeletedKeys.Deletion> deletions = new ArrayList<>();
     private final List<LeaseChange> leaseChanges = new ArrayList<>();
     private final List<Long> changedTickets =  new ArrayList<>();
     private final Optional<byte[]> systemBefore;
     private final SystemState system;
     private final long indexBefore;
+    private final long revisionBefore;
     /** Whether the store, including this batch's changes, is at format 2 or later. */
     private boolean hasSystemRows;
     /** The store's format, including this batch's changes. */
@@ -66,6 +68,7 @@ final class ApplyBatch implements AutoCloseable {
     private long skippedDeletions;
     private final boolean wasMigrating;
     private boolean migrating;
+    private boolean endsMigration;
     private boolean discards;
 
     ApplyBatch(Database database, StoreState before) {
@@ -76,7 +79,8 @@ final class ApplyBatch implements AutoCloseable {
         hasSystemRows = stored.isPresent();
         knownFormat = database.newestFormat();
         indexBefore = before.appliedIndex();
-        revision = before.revision();
+        revisionBefore = before.revision();
+        revision = revisionBefore;
         compactRevision = before.compactRevision();
         keyCount = before.keyCount();
         stateHash = before.stateHash();
@@ -190,7 +194,12 @@ final class ApplyBatch implements AutoCloseable {
 
     /** @param key must exist */
     void delete(byte[] key) throws RocksDBException {
+        delete(key, key(key));
+    }
+
+    void delete(byte[] key, KeyState before) throws RocksDBException {
         change(KeyLayout.DELETE, key);
+        deletions.add(new DeletedKeys.Deletion(key, before, revision));
         deleteAt(key, revision);
     }
 
@@ -221,6 +230,7 @@ final class ApplyBatch implements AutoCloseable {
 
     void endMigration(long compactedTo, long reached) {
         migrating = false;
+        endsMigration = true;
         compactRevision = compactedTo;
         revision = reached;
     }
@@ -369,6 +379,11 @@ final class ApplyBatch implements AutoCloseable {
         }
         database.withoutKeys().beforeWrite(appliedIndex, keys, PendingKey::exists);
         database.withoutRows().beforeWrite(appliedIndex, rows, Optional::isPresent);
+        if (endsMigration) {
+            database.deleted().clear();
+        } else {
+            database.deleted().beforeWrite(revisionBefore, deletions);
+        }
         if (discards) {
             database.writeBetweenReclaims(writes);
         } else {

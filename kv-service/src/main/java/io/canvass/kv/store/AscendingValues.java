@@ -21,7 +21,7 @@ final class AscendingValues implements AutoCloseable {
     private static final int MAX_STEPS = 8;
 
     /** A larger value has a block of its own, so a step over its older versions reads more than a lookup does. */
-    private static final int MAX_VALUE_BYTES = 4096;
+    static final int MAX_VALUE_BYTES = 4096;
 
     private final Database database;
     private final ReadOptions options;

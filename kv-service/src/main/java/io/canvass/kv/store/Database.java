@@ -53,6 +53,7 @@ final class Database implements AutoCloseable {
     private final RecentKeys recent = new RecentKeys(RecentKeys.MAX_BYTES);
     private final ResultSummaries resultSummaries = new ResultSummaries();
     private final KnownCounts counts = new KnownCounts(KnownCounts.MAX_BYTES);
+    private final DeletedKeys deleted = new DeletedKeys(DeletedKeys.MAX_BYTES);
     private final Set<ReadView> pinned = new LinkedHashSet<>();
     private final EmptySpans withoutKeys = new EmptySpans();
     private final EmptySpans withoutRows = new EmptySpans();
@@ -310,6 +311,10 @@ final class Database implements AutoCloseable {
         } catch (RocksDBException e) {
             throw cannotRead(e);
         }
+    }
+
+    DeletedKeys deleted() {
+        return deleted;
     }
 
     KnownCounts counts() {

@@ -6,17 +6,21 @@ import com.google.protobuf.ByteString;
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.KeyState;
 import io.canvass.kv.store.model.RangeQuery.Order;
+import io.canvass.kv.store.model.StoreException;
 import io.canvass.kv.store.model.StoredValue;
 import io.canvass.raft.core.Bytes;
 import org.rocksdb.ReadOptions;
 
 /** A cursor over the keys of a span that exist at one revision, in one order. Not thread-safe. */
-abstract sealed class KeyWalk implements AutoCloseable {
+abstract sealed class KeyWalk implements AutoCloseable permits KeyWalk.Current, KeyWalk.Past, RewoundWalk {
     /** @param revision a revision that the view can read */
     static KeyWalk open(Database database, ReadView view, KeySpan span, long revision, Order order) {
-        return revision == view.state().revision()
-                ? new Current(database, view, span, order)
-                : new Past(database, view.options(), span, revision, order);
+        if (revision == view.state().revision()) {
+            return new Current(database, view, span, order);
+        }
+        return database.deleted().after(revision, span)
+                .<KeyWalk>map(deletions -> new RewoundWalk(database, view, span, revision, order, deletions))
+                .orElseGet(() -> new Past(database, view.options(), span, revision, order));
     }
 
     /** Moves to the first key, in the walk's order, of what is left of the span. */
@@ -93,7 +97,11 @@ abstract sealed class KeyWalk implements AutoCloseable {
 
         @Override
         StoredValue entry() {
-            return values.read(Bytes.wrap(index.key()), state());
+            return entry(key(), state());
+        }
+
+        StoredValue entry(byte[] key, KeyState state) {
+            return values.read(Bytes.wrap(key), state);
         }
 
         @Override
@@ -151,6 +159,24 @@ abstract sealed class KeyWalk implements AutoCloseable {
                 versions.seek(KeyLayout.versionsEnd(key));
             }
             settle();
+        }
+
+        /** Moves to a key that existed at the revision, and that does not precede the current one in the walk's order. */
+        void moveTo(byte[] existing) {
+            if (isValid() && Arrays.equals(key, existing)) {
+                return;
+            }
+            byte[] wanted = KeyLayout.versionKey(existing, revision);
+            if (order == Order.ASCENDING && isValid() && valueBytes() <= AscendingValues.MAX_VALUE_BYTES
+                    && state().version() <= MAX_STEPPED_VERSION) {
+                advanceTo(wanted);
+            } else {
+                versions.seek(wanted);
+            }
+            key = existing;
+            if (!isValid() || !KeyLayout.sameKey(versions.key(), wanted) || !existed()) {
+                throw StoreException.damaged("a key of " + key.length + " bytes existed at revision " + revision + ", but has no such version");
+            }
         }
 
         private void settle() {

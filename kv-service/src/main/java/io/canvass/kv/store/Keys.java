@@ -68,7 +68,7 @@ final class Keys {
     /** @param before the state of an existing key */
     void delete(byte[] key, KeyState before) throws RocksDBException {
         detach(key, before);
-        batch.delete(key);
+        batch.delete(key, before);
     }
 
     private void detach(byte[] key, KeyState before) throws RocksDBException {

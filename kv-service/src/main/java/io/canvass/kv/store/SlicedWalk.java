@@ -78,6 +78,7 @@ final class SlicedWalk {
         sliceBytes = 0;
         for (int count = 1; keys.isValid(); count++) {
             byte[] key = keys.key();
+            sliceBytes += key.length;
             boolean goesOn = visitor.getAsBoolean() && count < SLICE_KEYS && sliceBytes < SLICE_BYTES;
             visited++;
             keys.next();

@@ -59,7 +59,7 @@ class RangeReadTest extends StoreTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2})
+    @ValueSource(longs = {1, 2, 3})
     void everyRangeMatchesTheStateMachinesSelectionFromSingleKeys(long seed) {
         Random random = new Random(seed);
         List<Command> commands = new ArrayList<>();
@@ -68,6 +68,10 @@ class RangeReadTest extends StoreTest {
             commands.add(random.nextInt(i % 8 == 0 ? 200 : 8) == 0 ? TestLog.delete(key) : TestLog.put(string(key), value(random)));
         }
         TestLog.applyAll(store, commands);
+        if (seed == 2) {
+            // The store then knows no deletions, and reads the past from its history alone.
+            crashAndRestart();
+        }
         // Few revisions and ends, so that counts are derived from known ones.
         for (long revision : new long[] {0, store.revision() / 2, store.revision() - 1}) {
             List<StoredValue> all = IntStream.range(0, KEYS)
