@@ -258,7 +258,8 @@ public record KvProperties(
      *     transaction replace the last key of an anonymous lease. Version 6 adds idempotency keys per principal, token
      *     rotation and counters with a TTL. Version 7 lets a lock wait give up without affecting its retries. Version 8
      *     keeps idempotency results for a minimum time, and adds deadlines and ordered batches. Version 9 adds
-     *     what the etcd API needs, and ranges in transactions. Version 10 lets forwarded writes survive a failover
+     *     what the etcd API needs, and ranges in transactions. Version 10 lets forwarded writes survive a failover.
+     *     Version 11 adds etcd's users, its rules for leases, and its sizes
      * @param maxAppendSize Maximum size of one append request to a peer
      * @param maxInFlightAppends Maximum number of append requests in flight to one peer
      * @param maxInFlightSize Maximum bytes in flight to one peer
@@ -280,7 +281,7 @@ public record KvProperties(
             @Min(value = 0, message = "must be from 0 to 100") @Max(value = 100, message = "must be from 0 to 100") @DefaultValue("0")
                     int priority,
             @DefaultValue("true") boolean handOverWhenSlow,
-            @Min(value = 0, message = "must be from 0 to 10") @Max(value = 10, message = "must be from 0 to 10") @DefaultValue("10")
+            @Min(value = 0, message = "must be from 0 to 11") @Max(value = 11, message = "must be from 0 to 11") @DefaultValue("11")
                     int protocolVersion,
             @DataSizeBetween(min = "1KB", max = "64MB") @DefaultValue("1MB") DataSize maxAppendSize,
             @Min(value = 1, message = "must be from 1 to 65536") @Max(value = 65_536, message = "must be from 1 to 65536")

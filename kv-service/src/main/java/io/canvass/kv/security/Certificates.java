@@ -5,6 +5,14 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
+
+import javax.naming.NamingException;
+import javax.naming.directory.Attribute;
+import javax.naming.ldap.LdapName;
+import javax.naming.ldap.Rdn;
+
+import io.canvass.kv.store.model.AuthValidity;
 
 /** Extracts identities from a client certificate. The TLS handshake has already validated the certificate. */
 final class Certificates {
@@ -21,6 +29,7 @@ final class Certificates {
         if (!subject.isEmpty()) {
             identities.add("subject:" + subject);
         }
+        commonName(certificate).ifPresent(name -> identities.add(AuthValidity.COMMON_NAME + name));
         try {
             Collection<List<?>> names = certificate.getSubjectAlternativeNames();
             if (names != null) {
@@ -32,6 +41,21 @@ final class Certificates {
                     "The client certificate's alternative names cannot be read. Nothing was done. Use another certificate.");
         }
         return identities;
+    }
+
+    /** Of several common names, the last one in the certificate counts, as in etcd. */
+    static Optional<String> commonName(X509Certificate certificate) {
+        try {
+            for (Rdn part : new LdapName(certificate.getSubjectX500Principal().getName()).getRdns().reversed()) {
+                Attribute names = part.toAttributes().get("CN");
+                if (names != null) {
+                    return names.size() == 1 && names.get() instanceof String name ? Optional.of(name) : Optional.empty();
+                }
+            }
+        } catch (NamingException _) {
+            // The certificate's other names can still identify it.
+        }
+        return Optional.empty();
     }
 
     private static void add(List<String> identities, List<?> name) {

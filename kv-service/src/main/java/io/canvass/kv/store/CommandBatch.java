@@ -170,7 +170,7 @@ final class CommandBatch implements AutoCloseable {
         if (version >= Commands.AT_MOST_ONCE_VERSION) {
             once.raiseFormat();
             if (version >= Commands.ETCD_VERSION) {
-                batch.raiseFormat(KeyLayout.ETCD_FORMAT);
+                batch.raiseFormat(version >= Commands.ETCD_USERS_VERSION ? KeyLayout.ETCD_USERS_FORMAT : KeyLayout.ETCD_FORMAT);
             }
         } else if (version >= RaftConfig.LOCK_CLAIMS_VERSION) {
             batch.raiseFormat(KeyLayout.CLAIMS_FORMAT);
@@ -348,7 +348,7 @@ final class CommandBatch implements AutoCloseable {
     /** See {@link KvStore#versionInUse}. */
     int versionInUse() {
         if (batch.hasEtcdFormat()) {
-            return Commands.ETCD_VERSION;
+            return batch.hasEtcdUsersFormat() ? Commands.ETCD_USERS_VERSION : Commands.ETCD_VERSION;
         }
         return batch.system().withResults ? Commands.AT_MOST_ONCE_VERSION : Commands.FIRST_VERSION;
     }

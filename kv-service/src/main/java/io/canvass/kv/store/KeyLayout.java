@@ -45,7 +45,7 @@ import io.canvass.raft.core.Bytes;
  */
 final class KeyLayout {
     /** The newest format that this release supports. */
-    static final long FORMAT = 7;
+    static final long FORMAT = 8;
 
     /** The store is upgraded to this format by the first command that needs {@link SystemLayout} rows. */
     static final long SYSTEM_FORMAT = 2;
@@ -64,6 +64,9 @@ final class KeyLayout {
 
     /** The store is upgraded to this format by the first command that needs protocol version 9. Any lease ID may then be in use. */
     static final long ETCD_FORMAT = 7;
+
+    /** The store is upgraded to this format by the first command that needs protocol version 11. */
+    static final long ETCD_USERS_FORMAT = 8;
 
     /** The format of a new store. */
     static final long OLDEST_FORMAT = 1;

@@ -17,8 +17,10 @@ import io.canvass.proto.kv.v1.TokenRotate;
 /** Validates role and principal commands without reading the store. Used by {@link Validity}. */
 public final class AuthValidity {
     public static final int HASH_BYTES = 32;
+    public static final String COMMON_NAME = "cn:";
+
     /** The allowed prefixes of a certificate name. */
-    public static final List<String> CERTIFICATE_KINDS = List.of("subject:", "dns:", "uri:", "email:");
+    public static final List<String> CERTIFICATE_KINDS = List.of("subject:", COMMON_NAME, "dns:", "uri:", "email:");
 
     private static final Pattern NAME =
             Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0," + (ApplyLimits.MAX_AUTH_NAME_BYTES - 1) + "}");

@@ -43,6 +43,9 @@ public final class Commands {
     /** The protocol version that tags forwarded writes, so that a follower finds their outcome in its own log. */
     public static final int TAGS_VERSION = 10;
 
+    /** The protocol version that adds etcd's users, its rules for leases, and its sizes. */
+    public static final int ETCD_USERS_VERSION = 11;
+
     /**
      * Small enough that the revision can be raised thousands of times and stay below 2^53. JSON parsers may round larger
      * integers.
@@ -112,6 +115,9 @@ public final class Commands {
 
     /** Like {@link #requiredVersion}, but ignores the tag, which leaves no trace in the state. */
     public static int versionOfEffect(Command command) {
+        if (hasEtcdUsersOptions(command)) {
+            return ETCD_USERS_VERSION;
+        }
         if (hasEtcdOptions(command)) {
             return ETCD_VERSION;
         }
@@ -143,6 +149,14 @@ public final class Commands {
             return Math.max(RaftConfig.PRINCIPALS_VERSION, ofKind);
         }
         return command.hasAuthority() ? Math.max(RaftConfig.SECURITY_VERSION, ofKind) : ofKind;
+    }
+
+    /** Whether a command of an older kind needs {@link #ETCD_USERS_VERSION}. */
+    private static boolean hasEtcdUsersOptions(Command command) {
+        return switch (command.getKindCase()) {
+            case PRINCIPAL_PUT -> command.getPrincipalPut().getCertificate().startsWith(AuthValidity.COMMON_NAME);
+            default -> false;
+        };
     }
 
     /** Whether a command of an older kind uses a field of {@link #ETCD_VERSION}. */
