@@ -20,14 +20,14 @@ final class AlarmsCommand implements Callable<Integer> {
     private @Nullable CommandSpec spec;
 
     @Mixin
-    private ClusterOptions cluster = new ClusterOptions();
+    private ClusterOptions.WithJson cluster = new ClusterOptions.WithJson();
 
     @Option(names = "--disarm", description = "Clear alarms about past events. Alarms about ongoing conditions remain.")
     private boolean disarm;
 
     @Override
     public Integer call() {
-        PrintWriter out = Kvctl.out(spec);
+        PrintWriter out = Output.of(spec);
         try (ClusterClient client = cluster.client()) {
             ClusterClient.Answer answer =
                     disarm ? client.change("DELETE", "/v1/alarms", Map.of()) : client.get("/v1/alarms");

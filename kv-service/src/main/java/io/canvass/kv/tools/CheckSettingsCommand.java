@@ -83,7 +83,7 @@ final class CheckSettingsCommand implements Callable<Integer> {
         } catch (RuntimeException e) {
             throw new ToolException(ExitStatus.REFUSED, explain(e));
         }
-        Kvctl.out(spec).println("The settings are valid.");
+        Output.of(spec).println("The settings are valid.");
         return ExitStatus.DONE;
     }
 

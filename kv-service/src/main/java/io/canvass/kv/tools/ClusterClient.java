@@ -13,12 +13,13 @@ import java.time.Duration;
 import java.util.Map;
 
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Sends requests to one node, without retries. Reports a failure with the node's error message. */
+/** The HTTP client of kvctl. It sends each request to one server, without retries. */
 final class ClusterClient implements AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     private static final int UNAUTHENTICATED = 401;
@@ -34,18 +35,42 @@ final class ClusterClient implements AutoCloseable {
 
     /** @param url the node's base URL, with or without a trailing slash */
     ClusterClient(URI url, Duration timeout, Credentials access) {
-        this.access = access;
-        String text = url.toString();
-        this.root = text.endsWith("/") ? text.substring(0, text.length() - 1) : text;
-        this.timeout = timeout;
-        this.http = access.client()
-                .version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(CONNECT_TIMEOUT.compareTo(timeout) < 0 ? CONNECT_TIMEOUT : timeout)
-                .build();
+        this(url.toString(), timeout, access, http(timeout, access));
     }
 
-    /** @param status 2xx, except in the result of {@link ClusterClient#getAnyStatus} */
-    record Answer(int status, String text, JsonNode json) {}
+    private ClusterClient(String url, Duration timeout, Credentials access, HttpClient http) {
+        this.root = url.replaceFirst("/$", "");
+        this.timeout = timeout;
+        this.access = access;
+        this.http = http;
+    }
+
+    private static HttpClient http(Duration timeout, Credentials access) {
+        HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
+        access.tls().ifPresent(builder::sslContext);
+        return builder.connectTimeout(CONNECT_TIMEOUT.compareTo(timeout) < 0 ? CONNECT_TIMEOUT : timeout).build();
+    }
+
+    /** @param json an empty object if the text is not JSON */
+    record Answer(int status, String text, JsonNode json) {
+        static Answer of(int status, byte[] body) {
+            String text = new String(body, StandardCharsets.UTF_8);
+            try {
+                return new Answer(status, text, JSON.readTree(text));
+            } catch (JacksonException _) {
+                return new Answer(status, text, JSON.createObjectNode());
+            }
+        }
+    }
+
+    /** A client for another node, which is closed with this one. */
+    ClusterClient at(String url) {
+        return new ClusterClient(url, timeout, access, http);
+    }
+
+    String url() {
+        return root;
+    }
 
     /** @throws ToolException if the request fails */
     Answer get(String path) {
@@ -81,33 +106,48 @@ final class ClusterClient implements AutoCloseable {
 
     @Override
     public void close() {
-        http.close();
+        http.shutdownNow();
     }
 
-    private HttpRequest.Builder request(String path) {
-        return access.request(URI.create(root + path));
+    /** @throws ToolException if the host cannot be resolved */
+    HttpRequest.Builder request(String path) {
+        HttpRequest.Builder request = HttpRequest.newBuilder(NodeUrls.forClient(URI.create(root + path))).timeout(timeout);
+        access.token().ifPresent(secret -> request.header("Authorization", "Bearer " + secret));
+        return request;
     }
 
-    /** @param lost the exit status to use if the request may have arrived but got no response */
+    <T> HttpResponse<T> exchange(HttpRequest.Builder request, HttpResponse.BodyHandler<T> body) throws IOException, InterruptedException {
+        return http.send(request.build(), body);
+    }
+
+    /**
+     * Explains a failure of {@link #exchange}.
+     *
+     * @param lost the exit status to use if the request may have arrived
+     */
+    ToolException noAnswer(IOException failure, int lost) {
+        if (failure instanceof ConnectException || failure instanceof HttpConnectTimeoutException) {
+            return new ToolException(ExitStatus.UNAVAILABLE, "No node answers at " + root + ". Check that it is running.");
+        }
+        if (failure instanceof SSLException) {
+            return new ToolException(failure instanceof SSLHandshakeException ? ExitStatus.UNAVAILABLE : lost,
+                    "No secure connection to " + root + " (" + failure.getMessage() + "). Set the nodes' CA with --ca and, if"
+                            + " required, a client certificate with --cert and --key.");
+        }
+        return new ToolException(lost, "The node at " + root + " did not respond (" + failure + ").");
+    }
+
     private Answer send(HttpRequest.Builder request, int lost) {
         try {
-            HttpResponse<String> response = http.send(
-                    request.timeout(timeout).header("Accept", "application/json, */*;q=0.1").build(),
-                    HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
-            return new Answer(response.statusCode(), response.body(), parsed(response.body()));
-        } catch (ConnectException | HttpConnectTimeoutException e) {
-            throw new ToolException(
-                    ExitStatus.UNAVAILABLE, "No node answers at " + root + ". Nothing was done. Check that the node is"
-                            + " running, or choose another node with --url or KVCTL_URL.");
-        } catch (SSLException e) {
-            throw new ToolException(ExitStatus.UNAVAILABLE, "No secure connection to " + root + " ("
-                    + e.getMessage() + "). Nothing was done. Set the nodes' CA with --ca and, if required, a client"
-                    + " certificate with --cert and --key.");
+            HttpResponse<byte[]> response =
+                    exchange(request.header("Accept", "application/json, */*;q=0.1"), HttpResponse.BodyHandlers.ofByteArray());
+            return Answer.of(response.statusCode(), response.body());
         } catch (IOException e) {
-            throw new ToolException(lost, "The node at " + root + " did not respond (" + e + ")."
-                    + (lost == ExitStatus.UNKNOWN ? " The change may have been applied, or may be applied later."
-                            + " Check with 'kvctl status'." : ""));
-        } catch (InterruptedException e) {
+            ToolException failure = noAnswer(e, lost);
+            throw new ToolException(failure.exitStatus(), failure.getMessage() + (failure.exitStatus() == ExitStatus.UNKNOWN
+                    ? " The change may have been applied, or may be applied later. Check with 'kvctl status'."
+                    : " Nothing was done. --url or KVCTL_URL chooses another node."));
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new ToolException(lost, "Interrupted while waiting for the node at " + root + ".");
         }
@@ -130,13 +170,5 @@ final class ClusterClient implements AutoCloseable {
             return new ToolException(exit, "The server returned status " + answer.status() + ", but not a Canvass response.");
         }
         return new ToolException(exit, answer.status() == UNAUTHENTICATED ? detail + CREDENTIALS_HINT : detail);
-    }
-
-    static JsonNode parsed(String text) {
-        try {
-            return JSON.readTree(text);
-        } catch (JacksonException e) {
-            return JSON.createObjectNode();
-        }
     }
 }

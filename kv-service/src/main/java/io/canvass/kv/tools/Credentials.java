@@ -1,8 +1,5 @@
 package io.canvass.kv.tools;
 
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.util.Optional;
 
 import javax.net.ssl.SSLContext;
@@ -14,24 +11,6 @@ import javax.net.ssl.SSLContext;
  * @param token the API token, if any
  */
 record Credentials(Optional<SSLContext> tls, Optional<String> token) {
-    /** Uses the JVM's trust store and no credentials. */
-    static Credentials plain() {
-        return new Credentials(Optional.empty(), Optional.empty());
-    }
-
-    HttpClient.Builder client() {
-        HttpClient.Builder builder = HttpClient.newBuilder();
-        tls.ifPresent(builder::sslContext);
-        return builder;
-    }
-
-    /** @throws ToolException if the host cannot be resolved */
-    HttpRequest.Builder request(URI uri) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(NodeUrls.forClient(uri));
-        token.ifPresent(secret -> request.header("Authorization", "Bearer " + secret));
-        return request;
-    }
-
     /** Omits the token. */
     @Override
     public String toString() {

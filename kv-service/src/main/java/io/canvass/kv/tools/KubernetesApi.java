@@ -2,7 +2,6 @@ package io.canvass.kv.tools;
 
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -24,10 +23,8 @@ import tools.jackson.databind.node.MissingNode;
 final class KubernetesApi implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    private final String url;
     private final String namespace;
-    private final Credentials access;
-    private final HttpClient client;
+    private final ClusterClient client;
 
     enum Kind {
         POD("/api/v1", "pods"),
@@ -45,13 +42,12 @@ final class KubernetesApi implements AutoCloseable {
 
     /** @param folder has a service account's {@code token} and {@code namespace}, and {@code ca.crt} and {@code url} of the API */
     KubernetesApi(Path folder) throws IOException {
-        url = Files.readString(folder.resolve("url")).strip();
+        String url = Files.readString(folder.resolve("url")).strip();
         namespace = Files.readString(folder.resolve("namespace")).strip();
         Optional<String> ca = url.startsWith("https:") ? Optional.of(Files.readString(folder.resolve("ca.crt"))) : Optional.empty();
-        access = new Credentials(
+        client = new ClusterClient(URI.create(url), TIMEOUT, new Credentials(
                 ca.map(pem -> SslBundle.of(new PemSslStoreBundle(null, PemSslStoreDetails.forCertificates(pem))).createSslContext()),
-                Optional.of(Files.readString(folder.resolve("token")).strip()));
-        client = access.client().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT).build();
+                Optional.of(Files.readString(folder.resolve("token")).strip())));
     }
 
     /** Returns a missing node if the object does not exist. */
@@ -76,12 +72,12 @@ final class KubernetesApi implements AutoCloseable {
         HttpResponse<String> response;
         JsonNode body;
         try {
-            URI uri = URI.create(url + kind.group + "/namespaces/" + namespace + "/" + kind.resource + "/" + name);
-            HttpRequest.Builder request = access.request(uri).timeout(TIMEOUT).method(method, HttpRequest.BodyPublishers.ofString(patch));
+            HttpRequest.Builder request = client.request(kind.group + "/namespaces/" + namespace + "/" + kind.resource + "/" + name)
+                    .method(method, HttpRequest.BodyPublishers.ofString(patch));
             if (!patch.isEmpty()) {
                 request.header("Content-Type", "application/json-patch+json");
             }
-            response = client.send(request.build(), HttpResponse.BodyHandlers.ofString());
+            response = client.exchange(request, HttpResponse.BodyHandlers.ofString());
             body = JsonMapper.shared().readTree(response.body());
         } catch (IOException | JacksonException | ToolException e) {
             throw new IOException("Kubernetes did not answer " + what + " (" + e + ")", e);

@@ -4,7 +4,6 @@ import java.io.PrintWriter;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 
 import org.jspecify.annotations.Nullable;
@@ -13,7 +12,6 @@ import org.springframework.boot.logging.LoggingSystem;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.TypeConversionException;
 
 /** The root command. Register new subcommands here. */
@@ -32,7 +30,7 @@ import picocli.CommandLine.TypeConversionException;
             "4:outcome unknown, or the output could not be written"
         })
 public final class Kvctl {
-    static final String NAME = "kvctl";
+    static final String NAME = Output.PROGRAM;
     private static final Set<String> ASKS_FOR_HELP = Set.of("-h", "--help", "-V", "--version");
     private static final List<Class<?>> SUBCOMMANDS = List.of(
             AlarmsCommand.class,
@@ -135,10 +133,6 @@ public final class Kvctl {
         }
         failure.printStackTrace(err);
         return ExitStatus.REFUSED;
-    }
-
-    static PrintWriter out(@Nullable CommandSpec spec) {
-        return Objects.requireNonNull(spec, "picocli sets it before the call").commandLine().getOut();
     }
 
     /** Reads the version from the jar. */

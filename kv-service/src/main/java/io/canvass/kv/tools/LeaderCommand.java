@@ -20,7 +20,7 @@ final class LeaderCommand {
 
     @Command(name = "transfer", description = "Transfer leadership to a voter, without waiting for an election timeout.")
     int transfer(
-            @Mixin ClusterOptions cluster,
+            @Mixin ClusterOptions.WithJson cluster,
             @Option(names = "--dry-run", description = "Check whether the transfer is possible, without starting it.") boolean dryRun,
             @Parameters(arity = "0..1", paramLabel = "ID", defaultValue = "",
                             description = "The new leader. Default: the voter with the longest log.")
@@ -29,12 +29,12 @@ final class LeaderCommand {
             Map<String, String> body = id.isEmpty() ? Map.of() : Map.of("to", id);
             ClusterClient.Answer answer = client.change("POST", "/v1/cluster/leader" + (dryRun ? "?dry-run=true" : ""), body);
             if (cluster.json()) {
-                Kvctl.out(spec).print(answer.text());
-                Kvctl.out(spec).flush();
+                Output.of(spec).print(answer.text());
+                Output.of(spec).flush();
             } else if (dryRun) {
-                Kvctl.out(spec).println("The dry run succeeded. Nothing was changed.");
+                Output.of(spec).println("The dry run succeeded. Nothing was changed.");
             } else {
-                Kvctl.out(spec).println(MemberTable.text(answer.json().path("leader"), "id") + " leads epoch "
+                Output.of(spec).println(MemberTable.text(answer.json().path("leader"), "id") + " leads epoch "
                         + MemberTable.text(answer.json(), "epoch") + ".");
             }
             return ExitStatus.DONE;

@@ -104,7 +104,7 @@ final class LockCommand extends StoreCommand {
         try {
             return lock.release();
         } catch (CanvassException e) {
-            commandLine().getErr().println(Kvctl.NAME + ": The lock '" + name + "' could not be released, and will expire. " + e.getMessage());
+            commandLine().getErr().println(Output.PROGRAM + ": The lock '" + name + "' could not be released, and will expire. " + e.getMessage());
             return held;
         }
     }

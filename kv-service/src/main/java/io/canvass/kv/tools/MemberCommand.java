@@ -28,10 +28,10 @@ final class MemberCommand {
     boolean help;
 
     @Command(name = "list", description = "List the members.")
-    int list(@Mixin ClusterOptions cluster) {
+    int list(@Mixin ClusterOptions.WithJson cluster) {
         try (ClusterClient client = cluster.client()) {
             ClusterClient.Answer answer = client.get(MEMBERS);
-            PrintWriter out = Kvctl.out(spec);
+            PrintWriter out = Output.of(spec);
             if (cluster.json()) {
                 out.print(answer.text());
                 out.flush();
@@ -44,7 +44,7 @@ final class MemberCommand {
 
     @Command(name = "add", description = "Add a node as an observer. The leader promotes it to voter when it has caught up.")
     int add(
-            @Mixin ClusterOptions cluster,
+            @Mixin ClusterOptions.WithJson cluster,
             @Mixin ChangeOptions change,
             @Parameters(index = "0", paramLabel = "ID", description = "The new node's ID.") String id,
             @Parameters(index = "1", paramLabel = "HOST:PORT", description = "The node's peer address.") String address,
@@ -65,7 +65,7 @@ final class MemberCommand {
 
     @Command(name = "update", description = "Change a member's addresses or promotion mode.")
     int update(
-            @Mixin ClusterOptions cluster,
+            @Mixin ClusterOptions.WithJson cluster,
             @Mixin ChangeOptions change,
             @Parameters(paramLabel = "ID", description = "The member's node ID.") String id,
             @Option(names = "--address", paramLabel = "HOST:PORT", defaultValue = "", description = "The node's peer address.")
@@ -85,7 +85,7 @@ final class MemberCommand {
 
     @Command(name = "promote", description = "Promote an observer to voter.")
     int promote(
-            @Mixin ClusterOptions cluster,
+            @Mixin ClusterOptions.WithJson cluster,
             @Mixin ChangeOptions change,
             @Parameters(paramLabel = "ID", description = "The member's node ID.") String id) {
         return done(cluster, change, "POST", path(id, "/promote"), Map.of(), id + " is a voter");
@@ -93,7 +93,7 @@ final class MemberCommand {
 
     @Command(name = "demote", description = "Demote a voter to observer until it is promoted again.")
     int demote(
-            @Mixin ClusterOptions cluster,
+            @Mixin ClusterOptions.WithJson cluster,
             @Mixin ChangeOptions change,
             @Parameters(paramLabel = "ID", description = "The member's node ID.") String id) {
         return done(cluster, change, "POST", path(id, "/demote"), Map.of(), id + " is an observer");
@@ -102,7 +102,7 @@ final class MemberCommand {
     @Command(name = "remove", description = "Remove a member permanently. If the member is the leader, it transfers"
             + " leadership first.")
     int remove(
-            @Mixin ClusterOptions cluster,
+            @Mixin ClusterOptions.WithJson cluster,
             @Mixin ChangeOptions change,
             @Parameters(paramLabel = "ID", description = "The member's node ID.") String id) {
         return done(cluster, change, "DELETE", path(id, ""), Map.of(), id + " was removed");
@@ -113,7 +113,7 @@ final class MemberCommand {
             description = "Replace a member's lost data directory with a new one. The node is an observer until it"
                     + " has caught up.")
     int replace(
-            @Mixin ClusterOptions cluster,
+            @Mixin ClusterOptions.WithJson cluster,
             @Mixin ChangeOptions change,
             @Parameters(paramLabel = "ID", description = "The member's node ID.") String id,
             @Option(names = "--directory-id", paramLabel = "UUID", defaultValue = "",
@@ -139,16 +139,16 @@ final class MemberCommand {
             throw new ToolException(ExitStatus.USAGE, "--wait cannot be combined with --dry-run or --json.");
         }
         try (ClusterClient client = cluster.client()) {
-            Kvctl.out(spec).println(new ReplacementWait(client, id, wait).run(replace));
+            Output.of(spec).println(new ReplacementWait(client, id, wait).run(replace));
             return ExitStatus.DONE;
         }
     }
 
     private int done(
-            ClusterOptions cluster, ChangeOptions change, String method, String path, Map<String, String> body, String done) {
+            ClusterOptions.WithJson cluster, ChangeOptions change, String method, String path, Map<String, String> body, String done) {
         try (ClusterClient client = cluster.client()) {
             ClusterClient.Answer answer = client.change(method, path + change.query(), body);
-            PrintWriter out = Kvctl.out(spec);
+            PrintWriter out = Output.of(spec);
             if (cluster.json()) {
                 out.print(answer.text());
                 out.flush();

@@ -1,9 +1,7 @@
 package io.canvass.kv.tools;
 
 import java.io.PrintWriter;
-import java.net.URI;
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 
@@ -38,14 +36,6 @@ final class MigrateCommand {
         boolean help;
 
         @Option(
-                names = "--url",
-                paramLabel = "URL",
-                split = ",",
-                defaultValue = "${env:KVCTL_URL:-http://127.0.0.1:8080}",
-                description = "One or more Canvass nodes, separated by commas. Default: KVCTL_URL, or ${DEFAULT-VALUE}.")
-        private List<URI> urls = List.of();
-
-        @Option(
                 names = "--timeout",
                 paramLabel = "SECONDS",
                 defaultValue = "60",
@@ -53,21 +43,14 @@ final class MigrateCommand {
         private int timeoutSeconds;
 
         @Mixin
-        private AccessOptions access = new AccessOptions();
+        private NodeOptions nodes = new NodeOptions();
 
         Duration timeout() {
-            if (timeoutSeconds < 1) {
-                throw new ToolException(ExitStatus.USAGE, "--timeout must be at least 1, not " + timeoutSeconds + ".");
-            }
-            return Duration.ofSeconds(timeoutSeconds);
+            return NodeOptions.timeout(timeoutSeconds);
         }
 
         MigrationTarget target(MigrationText text) {
-            if (urls.isEmpty()) {
-                throw new ToolException(ExitStatus.USAGE, "--url needs the URL of a node.");
-            }
-            NodeUrls.require(urls);
-            return new MigrationTarget(urls, access.access(), new Retries(urls.size(), timeout(), text::report));
+            return new MigrationTarget(nodes.urls(), nodes.access(), new Retries(nodes.urls().size(), timeout(), text::report));
         }
     }
 
@@ -215,7 +198,7 @@ final class MigrateCommand {
     }
 
     private void print(String line) {
-        PrintWriter out = Kvctl.out(spec);
+        PrintWriter out = Output.of(spec);
         out.println(line);
         out.flush();
     }

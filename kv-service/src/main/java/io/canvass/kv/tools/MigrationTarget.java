@@ -1,22 +1,16 @@
 package io.canvass.kv.tools;
 
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.UnaryOperator;
-
-import javax.net.ssl.SSLException;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
@@ -39,9 +33,8 @@ final class MigrationTarget implements AutoCloseable {
     private static final int STEP_OVERHEAD_BYTES = 64;
 
     private final List<URI> nodes;
-    private final Credentials access;
     private final Retries retries;
-    private final HttpClient http;
+    private final ClusterClient client;
     private final long session = new SecureRandom().nextLong() | 1;
     private int current;
     private long sequence;
@@ -55,9 +48,8 @@ final class MigrationTarget implements AutoCloseable {
 
     MigrationTarget(List<URI> nodes, Credentials access, Retries retries) {
         this.nodes = nodes;
-        this.access = access;
         this.retries = retries;
-        http = access.client().version(HttpClient.Version.HTTP_1_1).connectTimeout(retries.attemptTimeout()).build();
+        client = new ClusterClient(nodes.getFirst(), retries.attemptTimeout(), access);
     }
 
     void neverGiveUp() {
@@ -156,30 +148,22 @@ final class MigrationTarget implements AutoCloseable {
     /** @param lost the exit status if the request may have arrived but got no response */
     private <T> T call(String path, UnaryOperator<HttpRequest.Builder> method, Parser<T> parser, int lost) {
         return retries.call(() -> {
-            String root = nodes.get(current).toString().replaceFirst("/$", "");
+            int asked = current;
+            current = (asked + 1) % nodes.size();
+            ClusterClient node = client.at(nodes.get(asked).toString());
             try {
-                return parser.parseFrom(send(root, method.apply(access.request(URI.create(root + path))), lost));
+                HttpResponse<byte[]> response = node.exchange(method.apply(node.request(path)), HttpResponse.BodyHandlers.ofByteArray());
+                T result = parser.parseFrom(body(node.url(), response, lost));
+                current = asked;
+                return result;
             } catch (InvalidProtocolBufferException _) {
-                throw new ToolException(ExitStatus.REFUSED, "The server at " + root + " is not a Canvass node. Check --url.");
-            } catch (ToolException e) {
-                current = (current + 1) % nodes.size();
-                throw e;
+                throw new ToolException(ExitStatus.REFUSED, "The server at " + node.url() + " is not a Canvass node. Check --url.");
+            } catch (IOException e) {
+                throw node.noAnswer(e, lost);
+            } catch (InterruptedException _) {
+                throw Retries.interrupted();
             }
         });
-    }
-
-    private byte[] send(String root, HttpRequest.Builder request, int lost) {
-        try {
-            return body(root, http.send(request.timeout(retries.attemptTimeout()).build(), HttpResponse.BodyHandlers.ofByteArray()), lost);
-        } catch (ConnectException | HttpConnectTimeoutException _) {
-            throw new ToolException(ExitStatus.UNAVAILABLE, "No node answers at " + root + ".");
-        } catch (SSLException e) {
-            throw new ToolException(lost, "No secure connection to " + root + " (" + e.getMessage() + "). Check --ca, --cert and --key.");
-        } catch (IOException e) {
-            throw new ToolException(lost, "The node at " + root + " did not respond (" + e + ").");
-        } catch (InterruptedException _) {
-            throw Retries.interrupted();
-        }
     }
 
     private static byte[] body(String root, HttpResponse<byte[]> response, int lost) {
@@ -191,14 +175,13 @@ final class MigrationTarget implements AutoCloseable {
             throw new ToolException(ExitStatus.REFUSED, "The server at " + root + " cannot take a migration. Check that --url names"
                     + " a Canvass node of this release.");
         }
-        String text = new String(response.body(), StandardCharsets.UTF_8);
-        ToolException failure = ClusterClient.failure(new ClusterClient.Answer(status, text, ClusterClient.parsed(text)));
+        ToolException failure = ClusterClient.failure(ClusterClient.Answer.of(status, response.body()));
         // A load balancer reports a node's failure with these.
         throw status == 502 || status == 504 ? new ToolException(lost, String.valueOf(failure.getMessage())) : failure;
     }
 
     @Override
     public void close() {
-        http.shutdownNow();
+        client.close();
     }
 }

@@ -38,7 +38,7 @@ final class NativeCommand {
                 parameters.add(octal(Arguments.bytes(argument)));
             }
         }
-        parameters.addAll(0, List.of(SHELL, "-c", script.toString(), Kvctl.NAME));
+        parameters.addAll(0, List.of(SHELL, "-c", script.toString(), Output.PROGRAM));
         return parameters;
     }
 

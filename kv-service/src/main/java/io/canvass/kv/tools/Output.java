@@ -3,14 +3,26 @@ package io.canvass.kv.tools;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 
 /** An output stream of the process. Text is written as UTF-8, whatever the locale. */
 final class Output extends PrintWriter {
+    /** The name with which error messages begin. */
+    static final String PROGRAM = "kvctl";
+
     private final PrintStream stream;
 
     Output(PrintStream stream) {
         super(stream, true, StandardCharsets.UTF_8);
         this.stream = stream;
+    }
+
+    /** The standard output of a command. */
+    static PrintWriter of(@Nullable CommandSpec spec) {
+        return Objects.requireNonNull(spec, "picocli sets it before the call").commandLine().getOut();
     }
 
     /** The failure of a command whose output was lost. The command may have changed something before that. */

@@ -34,7 +34,6 @@ final class PodRollout {
      */
     private static final int REFUSALS_WHEN_DOWN = 6;
 
-    private final NodeStates nodes;
     private final Preflight preflight;
     private final Preflight.Limits limits;
     private final Plan plan;
@@ -54,8 +53,7 @@ final class PodRollout {
     /** @param broken the pods that cause all failed checks, if the cluster can spare them */
     private record Result(List<Check> checks, List<String> broken) {}
 
-    PodRollout(NodeStates nodes, Preflight preflight, Preflight.Limits limits, Plan plan) {
-        this.nodes = nodes;
+    PodRollout(Preflight preflight, Preflight.Limits limits, Plan plan) {
         this.preflight = preflight;
         this.limits = limits;
         this.plan = plan;
@@ -169,9 +167,9 @@ final class PodRollout {
         boolean ready = false;
         String revision = "";
         try {
-            ready = nodes.get(url, "/readyz").path("status").asString("").equals("UP");
+            ready = preflight.report(url, "/readyz").path("status").asString("").equals("UP");
             running = true;
-            revision = nodes.get(url, "/actuator/info").path("pod").path("revision").asString("");
+            revision = preflight.report(url, "/actuator/info").path("pod").path("revision").asString("");
         } catch (IOException _) {
             // The checks of the member report why. An unknown revision counts as a different one.
         }

@@ -3,6 +3,7 @@ package io.canvass.kv.tools;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -20,7 +22,9 @@ import java.util.regex.Pattern;
 import io.canvass.kv.backup.InvalidSnapshotException;
 import io.canvass.kv.backup.SnapshotHeader;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Checks a cluster before a rollout, using the leader's view and each member's own report. Not thread-safe.
@@ -33,7 +37,7 @@ final class Preflight {
     private static final Duration CLOCKS_DIFFER = Duration.ofMinutes(-5);
     private static final Pattern RELEASE = Pattern.compile("(\\d{1,6})\\.(\\d{1,6})(\\..*|-.*)?");
 
-    private final NodeStates nodes;
+    private final ClusterClient nodes;
     private final Limits limits;
     private final Release target;
     private final Clock clock;
@@ -72,7 +76,7 @@ final class Preflight {
     }
 
     /** @throws ToolException if the version is invalid */
-    Preflight(NodeStates nodes, Limits limits, Clock clock) {
+    Preflight(ClusterClient nodes, Limits limits, Clock clock) {
         Release release = Release.parse(limits.version());
         if (release == null) {
             throw new ToolException(ExitStatus.USAGE, "--version " + limits.version() + " is invalid. Use a version"
@@ -107,9 +111,31 @@ final class Preflight {
         return result;
     }
 
+    /**
+     * Reads one of a node's reports. Health reports DOWN with the status 503.
+     *
+     * @throws IOException if no JSON arrives; the message is part of a sentence
+     */
+    JsonNode report(String url, String path) throws IOException, InterruptedException {
+        ClusterClient node = nodes.at(url);
+        int status;
+        try {
+            HttpResponse<byte[]> response = node.exchange(node.request(path), HttpResponse.BodyHandlers.ofByteArray());
+            status = response.statusCode();
+            if (status == 200 || status == 503) {
+                return JsonMapper.shared().readTree(response.body());
+            }
+        } catch (JacksonException e) {
+            throw new IOException(node.url() + path + " did not answer with JSON", e);
+        } catch (IOException | IllegalArgumentException | ToolException e) {
+            throw new IOException(node.url() + path + " does not answer: " + Objects.toString(e.getMessage(), "no connection"), e);
+        }
+        throw new IOException(node.url() + path + " answered with status " + status);
+    }
+
     /** @throws IOException if the node does not return the members; the message is part of a sentence */
     JsonNode cluster(String url) throws IOException, InterruptedException {
-        JsonNode cluster = nodes.get(url, CLUSTER);
+        JsonNode cluster = report(url, CLUSTER);
         if (!cluster.path("members").isArray() || cluster.path("members").isEmpty()) {
             String detail = cluster.path("detail").asString("");
             throw new IOException(url + " did not return the member list" + (detail.isEmpty() ? "" : ": " + detail));
@@ -203,7 +229,7 @@ final class Preflight {
             return;
         }
         try {
-            JsonNode health = nodes.get(url, HEALTH);
+            JsonNode health = report(url, HEALTH);
             JsonNode details = health.path("details");
             if (!isAt(member, details)) {
                 add(Verdict.FAILED, name, "its URL " + url + " leads to " + who(details) + ", not " + who(member));
@@ -212,7 +238,7 @@ final class Preflight {
             lag(name, member);
             service(name, member, health);
             alarms(name, details.path("alarms"));
-            version(name, nodes.get(url, VERSION).path("version").asString(""));
+            version(name, report(url, VERSION).path("version").asString(""));
         } catch (IOException e) {
             add(Verdict.FAILED, name, "missing: " + e.getMessage());
         }

@@ -29,6 +29,7 @@ import picocli.CommandLine.Spec;
             "Exit status 0: ready. 1: not ready, see the FAILED lines. 3: no node responded."
         })
 final class PreflightCommand implements Callable<Integer> {
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
     /** Ten years. */
     private static final long MAX_SNAPSHOT_AGE_HOURS = 87_600;
 
@@ -38,15 +39,6 @@ final class PreflightCommand implements Callable<Integer> {
     /** Declared here because the --version of picocli's standard help mixin would clash with this command's own option. */
     @Option(names = {"-h", "--help"}, usageHelp = true, description = "Show this help.")
     boolean help;
-
-    @Option(
-            names = "--url",
-            paramLabel = "URL",
-            split = ",",
-            defaultValue = "${env:KVCTL_URL:-http://127.0.0.1:8080}",
-            description = "One or more nodes, separated by commas. The first ready one is asked. Default: KVCTL_URL, or"
-                    + " ${DEFAULT-VALUE}.")
-    private List<URI> urls = List.of();
 
     @Option(
             names = "--url-before-tls",
@@ -124,12 +116,12 @@ final class PreflightCommand implements Callable<Integer> {
     private String repair = "";
 
     @Mixin
-    private AccessOptions access = new AccessOptions();
+    private NodeOptions nodes = new NodeOptions();
 
     @Override
     public Integer call() throws Exception {
-        boolean beforeTls = !urlBeforeTls.toString().isEmpty() && access.isCaAbsent();
-        List<URI> candidates = beforeTls ? List.of(urlBeforeTls) : urls;
+        boolean beforeTls = !urlBeforeTls.toString().isEmpty() && nodes.isCaAbsent();
+        List<URI> candidates = beforeTls ? List.of(urlBeforeTls) : nodes.urls();
         NodeUrls.require(candidates);
         if (replicas < 1 || maxLag < 0 || maxSnapshotAgeHours < 1 || maxSnapshotAgeHours > MAX_SNAPSHOT_AGE_HOURS) {
             throw new ToolException(ExitStatus.USAGE, "--replicas must be positive, --max-lag must not be negative,"
@@ -137,23 +129,23 @@ final class PreflightCommand implements Callable<Integer> {
         }
         Preflight.Limits limits = new Preflight.Limits(
                 replicas, pods, targetVersion(), maxLag, snapshot, Duration.ofHours(maxSnapshotAgeHours));
-        Credentials credentials = beforeTls ? access.withoutTls() : access.access();
-        try (NodeStates nodes = new NodeStates(credentials)) {
-            Preflight preflight = new Preflight(nodes, limits, Clock.systemUTC());
-            URI node = NodeUrls.choose(candidates, credentials);
+        Credentials credentials = beforeTls ? nodes.withoutTls() : nodes.access();
+        URI node = NodeUrls.choose(candidates, credentials);
+        try (ClusterClient client = new ClusterClient(node, TIMEOUT, credentials)) {
+            Preflight preflight = new Preflight(client, limits, Clock.systemUTC());
             List<Preflight.Check> checks =
-                    revision.isEmpty() ? preflight.run(node) : new PodRollout(nodes, preflight, limits, plan()).run(node);
-            checks.forEach(check -> Kvctl.out(spec)
+                    revision.isEmpty() ? preflight.run(node) : new PodRollout(preflight, limits, plan()).run(node);
+            checks.forEach(check -> Output.of(spec)
                     .printf("%-9s %-10s %s%n", check.verdict(), check.name(), check.detail()));
             boolean failed = checks.stream().anyMatch(Preflight.Check::failed);
-            Kvctl.out(spec).println(failed ? "Do not begin the rollout." : "The rollout may begin.");
+            Output.of(spec).println(failed ? "Do not begin the rollout." : "The rollout may begin.");
             return failed ? ExitStatus.REFUSED : ExitStatus.DONE;
         }
     }
 
     /** The chart's Job runs the new image, so a version that was set for an earlier upgrade cannot mislead it. */
     private String targetVersion() {
-        String own = Kvctl.class.getPackage().getImplementationVersion();
+        String own = PreflightCommand.class.getPackage().getImplementationVersion();
         return revision.isEmpty() || own == null ? version : own;
     }
 

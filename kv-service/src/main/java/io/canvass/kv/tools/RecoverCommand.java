@@ -60,7 +60,7 @@ final class RecoverCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         SoleSurvivor survivor = new SoleSurvivor(dataDir, dropDamagedEnd ? DamagedEnd.DROP : DamagedEnd.REFUSE);
-        PrintWriter out = Kvctl.out(spec);
+        PrintWriter out = Output.of(spec);
         SoleSurvivor.Findings found = Offline.call(survivor::look);
         report(out, found);
         warn(out, found);

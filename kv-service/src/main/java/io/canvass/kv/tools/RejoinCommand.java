@@ -59,7 +59,7 @@ final class RejoinCommand implements Callable<Integer> {
                     ExitStatus.REFUSED, directory + " was only partly deleted (" + e + "), so the node will not"
                             + " start. Fix the problem and try again.");
         }
-        Kvctl.out(spec).println(directory + " is empty. The node will join its cluster again at its next start.");
+        Output.of(spec).println(directory + " is empty. The node will join its cluster again at its next start.");
         return ExitStatus.DONE;
     }
 

@@ -79,7 +79,7 @@ final class RestoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        report(Kvctl.out(spec), Offline.call(this::restore));
+        report(Output.of(spec), Offline.call(this::restore));
         return ExitStatus.DONE;
     }
 

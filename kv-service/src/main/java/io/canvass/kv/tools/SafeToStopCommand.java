@@ -20,7 +20,7 @@ final class SafeToStopCommand implements Callable<Integer> {
     private @Nullable CommandSpec spec;
 
     @Mixin
-    private ClusterOptions cluster = new ClusterOptions();
+    private ClusterOptions.WithJson cluster = new ClusterOptions.WithJson();
 
     @Parameters(paramLabel = "ID", description = "The node to stop.")
     private String id = "";
@@ -35,10 +35,10 @@ final class SafeToStopCommand implements Callable<Integer> {
             }
             String sentence = no ? "No. " + answer.json().path("detail").asString("") : "Yes. " + answer.json().path("reason").asString("");
             if (cluster.json()) {
-                Kvctl.out(spec).print(answer.text());
-                Kvctl.out(spec).flush();
+                Output.of(spec).print(answer.text());
+                Output.of(spec).flush();
             } else {
-                Kvctl.out(spec).println(sentence);
+                Output.of(spec).println(sentence);
             }
             return no ? ExitStatus.REFUSED : ExitStatus.DONE;
         }

@@ -3,11 +3,9 @@ package io.canvass.kv.tools;
 import java.io.BufferedInputStream;
 import java.io.InputStream;
 import java.io.PrintWriter;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.Callable;
 
 import io.canvass.kv.backup.SnapshotCheck;
@@ -44,15 +42,6 @@ final class SnapshotCommand {
         private Path file = Path.of("");
 
         @Option(
-                names = "--url",
-                paramLabel = "URL",
-                split = ",",
-                defaultValue = "${env:KVCTL_URL:-http://127.0.0.1:8080}",
-                description = "One or more nodes, separated by commas. The first ready one is asked. Default: KVCTL_URL, or"
-                        + " ${DEFAULT-VALUE}.")
-        private List<URI> urls = List.of();
-
-        @Option(
                 names = "--consistency",
                 paramLabel = "linearizable|local",
                 defaultValue = "linearizable",
@@ -67,17 +56,16 @@ final class SnapshotCommand {
         private long timeoutSeconds;
 
         @Mixin
-        private AccessOptions access = new AccessOptions();
+        private NodeOptions nodes = new NodeOptions();
 
         @Override
         public Integer call() throws Exception {
-            NodeUrls.require(urls);
-            Credentials with = access.access();
-            URI url = NodeUrls.choose(urls, with);
-            SnapshotDownload.Saved saved = Offline.call(() ->
-                    new SnapshotDownload(url, consistency, Duration.ofSeconds(timeoutSeconds), with).to(file));
-            Kvctl.out(spec).printf("%s: revision %s, %d bytes, sha-256 %s, by %s%n",
-                    file, saved.revision(), saved.bytes(), saved.sha256(), saved.node());
+            Duration timeout = NodeOptions.timeout(timeoutSeconds);
+            try (ClusterClient node = nodes.client(timeout)) {
+                SnapshotDownload.Saved saved = Offline.call(() -> new SnapshotDownload(node, consistency, timeout).to(file));
+                Output.of(spec).printf("%s: revision %s, %d bytes, sha-256 %s, by %s%n",
+                        file, saved.revision(), saved.bytes(), saved.sha256(), saved.node());
+            }
             return ExitStatus.DONE;
         }
     }
@@ -104,7 +92,7 @@ final class SnapshotCommand {
         public Integer call() throws Exception {
             SnapshotCheck.Verified verified = Offline.call(this::verify);
             SnapshotHeader header = verified.header();
-            PrintWriter out = Kvctl.out(spec);
+            PrintWriter out = Output.of(spec);
             out.printf("%s is valid%n", file);
             out.printf("made        %s by %s of cluster %s%n", header.createdAt(), header.nodeId(), header.clusterId());
             out.printf("state       revision %d, %d keys, log up to %d@%d%n",

@@ -3,9 +3,6 @@ package io.canvass.kv.tools;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -26,20 +23,17 @@ import io.canvass.raft.storage.Directories;
 
 /** Downloads a snapshot to a file atomically. */
 final class SnapshotDownload {
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     private static final String UNFINISHED = ".part";
     private static final int MAX_PROBLEM_BYTES = 64 << 10;
     private static final int CHUNK_BYTES = 256 << 10;
 
-    private final URI url;
+    private final ClusterClient node;
     private final String consistency;
     private final Duration timeout;
-    private final Credentials access;
 
     /** @param timeout the limit for the whole download */
-    SnapshotDownload(URI url, String consistency, Duration timeout, Credentials access) {
-        this.access = access;
-        this.url = url;
+    SnapshotDownload(ClusterClient node, String consistency, Duration timeout) {
+        this.node = node;
         this.consistency = consistency;
         this.timeout = timeout;
     }
@@ -54,8 +48,9 @@ final class SnapshotDownload {
         }
         Path part = file.resolveSibling(file.getFileName() + UNFINISHED);
         boolean done = false;
-        try (HttpClient client = access.client().connectTimeout(CONNECT_TIMEOUT).build()) {
-            HttpResponse<InputStream> response = client.send(request(), HttpResponse.BodyHandlers.ofInputStream());
+        try {
+            HttpResponse<InputStream> response =
+                    node.exchange(node.request("/v1/snapshot?consistency=" + consistency), HttpResponse.BodyHandlers.ofInputStream());
             try (InputStream body = response.body()) {
                 if (response.statusCode() != 200) {
                     throw refusal(response.statusCode(), body);
@@ -71,21 +66,13 @@ final class SnapshotDownload {
             throw Offline.refused("The file " + part + " exists: another save is in progress or was interrupted."
                     + " Nothing was saved. If no save is running, delete the file.");
         } catch (IOException e) {
-            throw new ToolException(ExitStatus.UNAVAILABLE, "Cannot download a snapshot from " + url + " (" + e
+            throw new ToolException(ExitStatus.UNAVAILABLE, "Cannot download a snapshot from " + node.url() + " (" + e
                     + "). No file was left. Try another node, or try again later.");
         } finally {
             if (!done) {
                 Files.deleteIfExists(part);
             }
         }
-    }
-
-    private HttpRequest request() {
-        String base = url.toString();
-        String root = base.endsWith("/") ? base.substring(0, base.length() - 1) : base;
-        return access.request(URI.create(root + "/v1/snapshot?consistency=" + consistency))
-                .timeout(timeout)
-                .build();
     }
 
     private Saved receive(HttpResponse<InputStream> response, InputStream body, Path part) throws IOException {

@@ -20,7 +20,7 @@ final class StatusCommand implements Callable<Integer> {
     private @Nullable CommandSpec spec;
 
     @Mixin
-    private ClusterOptions cluster = new ClusterOptions();
+    private ClusterOptions.WithJson cluster = new ClusterOptions.WithJson();
 
     @Option(
             names = "--members",
@@ -32,7 +32,7 @@ final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        PrintWriter out = Kvctl.out(spec);
+        PrintWriter out = Output.of(spec);
         try (ClusterClient client = cluster.client()) {
             ClusterClient.Answer answer = client.get("/v1/cluster");
             if (cluster.json()) {

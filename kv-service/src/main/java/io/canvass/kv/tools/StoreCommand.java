@@ -14,7 +14,7 @@ import picocli.CommandLine.Spec;
 /** A command that reads or writes keys. */
 abstract class StoreCommand implements Callable<Integer> {
     @Mixin
-    private StoreOptions store = new StoreOptions();
+    private ClusterOptions cluster = new ClusterOptions();
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -30,7 +30,7 @@ abstract class StoreCommand implements Callable<Integer> {
     }
 
     final PrintWriter out() {
-        return Kvctl.out(spec);
+        return Output.of(spec);
     }
 
     final CommandLine commandLine() {
@@ -40,7 +40,7 @@ abstract class StoreCommand implements Callable<Integer> {
     @Override
     public final Integer call() throws Exception {
         check();
-        try (CanvassClient client = store.client()) {
+        try (CanvassClient client = cluster.keyClient()) {
             return run(client);
         } catch (CanvassException e) {
             throw new ToolException(exitStatus(e), String.valueOf(e.getMessage()));

@@ -13,6 +13,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 import com.sun.net.httpserver.HttpServer;
@@ -205,7 +206,8 @@ class PreflightTest {
         Path file = Files.write(folder.resolve("snapshot"), Copies.snapshot(folder, 2));
         Clock behind = Clock.fixed(Copies.NOW.minus(Duration.ofHours(1)), ZoneOffset.UTC);
         Preflight.Limits limits = new Preflight.Limits(3, "", "1.3.0", 1000, file, Duration.ofHours(24));
-        try (NodeStates nodes = new NodeStates(Credentials.plain())) {
+        try (ClusterClient nodes =
+                new ClusterClient(URI.create(url(0)), Duration.ofSeconds(5), new Credentials(Optional.empty(), Optional.empty()))) {
             assertThat(new Preflight(nodes, limits, behind).run(URI.create(url(1))).getLast())
                     .satisfies(check -> assertThat(check.verdict()).isEqualTo(Preflight.Verdict.WARNING))
                     .satisfies(check -> assertThat(check.detail()).contains("in the future"));

@@ -1,8 +1,11 @@
 package io.canvass.kv.tools;
 
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 import javax.net.ssl.SSLContext;
@@ -13,8 +16,17 @@ import org.springframework.boot.ssl.pem.PemSslStoreBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreDetails;
 import picocli.CommandLine.Option;
 
-/** TLS and credential options for all commands that connect to nodes. An empty option counts as unset. */
-final class AccessOptions {
+/** The addresses, TLS and credentials of all commands that connect to nodes. An empty option counts as unset. */
+final class NodeOptions {
+    @Option(
+            names = "--url",
+            paramLabel = "URL",
+            split = ",",
+            defaultValue = "${env:KVCTL_URL:-http://127.0.0.1:8080}",
+            description = "One or more Canvass nodes, separated by commas. A node that is not ready is skipped. Default:"
+                    + " KVCTL_URL, or ${DEFAULT-VALUE}.")
+    private List<URI> urls = List.of();
+
     @Option(
             names = "--ca",
             paramLabel = "FILE",
@@ -43,6 +55,26 @@ final class AccessOptions {
             description = "File with the API token on a single line. Default: KVCTL_TOKEN_FILE, or else the token in"
                     + " KVCTL_TOKEN.")
     private String tokenFile = "";
+
+    /** @throws ToolException if there is none, or one is invalid */
+    List<URI> urls() {
+        NodeUrls.require(urls);
+        return urls;
+    }
+
+    /** A client for the first ready node. */
+    ClusterClient client(Duration timeout) {
+        Credentials credentials = access();
+        return new ClusterClient(NodeUrls.choose(urls(), credentials), timeout, credentials);
+    }
+
+    /** Checks the value of {@code --timeout}, whose default depends on the command. */
+    static Duration timeout(long seconds) {
+        if (seconds < 1) {
+            throw new ToolException(ExitStatus.USAGE, "--timeout must be at least 1, not " + seconds + ".");
+        }
+        return Duration.ofSeconds(seconds);
+    }
 
     /** @throws ToolException if a file is unreadable or malformed */
     Credentials access() {
