@@ -12,6 +12,8 @@ import io.canvass.client.CanvassException;
 import io.canvass.client.Change;
 import io.canvass.client.Entry;
 import io.canvass.client.WatchListener;
+import io.canvass.kv.tools.cli.Arguments;
+import io.canvass.kv.tools.cli.Output;
 import io.canvass.raft.core.Bytes;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;

@@ -13,6 +13,9 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 
 import io.canvass.kv.config.SettingsDryRun;
+import io.canvass.kv.tools.cli.ExitStatus;
+import io.canvass.kv.tools.cli.Output;
+import io.canvass.kv.tools.cli.ToolException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.diagnostics.FailureAnalyzer;

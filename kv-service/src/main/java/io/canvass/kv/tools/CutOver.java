@@ -13,6 +13,8 @@ import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.store.model.ApplyLimits;
+import io.canvass.kv.tools.cli.ExitStatus;
+import io.canvass.kv.tools.cli.ToolException;
 import io.canvass.proto.etcd.Event;
 import io.canvass.proto.etcd.KeyValue;
 import io.canvass.proto.etcd.RangeResponse;

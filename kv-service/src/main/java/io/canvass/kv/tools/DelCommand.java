@@ -1,6 +1,9 @@
 package io.canvass.kv.tools;
 
 import io.canvass.client.CanvassClient;
+import io.canvass.kv.tools.cli.Arguments;
+import io.canvass.kv.tools.cli.ExitStatus;
+import io.canvass.kv.tools.cli.ToolException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;

@@ -2,6 +2,8 @@ package io.canvass.kv.tools;
 
 import java.util.List;
 
+import io.canvass.kv.tools.cli.ExitStatus;
+import io.canvass.kv.tools.cli.ToolException;
 import io.canvass.proto.etcd.RangeResponse;
 import io.canvass.proto.kv.v1.MigratedKey;
 import io.canvass.proto.kv.v1.MigrationState;

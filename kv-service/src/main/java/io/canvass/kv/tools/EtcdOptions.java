@@ -9,6 +9,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
+import io.canvass.kv.tools.cli.ExitStatus;
+import io.canvass.kv.tools.cli.TextFile;
+import io.canvass.kv.tools.cli.ToolException;
 import io.canvass.proto.etcd.AuthenticateRequest;
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;

@@ -8,6 +8,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.tools.cli.ExitStatus;
+import io.canvass.kv.tools.cli.ToolException;
 import io.canvass.proto.etcd.KVGrpc;
 import io.canvass.proto.etcd.KeyValue;
 import io.canvass.proto.etcd.LeaseGrpc;

@@ -5,6 +5,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
+import io.canvass.kv.tools.cli.ExitStatus;
+import io.canvass.kv.tools.cli.ToolException;
 import io.canvass.proto.etcd.WatchCreateRequest;
 import io.canvass.proto.etcd.WatchGrpc;
 import io.canvass.proto.etcd.WatchRequest;

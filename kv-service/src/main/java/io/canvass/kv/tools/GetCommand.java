@@ -6,6 +6,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 import io.canvass.client.CanvassClient;
+import io.canvass.kv.tools.cli.Arguments;
+import io.canvass.kv.tools.cli.ExitStatus;
+import io.canvass.kv.tools.cli.Output;
+import io.canvass.kv.tools.cli.ToolException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;

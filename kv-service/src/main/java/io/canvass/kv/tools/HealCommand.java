@@ -13,6 +13,8 @@ import java.time.format.DateTimeFormatter;
 import java.util.concurrent.Callable;
 
 import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.tools.cli.ExitStatus;
+import io.canvass.kv.tools.cli.ToolException;
 import io.canvass.raft.storage.Damage;
 import io.canvass.raft.storage.Directories;
 import io.canvass.raft.storage.RocksRaftStore;

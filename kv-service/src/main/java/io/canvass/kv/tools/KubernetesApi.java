@@ -11,6 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+import io.canvass.kv.tools.cli.ClusterClient;
+import io.canvass.kv.tools.cli.Credentials;
+import io.canvass.kv.tools.cli.ToolException;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreDetails;

@@ -5,6 +5,11 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Objects;
 
+import io.canvass.kv.tools.cli.ExitStatus;
+import io.canvass.kv.tools.cli.NodeOptions;
+import io.canvass.kv.tools.cli.Output;
+import io.canvass.kv.tools.cli.TimeSpan;
+import io.canvass.kv.tools.cli.ToolException;
 import io.canvass.proto.kv.v1.MigrationState;
 import io.canvass.proto.kv.v1.MigrationState.Phase;
 import io.canvass.proto.kv.v1.MigrationStep;

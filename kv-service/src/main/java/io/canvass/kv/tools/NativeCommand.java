@@ -4,6 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
+import io.canvass.kv.tools.cli.Arguments;
+import io.canvass.kv.tools.cli.ExitStatus;
+import io.canvass.kv.tools.cli.Output;
+import io.canvass.kv.tools.cli.ToolException;
+
 /** Passes the bytes of {@link Arguments} on to a new process. */
 final class NativeCommand {
     static final String SHELL = "/bin/sh";

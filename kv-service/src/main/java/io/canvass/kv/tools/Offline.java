@@ -7,6 +7,8 @@ import java.util.concurrent.Callable;
 import io.canvass.kv.backup.InvalidSnapshotException;
 import io.canvass.kv.config.InvalidSettingException;
 import io.canvass.kv.store.model.StoreException;
+import io.canvass.kv.tools.cli.ExitStatus;
+import io.canvass.kv.tools.cli.ToolException;
 import io.canvass.raft.storage.StorageException;
 
 /** Error handling for commands that work on files and data directories. */

@@ -14,6 +14,8 @@ import java.util.Set;
 import io.canvass.kv.tools.Preflight.Check;
 import io.canvass.kv.tools.Preflight.Subject;
 import io.canvass.kv.tools.Preflight.Verdict;
+import io.canvass.kv.tools.cli.ExitStatus;
+import io.canvass.kv.tools.cli.ToolException;
 import org.springframework.core.NestedExceptionUtils;
 import tools.jackson.databind.JsonNode;
 

@@ -21,6 +21,9 @@ import java.util.regex.Pattern;
 
 import io.canvass.kv.backup.InvalidSnapshotException;
 import io.canvass.kv.backup.SnapshotHeader;
+import io.canvass.kv.tools.cli.ClusterClient;
+import io.canvass.kv.tools.cli.ExitStatus;
+import io.canvass.kv.tools.cli.ToolException;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;

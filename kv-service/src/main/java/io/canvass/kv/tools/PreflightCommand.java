@@ -10,6 +10,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
+import io.canvass.kv.tools.cli.ClusterClient;
+import io.canvass.kv.tools.cli.Credentials;
+import io.canvass.kv.tools.cli.ExitStatus;
+import io.canvass.kv.tools.cli.NodeOptions;
+import io.canvass.kv.tools.cli.NodeUrls;
+import io.canvass.kv.tools.cli.Output;
+import io.canvass.kv.tools.cli.ToolException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -11,6 +11,10 @@ import java.util.Optional;
 
 import io.canvass.client.CanvassClient;
 import io.canvass.client.WriteOption;
+import io.canvass.kv.tools.cli.Arguments;
+import io.canvass.kv.tools.cli.ExitStatus;
+import io.canvass.kv.tools.cli.TimeSpan;
+import io.canvass.kv.tools.cli.ToolException;
 import org.springframework.util.StreamUtils;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

@@ -10,6 +10,8 @@ import java.util.concurrent.Callable;
 import io.canvass.kv.backup.Revisions;
 import io.canvass.kv.backup.SoleSurvivor;
 import io.canvass.kv.backup.SoleSurvivor.DamagedEnd;
+import io.canvass.kv.tools.cli.ExitStatus;
+import io.canvass.kv.tools.cli.Output;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.LogPosition;
 import org.jspecify.annotations.Nullable;

@@ -6,6 +6,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 
+import io.canvass.kv.tools.cli.ExitStatus;
+import io.canvass.kv.tools.cli.Output;
+import io.canvass.kv.tools.cli.ToolException;
 import io.canvass.raft.storage.DirectoryLock;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.FileSystemUtils;

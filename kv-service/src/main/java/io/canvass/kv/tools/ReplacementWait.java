@@ -3,6 +3,9 @@ package io.canvass.kv.tools;
 import java.time.Duration;
 import java.util.Optional;
 
+import io.canvass.kv.tools.cli.ClusterClient;
+import io.canvass.kv.tools.cli.ExitStatus;
+import io.canvass.kv.tools.cli.ToolException;
 import tools.jackson.databind.JsonNode;
 
 /** The steps of {@code kvctl member replace --wait}: await the new directory, replace the member, await its promotion. */

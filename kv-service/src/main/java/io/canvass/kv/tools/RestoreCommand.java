@@ -17,6 +17,8 @@ import io.canvass.kv.backup.Restore;
 import io.canvass.kv.backup.Revisions;
 import io.canvass.kv.backup.SnapshotHeader;
 import io.canvass.kv.config.ClusterPlan;
+import io.canvass.kv.tools.cli.ExitStatus;
+import io.canvass.kv.tools.cli.Output;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

@@ -4,6 +4,9 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
+import io.canvass.kv.tools.cli.ExitStatus;
+import io.canvass.kv.tools.cli.ToolException;
+
 /** Repeats calls to one of several servers while they are unavailable. Not thread-safe. */
 final class Retries {
     private static final Duration PAUSE = Duration.ofMillis(250);

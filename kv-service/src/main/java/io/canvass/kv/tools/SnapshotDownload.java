@@ -19,6 +19,9 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.HexFormat;
 
+import io.canvass.kv.tools.cli.ClusterClient;
+import io.canvass.kv.tools.cli.ExitStatus;
+import io.canvass.kv.tools.cli.ToolException;
 import io.canvass.raft.storage.Directories;
 
 /** Downloads a snapshot to a file atomically. */

@@ -4,6 +4,8 @@ import java.util.concurrent.CompletableFuture;
 
 import io.canvass.client.CanvassClient;
 import io.canvass.client.Watch;
+import io.canvass.kv.tools.cli.Arguments;
+import io.canvass.kv.tools.cli.Output;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;

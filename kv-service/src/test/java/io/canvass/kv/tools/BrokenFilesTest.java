@@ -18,6 +18,7 @@ import io.canvass.kv.backup.Copies;
 import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.config.DataPaths;
 import io.canvass.kv.store.KvStore;
+import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.raft.core.Effect;
 import io.canvass.raft.core.HardState;
 import io.canvass.raft.core.LogBase;

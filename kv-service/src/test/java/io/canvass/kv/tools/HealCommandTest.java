@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 import io.canvass.kv.store.KvStore;
+import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.upkeep.NodeOnDisk;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.LogBase;

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.canvass.kv.CanvassApplication;
 import io.canvass.kv.api.ApiTest;
+import io.canvass.kv.tools.cli.ExitStatus;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

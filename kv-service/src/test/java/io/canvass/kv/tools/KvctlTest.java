@@ -5,6 +5,7 @@ import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.canvass.kv.tools.cli.ExitStatus;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 

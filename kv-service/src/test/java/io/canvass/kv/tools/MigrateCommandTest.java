@@ -28,6 +28,7 @@ import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.MigrationSteps;
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.RangeQuery;
+import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.proto.etcd.KeyValue;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.LeaseInfo;

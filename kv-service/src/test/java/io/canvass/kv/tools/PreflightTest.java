@@ -18,6 +18,9 @@ import java.util.concurrent.ConcurrentHashMap;
 
 import com.sun.net.httpserver.HttpServer;
 import io.canvass.kv.backup.Copies;
+import io.canvass.kv.tools.cli.ClusterClient;
+import io.canvass.kv.tools.cli.Credentials;
+import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.raft.transport.TestAuthority;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -11,6 +11,7 @@ import io.canvass.kv.api.HttpCertificates;
 import io.canvass.kv.api.Rights;
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.store.model.Right;
+import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.raft.transport.TestAuthority;
 import io.canvass.raft.transport.TestAuthority.Issued;
 import org.junit.jupiter.api.AfterAll;

@@ -11,6 +11,7 @@ import java.util.UUID;
 
 import io.canvass.client.CanvassClient;
 import io.canvass.kv.api.ApiTest;
+import io.canvass.kv.tools.cli.ExitStatus;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -1,4 +1,4 @@
-package io.canvass.kv.tools;
+package io.canvass.kv.tools.cli;
 
 import java.util.Optional;
 
@@ -10,7 +10,7 @@ import javax.net.ssl.SSLContext;
  * @param tls empty for the JVM's default, which trusts public CAs and sends no client certificate
  * @param token the API token, if any
  */
-record Credentials(Optional<SSLContext> tls, Optional<String> token) {
+public record Credentials(Optional<SSLContext> tls, Optional<String> token) {
     /** Omits the token. */
     @Override
     public String toString() {

@@ -1,4 +1,4 @@
-package io.canvass.kv.tools;
+package io.canvass.kv.tools.cli;
 
 import java.io.IOException;
 import java.net.ConnectException;
@@ -20,7 +20,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The HTTP client of kvctl. It sends each request to one server, without retries. */
-final class ClusterClient implements AutoCloseable {
+public final class ClusterClient implements AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     private static final int UNAUTHENTICATED = 401;
     /** The node's error message mentions an HTTP header, but kvctl users need to know the command-line options. */
@@ -34,7 +34,7 @@ final class ClusterClient implements AutoCloseable {
     private final HttpClient http;
 
     /** @param url the node's base URL, with or without a trailing slash */
-    ClusterClient(URI url, Duration timeout, Credentials access) {
+    public ClusterClient(URI url, Duration timeout, Credentials access) {
         this(url.toString(), timeout, access, http(timeout, access));
     }
 
@@ -52,8 +52,8 @@ final class ClusterClient implements AutoCloseable {
     }
 
     /** @param json an empty object if the text is not JSON */
-    record Answer(int status, String text, JsonNode json) {
-        static Answer of(int status, byte[] body) {
+    public record Answer(int status, String text, JsonNode json) {
+        public static Answer of(int status, byte[] body) {
             String text = new String(body, StandardCharsets.UTF_8);
             try {
                 return new Answer(status, text, JSON.readTree(text));
@@ -64,21 +64,21 @@ final class ClusterClient implements AutoCloseable {
     }
 
     /** A client for another node, which is closed with this one. */
-    ClusterClient at(String url) {
+    public ClusterClient at(String url) {
         return new ClusterClient(url, timeout, access, http);
     }
 
-    String url() {
+    public String url() {
         return root;
     }
 
     /** @throws ToolException if the request fails */
-    Answer get(String path) {
+    public Answer get(String path) {
         return requireSuccess(send(request(path).GET(), ExitStatus.UNAVAILABLE));
     }
 
     /** Like {@link #get}, but also returns error responses. */
-    Answer getAnyStatus(String path) {
+    public Answer getAnyStatus(String path) {
         return send(request(path).GET(), ExitStatus.UNAVAILABLE);
     }
 
@@ -88,7 +88,7 @@ final class ClusterClient implements AutoCloseable {
      * @param members the JSON fields of the body; empty for no body
      * @throws ToolException if the request fails, with {@link ExitStatus#UNKNOWN} if the change may have been applied
      */
-    Answer change(String method, String path, Map<String, String> members) {
+    public Answer change(String method, String path, Map<String, String> members) {
         HttpRequest.Builder request = request(path);
         if (members.isEmpty()) {
             request.method(method, HttpRequest.BodyPublishers.noBody());
@@ -100,7 +100,7 @@ final class ClusterClient implements AutoCloseable {
     }
 
     /** Encodes the text as one path segment. */
-    static String segment(String text) {
+    public static String segment(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
@@ -110,13 +110,13 @@ final class ClusterClient implements AutoCloseable {
     }
 
     /** @throws ToolException if the host cannot be resolved */
-    HttpRequest.Builder request(String path) {
+    public HttpRequest.Builder request(String path) {
         HttpRequest.Builder request = HttpRequest.newBuilder(NodeUrls.forClient(URI.create(root + path))).timeout(timeout);
         access.token().ifPresent(secret -> request.header("Authorization", "Bearer " + secret));
         return request;
     }
 
-    <T> HttpResponse<T> exchange(HttpRequest.Builder request, HttpResponse.BodyHandler<T> body) throws IOException, InterruptedException {
+    public <T> HttpResponse<T> exchange(HttpRequest.Builder request, HttpResponse.BodyHandler<T> body) throws IOException, InterruptedException {
         return http.send(request.build(), body);
     }
 
@@ -125,7 +125,7 @@ final class ClusterClient implements AutoCloseable {
      *
      * @param lost the exit status to use if the request may have arrived
      */
-    ToolException noAnswer(IOException failure, int lost) {
+    public ToolException noAnswer(IOException failure, int lost) {
         if (failure instanceof ConnectException || failure instanceof HttpConnectTimeoutException) {
             return new ToolException(ExitStatus.UNAVAILABLE, "No node answers at " + root + ". Check that it is running.");
         }
@@ -161,7 +161,7 @@ final class ClusterClient implements AutoCloseable {
         throw failure(answer);
     }
 
-    static ToolException failure(Answer answer) {
+    public static ToolException failure(Answer answer) {
         String detail = answer.json().path("detail").asString("");
         int exit = answer.json().path("outcome").asString("").equals("unknown")
                 ? ExitStatus.UNKNOWN

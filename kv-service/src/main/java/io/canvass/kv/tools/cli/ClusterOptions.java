@@ -1,11 +1,11 @@
-package io.canvass.kv.tools;
+package io.canvass.kv.tools.cli;
 
 import io.canvass.client.CanvassClient;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options of the commands that send a few short requests. */
-sealed class ClusterOptions {
+public sealed class ClusterOptions {
     /** Declared here because picocli's standard help mixin would add {@code --version} to every command. */
     @Option(names = {"-h", "--help"}, usageHelp = true, description = "Show this help.")
     boolean help;
@@ -21,22 +21,22 @@ sealed class ClusterOptions {
     private NodeOptions nodes = new NodeOptions();
 
     /** For commands that print one response. */
-    static final class WithJson extends ClusterOptions {
+    public static final class WithJson extends ClusterOptions {
         @Option(names = "--json", description = "Print the node's raw JSON response.")
         private boolean json;
 
-        boolean json() {
+        public boolean json() {
             return json;
         }
     }
 
     /** @throws ToolException if an option is invalid */
-    ClusterClient client() {
+    public ClusterClient client() {
         return nodes.client(NodeOptions.timeout(timeoutSeconds));
     }
 
     /** The Java client, which the commands for keys need for its retries, watches and locks. */
-    CanvassClient keyClient() {
+    public CanvassClient keyClient() {
         CanvassClient.Builder builder = CanvassClient.builder()
                 .timeout(NodeOptions.timeout(timeoutSeconds))
                 .nodes(nodes.urls().stream().map(url -> NodeUrls.forClient(url).toString()).toArray(String[]::new));

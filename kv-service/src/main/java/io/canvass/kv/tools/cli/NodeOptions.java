@@ -1,4 +1,4 @@
-package io.canvass.kv.tools;
+package io.canvass.kv.tools.cli;
 
 import java.io.IOException;
 import java.net.URI;
@@ -17,7 +17,7 @@ import org.springframework.boot.ssl.pem.PemSslStoreDetails;
 import picocli.CommandLine.Option;
 
 /** The addresses, TLS and credentials of all commands that connect to nodes. An empty option counts as unset. */
-final class NodeOptions {
+public final class NodeOptions {
     @Option(
             names = "--url",
             paramLabel = "URL",
@@ -57,19 +57,19 @@ final class NodeOptions {
     private String tokenFile = "";
 
     /** @throws ToolException if there is none, or one is invalid */
-    List<URI> urls() {
+    public List<URI> urls() {
         NodeUrls.require(urls);
         return urls;
     }
 
     /** A client for the first ready node. */
-    ClusterClient client(Duration timeout) {
+    public ClusterClient client(Duration timeout) {
         Credentials credentials = access();
         return new ClusterClient(NodeUrls.choose(urls(), credentials), timeout, credentials);
     }
 
     /** Checks the value of {@code --timeout}, whose default depends on the command. */
-    static Duration timeout(long seconds) {
+    public static Duration timeout(long seconds) {
         if (seconds < 1) {
             throw new ToolException(ExitStatus.USAGE, "--timeout must be at least 1, not " + seconds + ".");
         }
@@ -77,17 +77,17 @@ final class NodeOptions {
     }
 
     /** @throws ToolException if a file is unreadable or malformed */
-    Credentials access() {
+    public Credentials access() {
         return new Credentials(tls(), token());
     }
 
     /** Whether a CA file is configured but does not exist yet. */
-    boolean isCaAbsent() {
+    public boolean isCaAbsent() {
         return !ca.isEmpty() && Files.notExists(Path.of(ca));
     }
 
     /** For nodes that do not use TLS yet. */
-    Credentials withoutTls() {
+    public Credentials withoutTls() {
         return new Credentials(Optional.empty(), token());
     }
 

@@ -1,4 +1,4 @@
-package io.canvass.kv.tools;
+package io.canvass.kv.tools.cli;
 
 import java.time.Duration;
 
@@ -7,7 +7,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** Parses durations such as {@code 500ms}, {@code 30s} or {@code 12h}. */
-final class TimeSpan implements ITypeConverter<Duration> {
+public final class TimeSpan implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String text) {
         if (!text.matches("[0-9]{1,9}(ms|s|m|h|d)")) {

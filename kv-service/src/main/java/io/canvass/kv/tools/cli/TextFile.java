@@ -1,4 +1,4 @@
-package io.canvass.kv.tools;
+package io.canvass.kv.tools.cli;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,13 +10,13 @@ import java.nio.file.Path;
 import java.util.stream.Collectors;
 
 /** Reads a small file of credentials, in UTF-8 or in the UTF-16 that Windows programs write. */
-final class TextFile {
+public final class TextFile {
     static final int MAX_BYTES = 4 << 20;
 
     private TextFile() {}
 
     /** Returns the text without a byte order mark or white space around it and its lines, which are separated by {@code \n}. */
-    static String read(Path file) throws IOException {
+    public static String read(Path file) throws IOException {
         byte[] bytes;
         try (InputStream in = Files.newInputStream(file)) {
             bytes = in.readNBytes(MAX_BYTES + 1);

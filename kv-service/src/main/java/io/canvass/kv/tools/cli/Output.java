@@ -1,4 +1,4 @@
-package io.canvass.kv.tools;
+package io.canvass.kv.tools.cli;
 
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -9,24 +9,24 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** An output stream of the process. Text is written as UTF-8, whatever the locale. */
-final class Output extends PrintWriter {
+public final class Output extends PrintWriter {
     /** The name with which error messages begin. */
-    static final String PROGRAM = "kvctl";
+    public static final String PROGRAM = "kvctl";
 
     private final PrintStream stream;
 
-    Output(PrintStream stream) {
+    public Output(PrintStream stream) {
         super(stream, true, StandardCharsets.UTF_8);
         this.stream = stream;
     }
 
     /** The standard output of a command. */
-    static PrintWriter of(@Nullable CommandSpec spec) {
+    public static PrintWriter of(@Nullable CommandSpec spec) {
         return Objects.requireNonNull(spec, "picocli sets it before the call").commandLine().getOut();
     }
 
     /** The failure of a command whose output was lost. The command may have changed something before that. */
-    static ToolException failure() {
+    public static ToolException failure() {
         return new ToolException(ExitStatus.UNKNOWN, "The standard output could not be written. It is closed, or its disk is full.");
     }
 
@@ -37,7 +37,7 @@ final class Output extends PrintWriter {
     }
 
     /** Like text, a failure shows in {@link #checkError}. */
-    void writeBytes(byte[] bytes) {
+    public void writeBytes(byte[] bytes) {
         flush();
         stream.write(bytes, 0, bytes.length);
     }

@@ -1,18 +1,18 @@
-package io.canvass.kv.tools;
+package io.canvass.kv.tools.cli;
 
 /** An expected failure of a command. Only the message is printed. */
-final class ToolException extends RuntimeException {
+public final class ToolException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final int exitStatus;
 
     /** @param exitStatus one of {@link ExitStatus} */
-    ToolException(int exitStatus, String message) {
+    public ToolException(int exitStatus, String message) {
         super(message);
         this.exitStatus = exitStatus;
     }
 
-    int exitStatus() {
+    public int exitStatus() {
         return exitStatus;
     }
 }

@@ -1,4 +1,4 @@
-package io.canvass.kv.tools;
+package io.canvass.kv.tools.cli;
 
 import java.net.InetAddress;
 import java.net.URI;
@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * Validates node URLs and chooses among them. Java's HTTP client rejects host names with underscores, so those are
  * replaced with their IP address.
  */
-final class NodeUrls {
+public final class NodeUrls {
     private static final Pattern UNUSUAL = Pattern.compile("(?<host>[A-Za-z0-9._-]+)(?<port>:[0-9]{1,5})?");
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
 
@@ -25,7 +25,7 @@ final class NodeUrls {
      *
      * @throws ToolException if none of several nodes answers
      */
-    static URI choose(List<URI> urls, Credentials access) {
+    public static URI choose(List<URI> urls, Credentials access) {
         if (urls.size() == 1) {
             return urls.getFirst();
         }
@@ -48,7 +48,7 @@ final class NodeUrls {
     }
 
     /** @throws ToolException if the list is empty or has an invalid URL */
-    static void require(List<URI> urls) {
+    public static void require(List<URI> urls) {
         if (urls.isEmpty()) {
             throw new ToolException(ExitStatus.USAGE, "--url or KVCTL_URL names no node.");
         }
@@ -56,7 +56,7 @@ final class NodeUrls {
     }
 
     /** @throws ToolException if the URL is not a valid HTTP or HTTPS URL */
-    static void require(URI url) {
+    public static void require(URI url) {
         boolean http = "http".equals(url.getScheme()) || "https".equals(url.getScheme());
         String authority = url.getRawAuthority();
         boolean named = url.getHost() != null || (authority != null && UNUSUAL.matcher(authority).matches());

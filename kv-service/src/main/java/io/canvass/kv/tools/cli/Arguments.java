@@ -1,4 +1,4 @@
-package io.canvass.kv.tools;
+package io.canvass.kv.tools.cli;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -17,9 +17,9 @@ import java.util.Optional;
  * locale, that is all but ASCII. Such an argument is read again from the operating system. Each of its bytes above 127 is
  * then held as an unpaired surrogate, as in <a href="https://peps.python.org/pep-0383/">PEP 383</a>.
  */
-final class Arguments {
-    static final String SET_LOCALE = "Use UTF-8, and set a locale such as LC_ALL=C.UTF-8.";
-    static final char REPLACEMENT = '\ufffd';
+public final class Arguments {
+    public static final String SET_LOCALE = "Use UTF-8, and set a locale such as LC_ALL=C.UTF-8.";
+    public static final char REPLACEMENT = '\ufffd';
 
     /** The JVM's charset for arguments, file names and the environment. */
     private static final Charset NATIVE = Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"), StandardCharsets.UTF_8);
@@ -31,7 +31,7 @@ final class Arguments {
      * @param decoded the arguments of {@code main}
      * @throws ToolException if bytes were replaced and cannot be read again
      */
-    static String[] restore(String... decoded) {
+    public static String[] restore(String... decoded) {
         if (Arrays.stream(decoded).allMatch(argument -> argument.indexOf(REPLACEMENT) < 0)) {
             return decoded;
         }
@@ -67,21 +67,21 @@ final class Arguments {
     }
 
     /** Whether the JVM can pass the argument on to the operating system. */
-    static boolean isNative(String argument) {
+    public static boolean isNative(String argument) {
         return NATIVE.newEncoder().canEncode(argument);
     }
 
     /** The bytes that the user gave. */
-    static byte[] bytes(String argument) {
+    public static byte[] bytes(String argument) {
         return isNative(argument) ? argument.getBytes(NATIVE) : unescape(argument);
     }
 
     /** @throws ToolException if the bytes that the user gave are not UTF-8 */
-    static String text(String label, String argument) {
+    public static String text(String label, String argument) {
         return utf8(bytes(argument)).orElseThrow(() -> new ToolException(ExitStatus.USAGE, label + " is not valid UTF-8. Nothing was done."));
     }
 
-    static Optional<String> utf8(byte[] bytes) {
+    public static Optional<String> utf8(byte[] bytes) {
         try {
             return Optional.of(StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString());
         } catch (CharacterCodingException _) {

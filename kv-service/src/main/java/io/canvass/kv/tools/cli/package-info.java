@@ -1,0 +1,10 @@
+/**
+ * What the commands of kvctl share. It has no command.
+ *
+ * <p>Read {@code NodeOptions} and {@code ClusterOptions} for the options, {@code ClusterClient} for a request, and
+ * {@code ToolException} and {@code ExitStatus} for a failure. {@code Arguments} and {@code Output} keep bytes intact in any locale.
+ */
+@NullMarked
+package io.canvass.kv.tools.cli;
+
+import org.jspecify.annotations.NullMarked;
