@@ -10,6 +10,11 @@ import io.canvass.kv.tools.cli.Arguments;
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.tools.cli.Output;
 import io.canvass.kv.tools.cli.ToolException;
+import io.canvass.kv.tools.keys.DelCommand;
+import io.canvass.kv.tools.keys.GetCommand;
+import io.canvass.kv.tools.keys.LockCommand;
+import io.canvass.kv.tools.keys.PutCommand;
+import io.canvass.kv.tools.keys.WatchCommand;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingSystem;
@@ -77,7 +82,7 @@ public final class Kvctl {
         }
     }
 
-    static int run(PrintWriter out, PrintWriter err, String... args) {
+    public static int run(PrintWriter out, PrintWriter err, String... args) {
         String[] command = args.length > 0 && args[0].equals(NAME) ? withoutFirst(args) : args;
         CommandLine root = commandsFor(command).setOut(out).setErr(err);
         if (command.length == 0) {

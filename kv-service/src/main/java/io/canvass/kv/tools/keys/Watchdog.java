@@ -1,4 +1,4 @@
-package io.canvass.kv.tools;
+package io.canvass.kv.tools.keys;
 
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;

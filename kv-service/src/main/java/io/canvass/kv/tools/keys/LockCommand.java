@@ -1,4 +1,4 @@
-package io.canvass.kv.tools;
+package io.canvass.kv.tools.keys;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
                 + " they get only SIGTERM. If the command exits by itself, the lock is released, and its background processes keep"
                 + " running. The fencing token is in CANVASS_FENCING_TOKEN. The exit status is that of the command, or 4 if"
                 + " the lock was lost.")
-final class LockCommand extends StoreCommand {
+public final class LockCommand extends StoreCommand {
     @Parameters(index = "0", paramLabel = "NAME")
     private String name = "";
 

@@ -1,4 +1,4 @@
-package io.canvass.kv.tools;
+package io.canvass.kv.tools.keys;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;

@@ -1,4 +1,4 @@
-package io.canvass.kv.tools;
+package io.canvass.kv.tools.keys;
 
 import io.canvass.client.CanvassClient;
 import io.canvass.kv.tools.cli.Arguments;
@@ -10,7 +10,7 @@ import picocli.CommandLine.Parameters;
 
 /** {@code kvctl del}. */
 @Command(name = "del", description = "Delete a key. Exit status 1 if it does not exist.")
-final class DelCommand extends StoreCommand {
+public final class DelCommand extends StoreCommand {
     @Parameters(paramLabel = "KEY")
     private String key = "";
 

@@ -1,4 +1,4 @@
-package io.canvass.kv.tools;
+package io.canvass.kv.tools.keys;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 
 /** {@code kvctl put}. */
 @Command(name = "put", description = "Write a key.")
-final class PutCommand extends StoreCommand {
+public final class PutCommand extends StoreCommand {
     private static final Path STANDARD_INPUT = Path.of("-");
     /** The highest setting of {@code kv.value.max-size}. */
     private static final int MAX_VALUE_BYTES = 8 << 20;

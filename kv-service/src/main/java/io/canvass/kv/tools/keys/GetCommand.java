@@ -1,4 +1,4 @@
-package io.canvass.kv.tools;
+package io.canvass.kv.tools.keys;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 
 /** {@code kvctl get}. */
 @Command(name = "get", description = "Print the value of a key and a newline. Exit status 1 if the key does not exist.")
-final class GetCommand extends StoreCommand {
+public final class GetCommand extends StoreCommand {
     @Parameters(paramLabel = "KEY")
     private String key = "";
 

@@ -1,4 +1,4 @@
-package io.canvass.kv.tools;
+package io.canvass.kv.tools.keys;
 
 import java.util.concurrent.CompletableFuture;
 
@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
         description = "Print each change of keys that begin with PREFIX, as one line of JSON, until it is interrupted or its reader"
                 + " ends. A binary key or value is printed as key64 or value64. The deletion of a binary key may have replacement"
                 + " characters instead.")
-final class WatchCommand extends StoreCommand {
+public final class WatchCommand extends StoreCommand {
     @Parameters(paramLabel = "PREFIX")
     private String prefix = "";
 

@@ -1,0 +1,10 @@
+/**
+ * The commands for keys and locks, which use the Java client.
+ *
+ * <p>Read {@code StoreCommand}, and {@code GetCommand} as an example. {@code WatchCommand} prints with {@code ChangePrinter}.
+ * {@code LockCommand} runs its program as a {@code ProcessTree}, which a {@code Watchdog} ends if kvctl dies.
+ */
+@NullMarked
+package io.canvass.kv.tools.keys;
+
+import org.jspecify.annotations.NullMarked;
