@@ -1,4 +1,4 @@
-package io.canvass.kv.tools;
+package io.canvass.kv.tools.migrate;
 
 import java.time.Duration;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.canvass.kv.tools;
+package io.canvass.kv.tools.migrate;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -28,6 +28,7 @@ import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.MigrationSteps;
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.RangeQuery;
+import io.canvass.kv.tools.Kvctl;
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.proto.etcd.KeyValue;
 import io.canvass.proto.kv.v1.Command;

@@ -1,4 +1,4 @@
-package io.canvass.kv.tools;
+package io.canvass.kv.tools.migrate;
 
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -26,7 +26,7 @@ import tools.jackson.databind.json.JsonMapper;
         description = "Move a running etcd, with its revisions and leases, into an empty cluster. It only reads from etcd. After a"
                 + " failure or an interruption, the same command continues the migration.",
         synopsisSubcommandLabel = "COMMAND")
-final class MigrateCommand {
+public final class MigrateCommand {
     private static final String TAKEN_OVER = "Another kvctl has taken over the migration.";
 
     @Spec

@@ -1,4 +1,4 @@
-package io.canvass.kv.tools;
+package io.canvass.kv.tools.migrate;
 
 import java.util.ArrayList;
 import java.util.HashMap;
