@@ -16,6 +16,7 @@ import io.canvass.kv.tools.keys.LockCommand;
 import io.canvass.kv.tools.keys.PutCommand;
 import io.canvass.kv.tools.keys.WatchCommand;
 import io.canvass.kv.tools.migrate.MigrateCommand;
+import io.canvass.kv.tools.rollout.PreflightCommand;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingSystem;

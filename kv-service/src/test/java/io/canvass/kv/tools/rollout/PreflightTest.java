@@ -1,4 +1,4 @@
-package io.canvass.kv.tools;
+package io.canvass.kv.tools.rollout;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 import com.sun.net.httpserver.HttpServer;
 import io.canvass.kv.backup.Copies;
+import io.canvass.kv.tools.Kvctl;
 import io.canvass.kv.tools.cli.ClusterClient;
 import io.canvass.kv.tools.cli.Credentials;
 import io.canvass.kv.tools.cli.ExitStatus;

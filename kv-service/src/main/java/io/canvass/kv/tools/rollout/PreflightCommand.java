@@ -1,4 +1,4 @@
-package io.canvass.kv.tools;
+package io.canvass.kv.tools.rollout;
 
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
             "",
             "Exit status 0: ready. 1: not ready, see the FAILED lines. 3: no node responded."
         })
-final class PreflightCommand implements Callable<Integer> {
+public final class PreflightCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     /** Ten years. */
     private static final long MAX_SNAPSHOT_AGE_HOURS = 87_600;

@@ -1,4 +1,4 @@
-package io.canvass.kv.tools;
+package io.canvass.kv.tools.rollout;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-import io.canvass.kv.tools.KubernetesApi.Kind;
+import io.canvass.kv.tools.rollout.KubernetesApi.Kind;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 

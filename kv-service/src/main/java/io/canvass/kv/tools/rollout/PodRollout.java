@@ -1,4 +1,4 @@
-package io.canvass.kv.tools;
+package io.canvass.kv.tools.rollout;
 
 import java.io.IOException;
 import java.net.ConnectException;
@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-import io.canvass.kv.tools.Preflight.Check;
-import io.canvass.kv.tools.Preflight.Subject;
-import io.canvass.kv.tools.Preflight.Verdict;
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.tools.cli.ToolException;
+import io.canvass.kv.tools.rollout.Preflight.Check;
+import io.canvass.kv.tools.rollout.Preflight.Subject;
+import io.canvass.kv.tools.rollout.Preflight.Verdict;
 import org.springframework.core.NestedExceptionUtils;
 import tools.jackson.databind.JsonNode;
 

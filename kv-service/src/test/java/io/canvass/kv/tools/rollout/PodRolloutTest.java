@@ -1,4 +1,4 @@
-package io.canvass.kv.tools;
+package io.canvass.kv.tools.rollout;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 import com.sun.net.httpserver.HttpServer;
+import io.canvass.kv.tools.Kvctl;
 import io.canvass.kv.tools.cli.ExitStatus;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;

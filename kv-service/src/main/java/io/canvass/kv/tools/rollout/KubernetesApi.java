@@ -1,4 +1,4 @@
-package io.canvass.kv.tools;
+package io.canvass.kv.tools.rollout;
 
 import java.io.IOException;
 import java.net.URI;
