@@ -122,6 +122,9 @@ class ArchitectureTest {
     static final ArchRule ETCD_PACKAGES_HAVE_NO_CYCLES = slices().matching("io.canvass.kv.etcd.(*)..").should().beFreeOfCycles();
 
     @ArchTest
+    static final ArchRule TOOL_PACKAGES_HAVE_NO_CYCLES = slices().matching("io.canvass.kv.tool(**)").should().beFreeOfCycles();
+
+    @ArchTest
     static final ArchRule ETCD_HANDLERS_KNOW_NO_TRANSPORT = noClasses()
             .that().resideInAPackage(ETCD).and().resideOutsideOfPackages("io.canvass.kv.etcd.server..", "io.canvass.kv.etcd.gateway..")
             .should().dependOnClassesThat().resideInAnyPackage("io.grpc.netty..", "tools.jackson..");

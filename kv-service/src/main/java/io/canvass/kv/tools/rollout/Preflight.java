@@ -2,6 +2,7 @@ package io.canvass.kv.tools.rollout;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -12,7 +13,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -131,7 +131,8 @@ final class Preflight {
         } catch (JacksonException e) {
             throw new IOException(node.url() + path + " did not answer with JSON", e);
         } catch (IOException | IllegalArgumentException | ToolException e) {
-            throw new IOException(node.url() + path + " does not answer: " + Objects.toString(e.getMessage(), "no connection"), e);
+            throw new IOException(node.url() + path + " does not answer: "
+                    + (e instanceof ConnectException ? "connection refused or host unreachable" : e.getMessage()), e);
         }
         throw new IOException(node.url() + path + " answered with status " + status);
     }
