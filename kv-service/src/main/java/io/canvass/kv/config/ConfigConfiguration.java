@@ -58,12 +58,15 @@ public class ConfigConfiguration {
     }
 
     @Bean
-    Capacity capacity(KvProperties properties, Environment environment) {
+    CapacityReport capacityReport(KvProperties properties, Environment environment) {
         int connections = environment.getProperty(
                 "server.tomcat.max-connections", Integer.class, Capacity.Port.DEFAULT.maxConnections());
         boolean http2 = environment.getProperty("server.http2.enabled", Boolean.class, false);
-        CapacityReport report =
-                new CapacityReport(properties, new Capacity.Port(connections, usesTls(environment), http2), Resources.ofThisProcess());
+        return new CapacityReport(properties, new Capacity.Port(connections, usesTls(environment), http2), Resources.ofThisProcess());
+    }
+
+    @Bean
+    Capacity capacity(CapacityReport report) {
         LOG.info("{}", report.limits());
         report.lowered().ifPresent(lowered -> LOG.info("{}", lowered));
         return report.capacity();

@@ -111,7 +111,11 @@ public final class Refusal extends RuntimeException {
 
     /** Returns a copy that names the exceeded limit and its value. */
     public Refusal ofLimit(String name, long value) {
-        return new Refusal(kind, detail, repeat, name, facts).with("limit", value).with("property", name);
+        return with("limit", value).ofLimit(name);
+    }
+
+    Refusal ofLimit(String name) {
+        return new Refusal(kind, detail, repeat, name, facts).with("property", name);
     }
 
     /** Returns a copy with one more fact. */

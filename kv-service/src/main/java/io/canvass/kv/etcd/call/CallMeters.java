@@ -1,30 +1,39 @@
 package io.canvass.kv.etcd.call;
 
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
+import io.canvass.kv.config.CapacityReport;
 import io.grpc.Status;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.stereotype.Component;
 
 /** The etcd port's metrics. Thread-safe. */
 @Component
 public final class CallMeters {
+    private static final Logger LOG = LoggerFactory.getLogger(CallMeters.class);
+
     private final MeterRegistry registry;
+    private final Optional<CapacityReport> capacity;
+    private final Map<String, Long> loggedMinutes = new ConcurrentHashMap<>();
     private final Map<Key, Timer> timers = new ConcurrentHashMap<>();
     private final Map<String, Counter> refusals = new ConcurrentHashMap<>();
 
     private record Key(String method, Status.Code code) {}
 
     /** @param registry absent if metrics are disabled */
-    CallMeters(ObjectProvider<MeterRegistry> registry) {
+    CallMeters(ObjectProvider<MeterRegistry> registry, Optional<CapacityReport> capacity) {
+        this.capacity = capacity;
         this.registry = registry.getIfAvailable(CompositeMeterRegistry::new);
     }
 
@@ -43,9 +52,13 @@ public final class CallMeters {
                 .register(registry);
     }
 
-    /** @param limit the name of the setting or budget */
+    /** Counts a refusal by this setting or budget. Also logs it once a minute, because etcd's errors cannot name it. */
     public void refused(String limit) {
         refusals.computeIfAbsent(limit, _ -> registry.counter("kv.limit.refusals", "limit", limit)).increment();
+        Long minute = TimeUnit.NANOSECONDS.toMinutes(System.nanoTime());
+        if (!minute.equals(loggedMinutes.put(limit, minute))) {
+            LOG.info("The etcd port refused a client because of the limit {}.{}", limit, capacity.map(report -> report.remedy(limit)).orElse(""));
+        }
     }
 
     public void gauge(String name, String description, Supplier<Number> value) {

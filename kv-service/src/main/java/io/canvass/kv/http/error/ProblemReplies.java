@@ -3,6 +3,7 @@ package io.canvass.kv.http.error;
 import java.io.IOException;
 import java.util.Optional;
 
+import io.canvass.kv.config.CapacityReport;
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.problem.Problem;
@@ -33,8 +34,10 @@ public final class ProblemReplies {
     private final ReadBarrier reads;
     private final Security security;
     private final Optional<MeterRegistry> meters;
+    private final Optional<CapacityReport> capacity;
 
-    ProblemReplies(ReadBarrier reads, Security security, ObjectProvider<MeterRegistry> meters) {
+    ProblemReplies(ReadBarrier reads, Security security, ObjectProvider<MeterRegistry> meters, Optional<CapacityReport> capacity) {
+        this.capacity = capacity;
         this.reads = reads;
         this.security = security;
         this.meters = Optional.ofNullable(meters.getIfAvailable());
@@ -45,6 +48,11 @@ public final class ProblemReplies {
         if (!problem.limit().isEmpty()) {
             meters.ifPresent(registry -> registry.counter(REFUSALS, "limit", problem.limit()).increment());
         }
+    }
+
+    /** The problem's detail, and what raises the limit that it reports. */
+    public String detailOf(Problem problem) {
+        return problem.detail() + capacity.map(report -> report.remedy(problem.limit())).orElse("");
     }
 
     /**
@@ -121,12 +129,12 @@ public final class ProblemReplies {
         write(json, problem, occurrence, view, revealsCluster(request, problem), RequestIds.of(request));
     }
 
-    private static void write(
+    private void write(
             JsonGenerator json, Problem problem, Occurrence occurrence, ClusterView view, boolean revealsCluster, String requestId) {
         json.writeStringProperty("type", problem.reference());
         json.writeStringProperty("title", problem.title());
         json.writeNumberProperty("status", problem.status());
-        json.writeStringProperty("detail", problem.detail());
+        json.writeStringProperty("detail", detailOf(problem));
         if (!occurrence.path().isEmpty()) {
             json.writeStringProperty("instance", occurrence.path());
         }

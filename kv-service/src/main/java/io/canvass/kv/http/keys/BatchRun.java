@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import com.google.protobuf.ByteString;
 import io.canvass.kv.http.calls.Conflicts;
 import io.canvass.kv.http.calls.WriteRefusals;
+import io.canvass.kv.http.error.ProblemReplies;
 import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.json.NdjsonLines;
 import io.canvass.kv.http.problem.Problem;
@@ -35,6 +36,8 @@ import io.canvass.proto.kv.v1.Written;
 import io.canvass.raft.core.Bytes;
 import tools.jackson.core.JsonGenerator;
 
+import static org.awaitility.Awaitility.await;
+
 /**
  * Runs one batch. Lines are pipelined, and their results are returned in order. A line waits for earlier lines with the same
  * key, and a range delete waits for all earlier lines. The results are therefore the same as if the lines ran one by one.
@@ -50,7 +53,7 @@ final class BatchRun {
     private final BatchOperations operations;
     private final long maxBytes;
     private final NdjsonLines lines;
-    private final Consumer<Problem> refusals;
+    private final ProblemReplies refusals;
     private final OutputStream out;
     private final Deque<Begun> begun = new ArrayDeque<>();
     private long begunBytes;
@@ -70,7 +73,7 @@ final class BatchRun {
             BatchOperations operations,
             long maxBytes,
             NdjsonLines lines,
-            Consumer<Problem> refusals,
+            ProblemReplies refusals,
             OutputStream out) {
         this.reads = reads;
         this.series = series;
@@ -244,12 +247,12 @@ final class BatchRun {
     }
 
     private Answer failed(Problem problem, boolean mayWrite) {
-        refusals.accept(problem);
+        refusals.count(problem);
         return () -> json -> {
             json.writeNumberProperty("status", problem.status());
             json.writeStringProperty("type", problem.reference());
             json.writeStringProperty("title", problem.title());
-            json.writeStringProperty("detail", problem.detail());
+            json.writeStringProperty("detail", refusals.detailOf(problem));
             if ((mayWrite || problem.isOverload()) && problem.outcome() != ProblemType.Outcome.NONE) {
                 json.writeStringProperty("outcome", problem.outcome().word());
             }

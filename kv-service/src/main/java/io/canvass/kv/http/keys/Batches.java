@@ -66,7 +66,7 @@ final class Batches implements Endpoints {
             response.setHeader("X-Content-Type-Options", "nosniff");
             BatchOperations operations = new BatchOperations(settings);
             long maxBytes = settings.request().maxSize().toBytes();
-            new BatchRun(reads, series, queries, operations, maxBytes, lines, replies::count, response.getOutputStream()).run();
+            new BatchRun(reads, series, queries, operations, maxBytes, lines, replies, response.getOutputStream()).run();
         }
     }
 }

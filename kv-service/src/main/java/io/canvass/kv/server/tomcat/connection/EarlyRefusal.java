@@ -31,6 +31,7 @@ final class EarlyRefusal {
         Problem problem = Problem.of(ProblemType.OVERLOADED, "This node is short of processor time, and nearly all of its "
                         + maxConnections + " connections are in use (" + BoundedEndpoint.CONNECTIONS + "). Nothing was done."
                         + " Retry after a second, or use another node.")
+                .ofLimit(BoundedEndpoint.CONNECTIONS)
                 .withMembers(json -> {
                     json.writeStringProperty("property", BoundedEndpoint.CONNECTIONS);
                     json.writeNumberProperty("limit", maxConnections);
