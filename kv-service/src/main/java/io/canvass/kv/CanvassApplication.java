@@ -4,7 +4,7 @@ import java.security.Security;
 
 import io.canvass.kv.config.ConfigurationFiles;
 import io.canvass.kv.logging.LogQueues;
-import io.canvass.kv.tasks.NativeThreads;
+import io.canvass.kv.tasks.CompactionPriority;
 import io.canvass.kv.tasks.OutOfMemoryExit;
 import io.canvass.kv.tools.Kvctl;
 import org.springframework.boot.Banner;
@@ -61,7 +61,7 @@ public class CanvassApplication {
                 // No bean exists yet.
                 OutOfMemoryExit.install();
             } else if (event instanceof ApplicationStartedEvent) {
-                NativeThreads.COMPACTIONS.lowerPriority();
+                CompactionPriority.lower();
             }
         });
         application.run(args);

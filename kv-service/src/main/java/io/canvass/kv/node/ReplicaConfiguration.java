@@ -22,6 +22,7 @@ import io.canvass.kv.store.KvStore;
 import io.canvass.kv.store.LeaseReuse;
 import io.canvass.kv.store.ResultSizes;
 import io.canvass.kv.store.model.StoreLimits;
+import io.canvass.kv.tasks.CarrierThreads;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.raft.runtime.ElectionWarmUp;
 import io.canvass.raft.runtime.RaftListener;
@@ -110,6 +111,11 @@ public class ReplicaConfiguration {
     @Bean(destroyMethod = "")
     KvStore kvStore(Replica replica) {
         return replica.store();
+    }
+
+    @Bean
+    CarrierThreads carrierThreads(KvStore store) {
+        return new CarrierThreads(store::readsInProgress);
     }
 
     @Bean

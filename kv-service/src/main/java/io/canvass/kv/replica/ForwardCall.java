@@ -1,6 +1,7 @@
 package io.canvass.kv.replica;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import com.google.protobuf.ByteString;
 import io.canvass.proto.kv.v1.WriteResponse;
@@ -15,6 +16,7 @@ final class ForwardCall {
     private final String requestId;
     private final String traceparent;
     private final CompletableFuture<PeerReply<WriteResponse>> result = new CompletableFuture<>();
+    private final AtomicBoolean claimed = new AtomicBoolean();
 
     ForwardCall(ForwardStream stream, long id, ByteString command, long epoch, long deadlineNanos, String requestId, String traceparent) {
         this.stream = stream;
@@ -61,7 +63,14 @@ final class ForwardCall {
 
     /** Abandons the call and ignores any later response. Returns true if the request was definitely never sent. */
     boolean withdraw() {
-        return stream.withdraw(this);
+        boolean unsent = claim();
+        stream.forget(this);
+        return unsent;
+    }
+
+    /** Decides between sending and withdrawing: only the first caller gets true. */
+    boolean claim() {
+        return claimed.compareAndSet(false, true);
     }
 
     void end(PeerReply<WriteResponse> how) {

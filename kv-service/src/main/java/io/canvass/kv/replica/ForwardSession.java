@@ -19,6 +19,7 @@ import io.canvass.raft.core.Bytes;
 import io.canvass.raft.runtime.Applied;
 import io.canvass.raft.runtime.Leadership;
 import io.canvass.raft.runtime.RaftException;
+import io.grpc.SynchronizationContext;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import org.slf4j.Logger;
@@ -41,9 +42,8 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
     private final Fences fences;
     private final Executor readers;
 
-    // Guards the fields below and the response observer, which both the apply thread and gRPC's threads use. Sending
-    // only enqueues, so the lock is held briefly.
-    private final ImpatientLock lock = new ImpatientLock();
+    // Only its tasks use the fields below and the response observer. Unlike a lock, it never makes the peer port's thread wait.
+    private final Executor serial = new SynchronizationContext((_, bug) -> LOG.error("Answering a forwarded write failed", bug));
     private int unanswered;
     private int owedRequests;
     /** Memory reserved for responses that the peer may not have read yet. */
@@ -86,7 +86,7 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
 
     @Override
     public void onNext(WriteRequest request) {
-        locked(() -> unanswered++);
+        serial.execute(() -> unanswered++);
         try (RequestScope _ = RequestScope.openIfSound(request.getRequestId())) {
             take(request, spans.serve("forwarded write", request.getTraceparent()));
         }
@@ -171,7 +171,7 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
 
     @Override
     public void onCompleted() {
-        locked(() -> peerIsDone = true);
+        serial.execute(() -> peerIsDone = true);
         completeIfDone();
     }
 
@@ -250,7 +250,7 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
     }
 
     private void answer(WriteResponse response, MemoryBudget.Hold hold) {
-        locked(() -> {
+        serial.execute(() -> {
             unanswered--;
             owedRequests++;
             unread.add(hold);
@@ -264,22 +264,20 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
 
     /** Requests one new message for each response sent, but only if the peer is reading its responses. */
     private void requestMore() {
-        locked(() -> {
+        serial.execute(() -> {
             if (closed || responses.isReady()) {
                 unread.forEach(MemoryBudget.Hold::close);
                 unread.clear();
             }
             if (!closed && owedRequests > 0 && responses.isReady()) {
-                // On gRPC's thread, this delivers the next writes at once, and their refusals come back here.
-                int owed = owedRequests;
+                responses.request(owedRequests);
                 owedRequests = 0;
-                responses.request(owed);
             }
         });
     }
 
     private void completeIfDone() {
-        locked(() -> {
+        serial.execute(() -> {
             if (!closed && peerIsDone && unanswered == 0) {
                 closed = true;
                 responses.onCompleted();
@@ -288,16 +286,7 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
     }
 
     private void close() {
-        locked(() -> closed = true);
+        serial.execute(() -> closed = true);
         requestMore();
-    }
-
-    private void locked(Runnable action) {
-        lock.lock();
-        try {
-            action.run();
-        } finally {
-            lock.unlock();
-        }
     }
 }

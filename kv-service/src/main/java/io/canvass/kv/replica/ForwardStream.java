@@ -1,12 +1,12 @@
 package io.canvass.kv.replica;
 
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.logging.RequestScope;
@@ -14,17 +14,25 @@ import io.canvass.proto.kv.v1.ForwardGrpc;
 import io.canvass.proto.kv.v1.WriteRequest;
 import io.canvass.proto.kv.v1.WriteResponse;
 import io.grpc.Status;
+import io.grpc.SynchronizationContext;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The writes being forwarded to one peer. A request is queued here until gRPC's stream is ready. If the stream breaks,
  * queued requests were definitely not sent and can be retried, while all others may have been applied.
+ *
+ * <p>Thread-safe without a lock. Requests share the stream with the peer port's thread, which also sends heartbeats. A virtual
+ * thread that waits for a lock can keep those behind it waiting for seconds on an overloaded node.
  */
 final class ForwardStream {
     /** A request that is queued for longer is returned to its sender, because the leader may have changed. */
     static final long MAX_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    private static final Logger LOG = LoggerFactory.getLogger(ForwardStream.class);
 
     private final String peer;
     private final PeerAccess peers;
@@ -32,18 +40,18 @@ final class ForwardStream {
     private final ForwardClient.Bounds bounds;
     private final Delays delays;
 
-    private final ImpatientLock lock = new ImpatientLock();
-    // The fields below are guarded by the lock.
+    private final Map<Long, ForwardCall> sent = new ConcurrentSkipListMap<>();
+    private final AtomicLong bytesInFlight = new AtomicLong();
+    private final AtomicLong lastId = new AtomicLong();
+
+    /** Runs a task at once, or leaves it to the thread that is running one. Each request in flight adds at most a few. */
+    private final Executor serial = new SynchronizationContext((_, bug) -> LOG.error("Forwarding a write failed", bug));
+    // Only its tasks change the fields below.
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
-    private final Map<Long, ForwardCall> sent = new LinkedHashMap<>();
-    private long bytesInFlight;
-    private long lastId;
     private boolean sweeping;
-    private Optional<Connection> current = Optional.empty();
+    private volatile Optional<Connection> current = Optional.empty();
 
     private record Waiting(ForwardCall call, long sinceNanos) {}
-
-    private record Ending(ForwardCall call, PeerReply<WriteResponse> how) {}
 
     ForwardStream(
             String peer, PeerAccess peers, ByteString clusterId, ForwardClient.Bounds bounds, Delays delays) {
@@ -55,99 +63,50 @@ final class ForwardStream {
     }
 
     ForwardCall send(ByteString command, long epoch, long deadlineNanos, String traceparent) {
-        String requestId = RequestScope.current();
-        ForwardCall call;
-        Optional<PeerReply<WriteResponse>> refused;
-        lock.lock();
-        try {
-            call = new ForwardCall(this, ++lastId, command, epoch, deadlineNanos, requestId, traceparent);
-            refused = admit(call);
-        } finally {
-            lock.unlock();
-        }
-        refused.ifPresentOrElse(call::end, this::pump);
+        ForwardCall call = new ForwardCall(this, lastId.incrementAndGet(), command, epoch, deadlineNanos, RequestScope.current(), traceparent);
+        serial.execute(() -> admit(call).ifPresentOrElse(call::end, this::pump));
         return call;
     }
 
-    /** See {@link ForwardCall#withdraw}. */
-    boolean withdraw(ForwardCall call) {
-        lock.lock();
-        try {
-            if (waiting.removeIf(item -> item.call() == call)) {
-                release(call);
-                return true;
-            }
-            if (sent.remove(call.id()) != null) {
+    /** Frees the place of a withdrawn call. */
+    void forget(ForwardCall call) {
+        serial.execute(() -> {
+            if (sent.remove(call.id()) != null || waiting.removeIf(item -> item.call() == call)) {
                 release(call);
             }
-            return false;
-        } finally {
-            lock.unlock();
-        }
+        });
     }
 
     void open() {
-        lock.lock();
-        try {
-            if (current.isEmpty()) {
-                dial();
+        serial.execute(() -> {
+            try {
+                if (current.isEmpty()) {
+                    dial();
+                }
+            } catch (IllegalArgumentException _) {
+                // The peer has just left the cluster.
             }
-        } catch (IllegalArgumentException _) {
-            // The peer has just left the cluster.
-        } finally {
-            lock.unlock();
-        }
+        });
     }
 
     void recallUnsent() {
-        List<Ending> endings = new ArrayList<>();
-        lock.lock();
-        try {
-            takeWaiting(peer + " is no longer the leader", endings);
-        } finally {
-            lock.unlock();
-        }
-        end(endings);
+        serial.execute(() -> endWaiting(0, peer + " is no longer the leader"));
     }
 
     void abandonSent() {
-        List<Ending> endings = new ArrayList<>();
-        lock.lock();
-        try {
-            takeSent(peer + " was replaced as leader and has not answered", endings);
-        } finally {
-            lock.unlock();
-        }
-        end(endings);
+        serial.execute(() -> loseSent(peer + " was replaced as leader and has not answered"));
     }
 
     int sent() {
-        lock.lock();
-        try {
-            return sent.size();
-        } finally {
-            lock.unlock();
-        }
+        return sent.size();
     }
 
     boolean isDialled() {
-        lock.lock();
-        try {
-            return current.isPresent();
-        } finally {
-            lock.unlock();
-        }
+        return current.isPresent();
     }
 
     void close() {
-        Optional<Connection> open;
-        lock.lock();
-        try {
-            open = current;
-        } finally {
-            lock.unlock();
-        }
-        open.ifPresent(Connection::cancel);
+        serial.execute(() -> current.ifPresent(Connection::cancel));
     }
 
     private Optional<PeerReply<WriteResponse>> admit(ForwardCall call) {
@@ -155,7 +114,7 @@ final class ForwardStream {
             return Optional.of(overloaded(bounds.maxInFlight() + " writes are in flight to " + peer
                     + " (kv.forward.max-in-flight); this one was not sent"));
         }
-        if (bytesInFlight > 0 && bytesInFlight + call.command().size() > bounds.maxInFlightBytes()) {
+        if (bytesInFlight.get() > 0 && bytesInFlight.get() + call.command().size() > bounds.maxInFlightBytes()) {
             return Optional.of(overloaded(bytesInFlight + " bytes of writes are in flight to " + peer
                     + " (kv.forward.max-in-flight-size); this one was not sent"));
         }
@@ -166,7 +125,7 @@ final class ForwardStream {
                 return Optional.of(new PeerReply.NotSent<>(peer + " cannot be reached: " + Failures.messageOf(e)));
             }
         }
-        bytesInFlight += call.command().size();
+        bytesInFlight.addAndGet(call.command().size());
         waiting.add(new Waiting(call, delays.nanoTime()));
         return Optional.empty();
     }
@@ -177,51 +136,32 @@ final class ForwardStream {
 
     private void dial() {
         Connection connection = new Connection();
-        // Set this first: the call may fail or become ready immediately, on this thread.
+        ForwardGrpc.newStub(peers.channelTo(peer)).write(connection);
         current = Optional.of(connection);
-        try {
-            ForwardGrpc.newStub(peers.channelTo(peer)).write(connection);
-        } catch (RuntimeException e) {
-            current = Optional.empty();
-            throw e;
-        }
     }
 
     /** Sends queued requests while gRPC's buffer has space. */
     private void pump() {
-        lock.lock();
-        try {
-            while (!waiting.isEmpty() && current.isPresent() && current.get().isReady()) {
-                ForwardCall call = waiting.remove().call();
+        while (!waiting.isEmpty() && current.isPresent() && current.get().isReady()) {
+            ForwardCall call = waiting.remove().call();
+            if (call.claim()) {
                 // Mark it as sent first: even if sending throws, the request may have gone out.
                 sent.put(call.id(), call);
                 current.get().send(request(call));
+            } else {
+                release(call);
             }
-            if (!waiting.isEmpty() && !sweeping) {
-                sweeping = true;
-                delays.after(MAX_WAIT_NANOS, this::sweep);
-            }
-        } finally {
-            lock.unlock();
+        }
+        if (!waiting.isEmpty() && !sweeping) {
+            sweeping = true;
+            delays.after(MAX_WAIT_NANOS, () -> serial.execute(this::sweep));
         }
     }
 
     /** Returns requests that were queued for too long, for example because the leader is paused or unreachable. */
     private void sweep() {
-        List<Ending> endings = new ArrayList<>();
-        lock.lock();
-        try {
-            sweeping = false;
-            long now = delays.nanoTime();
-            while (!waiting.isEmpty() && now - waiting.element().sinceNanos() >= MAX_WAIT_NANOS) {
-                ForwardCall call = waiting.remove().call();
-                release(call);
-                endings.add(new Ending(call, new PeerReply.NotSent<>(peer + " is not accepting requests")));
-            }
-        } finally {
-            lock.unlock();
-        }
-        end(endings);
+        sweeping = false;
+        endWaiting(MAX_WAIT_NANOS, peer + " is not accepting requests");
         pump();
     }
 
@@ -238,66 +178,49 @@ final class ForwardStream {
                 .build();
     }
 
-    private void answered(WriteResponse response) {
-        Optional<ForwardCall> call;
-        lock.lock();
-        try {
-            call = Optional.ofNullable(sent.remove(response.getId()));
-            call.ifPresent(this::release);
-        } finally {
-            lock.unlock();
-        }
-        call.ifPresent(it -> it.end(new PeerReply.Answered<>(response)));
-    }
-
     private void broken(Connection connection, String why) {
-        List<Ending> endings = new ArrayList<>();
-        lock.lock();
-        try {
-            if (current.isEmpty() || current.get() != connection) {
-                return;
+        serial.execute(() -> {
+            if (current.equals(Optional.of(connection))) {
+                current = Optional.empty();
+                loseSent(why);
+                endWaiting(0, why);
             }
-            current = Optional.empty();
-            takeSent(why, endings);
-            takeWaiting(why, endings);
-        } finally {
-            lock.unlock();
-        }
-        end(endings);
+        });
     }
 
-    private void takeSent(String why, List<Ending> endings) {
-        for (ForwardCall call : sent.values()) {
+    private void loseSent(String why) {
+        sent.keySet().forEach(id -> endSent(id, new PeerReply.Lost<>(why)));
+    }
+
+    private void endSent(long id, PeerReply<WriteResponse> how) {
+        ForwardCall call = sent.remove(id);
+        if (call != null) {
             release(call);
-            endings.add(new Ending(call, new PeerReply.Lost<>(why)));
+            call.end(how);
         }
-        sent.clear();
     }
 
-    private void takeWaiting(String why, List<Ending> endings) {
-        for (Waiting item : waiting) {
-            release(item.call());
-            endings.add(new Ending(item.call(), new PeerReply.NotSent<>(why)));
+    private void endWaiting(long leastAgeNanos, String why) {
+        long now = delays.nanoTime();
+        while (!waiting.isEmpty() && now - waiting.element().sinceNanos() >= leastAgeNanos) {
+            ForwardCall call = waiting.remove().call();
+            release(call);
+            call.end(new PeerReply.NotSent<>(why));
         }
-        waiting.clear();
     }
 
     private void release(ForwardCall call) {
-        bytesInFlight -= call.command().size();
+        bytesInFlight.addAndGet(-call.command().size());
     }
 
-    private static void end(List<Ending> endings) {
-        endings.forEach(ending -> ending.call().end(ending.how()));
-    }
-
-    /** One gRPC stream. Sends hold the lock, because gRPC's observers are not thread-safe. They never block. */
+    /** One gRPC stream. Sends are serial tasks, because gRPC's observers are not thread-safe. They never block. */
     private final class Connection implements ClientResponseObserver<WriteRequest, WriteResponse> {
         private @Nullable ClientCallStreamObserver<WriteRequest> requests;
 
         @Override
         public void beforeStart(ClientCallStreamObserver<WriteRequest> stream) {
             requests = stream;
-            stream.setOnReadyHandler(ForwardStream.this::pump);
+            stream.setOnReadyHandler(() -> serial.execute(ForwardStream.this::pump));
         }
 
         boolean isReady() {
@@ -322,7 +245,7 @@ final class ForwardStream {
 
         @Override
         public void onNext(WriteResponse response) {
-            answered(response);
+            endSent(response.getId(), new PeerReply.Answered<>(response));
         }
 
         @Override

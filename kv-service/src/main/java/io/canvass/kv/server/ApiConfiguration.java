@@ -9,17 +9,12 @@ import org.springframework.boot.web.servlet.ServletContextInitializer;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Creates the web server's shutdown, thread and timeout helpers. */
+/** Creates the web server's shutdown and timeout helpers. */
 @Configuration(proxyBeanMethods = false)
 class ApiConfiguration {
     @Bean
     LameDuck lameDuck(KvProperties properties) {
         return new LameDuck(properties.shutdown().lameDuck());
-    }
-
-    @Bean(initMethod = "start", destroyMethod = "close")
-    CarrierThreads carrierThreads() {
-        return new CarrierThreads();
     }
 
     @Bean(initMethod = "start", destroyMethod = "close")

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
@@ -400,6 +401,11 @@ public final class KvStore implements StateMachine<Result>, KvReader {
     public Optional<Ticket> ticket(LockSpace space, Bytes name, Bytes owner) {
         LockName lock = new LockName((byte) space.getNumber(), name.array());
         return read((source, view) -> SystemReads.ticket(source, view.options(), lock, owner.array()));
+    }
+
+    /** One object for each read that a virtual thread is making now. May be called from any thread. */
+    public Set<?> readsInProgress() {
+        return reads.inProgress();
     }
 
     /** The full read interface. */

@@ -1,5 +1,7 @@
 package io.canvass.kv.store;
 
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 
@@ -11,6 +13,11 @@ import io.canvass.kv.store.model.BusyStoreException;
  */
 final class StoreReads {
     private final Semaphore free = new Semaphore(BusyStoreException.LIMIT);
+    private final Set<Object> running = ConcurrentHashMap.newKeySet();
+
+    Set<?> inProgress() {
+        return Set.copyOf(running);
+    }
 
     /**
      * Limits only virtual threads, which serve requests. The node's own threads are exempt.
@@ -24,9 +31,12 @@ final class StoreReads {
         if (!free.tryAcquire()) {
             throw new BusyStoreException(BusyStoreException.LIMIT);
         }
+        Object token = new Object();
         try {
+            running.add(token);
             return read.get();
         } finally {
+            running.remove(token);
             free.release();
         }
     }

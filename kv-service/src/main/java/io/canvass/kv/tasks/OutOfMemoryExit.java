@@ -1,8 +1,11 @@
 package io.canvass.kv.tasks;
 
+import java.lang.management.ManagementFactory;
+
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxy;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
+import com.sun.management.HotSpotDiagnosticMXBean;
 import io.canvass.kv.logging.LogQueues;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -11,8 +14,8 @@ import org.slf4j.LoggerFactory;
  * Ends the process when it runs out of memory. The error can kill any thread or leave any structure half changed, whereas a restart
  * is safe, because acknowledged writes are on disk. Only {@code main} may install this, because the node must own the JVM.
  *
- * <p>The JVM itself exits when the heap or the metaspace is full, before a library can catch the error. It does not exit for a
- * lack of direct memory or threads, so those errors end the process when they are logged or end a thread.
+ * <p>With {@code -XX:+ExitOnOutOfMemoryError}, the JVM itself exits when the heap or the metaspace is full, before a library can
+ * catch the error. In all other cases, the error ends the process when it is logged or ends a thread.
  */
 public final class OutOfMemoryExit {
     /** The status with which the JVM exits in this case. */
@@ -26,10 +29,9 @@ public final class OutOfMemoryExit {
 
     /** Call it after logging is configured, which removes all appenders. */
     public static void install() {
-        try {
-            JvmFlags.enable("ExitOnOutOfMemoryError");
-        } catch (RuntimeException | LinkageError e) {
-            LOG.warn("This JVM may keep running with a full heap. Start it with -XX:+ExitOnOutOfMemoryError. Cause: {}", e.toString());
+        HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+        if (jvm != null && !Boolean.parseBoolean(jvm.getVMOption("ExitOnOutOfMemoryError").getValue())) {
+            LOG.info("This JVM may keep running with a full heap. In production, start it with -XX:+ExitOnOutOfMemoryError");
         }
         Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
             try {

@@ -173,8 +173,8 @@ public final class Watches {
 
     public Refusal refusal(WatchRefusedException e) {
         return switch (e.why()) {
-            case TOO_MANY -> Refusal.of(Refusal.Kind.TOO_MANY_WATCHES, e.getMessage() + " The watch was not started. Watch one"
-                            + " prefix instead of several keys, close some watches, or use another node.")
+            case TOO_MANY -> Refusal.of(Refusal.Kind.TOO_MANY_WATCHES, e.getMessage() + " The watch was not started (" + LIMIT_PROPERTY
+                            + "). Watch one prefix instead of several keys, close some watches, or use another node.")
                     .ofLimit(LIMIT_PROPERTY, hub.limits().maxStreams());
             case CLOSED -> Refusal.of(Refusal.Kind.DRAINING, e.getMessage()
                     + " The watch was not started. Send the request to another node.");

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A node that runs out of memory exits, although no JVM flag asks for that and a library catches the error. */
+/** A node that runs out of memory exits, although a library catches the error. The JVM's flag is needed only if nothing logs it. */
 @Tag("promise")
 class OutOfMemoryIT {
     private static final int OUT_OF_MEMORY = 3;
@@ -31,8 +31,8 @@ class OutOfMemoryIT {
     private Path folder;
 
     @ParameterizedTest
-    @CsvSource({"heap, Java heap space", "direct, direct buffer memory"})
-    void theProcessExits(String memory, String message) throws IOException, InterruptedException, URISyntaxException {
+    @CsvSource({"heap, swallowed, Java heap space", "heap, logged, Java heap space", "direct, logged, direct buffer memory"})
+    void theProcessExits(String memory, String error, String message) throws IOException, InterruptedException, URISyntaxException {
         Path tests = Path.of(Hog.class.getProtectionDomain().getCodeSource().getLocation().toURI());
         Path hog = Path.of(Hog.class.getName().replace('.', '/') + ".class");
         Path classes = folder.resolve("classes");
@@ -42,6 +42,8 @@ class OutOfMemoryIT {
         List<String> application = Repository.application();
         List<String> command = new ArrayList<>(List.of(Repository.java()));
         command.addAll(application.subList(0, application.indexOf("-jar")));
+        boolean logged = error.equals("logged");
+        command.add(logged ? "-Dlogged=true" : "-XX:+ExitOnOutOfMemoryError");
         // The jar comes first, so that its AOT cache still fits.
         command.addAll(List.of(
                 "-Xmx128m", "-XX:MaxDirectMemorySize=64m", "-cp", application.getLast() + File.pathSeparator + classes, Hog.class.getName(),
@@ -55,6 +57,7 @@ class OutOfMemoryIT {
             assertThat(node.waitFor(3, TimeUnit.MINUTES)).isTrue();
             assertThat(node.exitValue()).as(Files.readString(log)).isEqualTo(OUT_OF_MEMORY);
             assertThat(Files.readString(log)).containsPattern("(?s)The node has started.*Terminating due to .*" + message);
+            assertThat(Files.readString(log).contains("start it with -XX:+ExitOnOutOfMemoryError")).isEqualTo(logged);
             assertThat(folder).isDirectoryNotContaining("glob:**.hprof");
         } finally {
             node.destroyForcibly().waitFor();
@@ -71,7 +74,7 @@ class OutOfMemoryIT {
             System.out.println("The node has started");
             boolean heap = args[0].equals("heap");
             Throwable caught = CompletableFuture.runAsync(() -> fill(heap)).handle((_, failure) -> failure).join();
-            if (!heap) {
+            if (Boolean.getBoolean("logged")) {
                 // Tomcat and gRPC report errors in this way.
                 Logger.getLogger("library").log(Level.WARNING, "A request failed", caught);
             }

@@ -1,0 +1,46 @@
+package io.canvass.kv.tasks;
+
+import java.lang.management.ManagementFactory;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+import jdk.management.VirtualThreadSchedulerMXBean;
+
+/**
+ * Keeps requests running while others wait for the disk. A virtual thread that reads from RocksDB keeps its carrier thread, and
+ * there is only one carrier per processor. So the scheduler gets further carriers for as long as reads are stalled.
+ */
+public final class CarrierThreads implements AutoCloseable {
+    private static final long PAUSE_MILLIS = 100;
+    /** The JDK's documented limit. It is higher than the store's limit on concurrent reads. */
+    private static final int MOST = Integer.getInteger("jdk.virtualThreadScheduler.maxPoolSize", 256);
+
+    private final VirtualThreadSchedulerMXBean scheduler = ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
+    private final int usual = scheduler.getParallelism();
+    private final GuardedScheduler timer = new GuardedScheduler("kv-carriers");
+    private Set<?> earlierReads = Set.of();
+
+    /** @param reads returns a new set with one object for each read in progress on a virtual thread */
+    public CarrierThreads(Supplier<Set<?>> reads) {
+        var _ = timer.scheduleWithFixedDelay(() -> adjust(reads.get()), PAUSE_MILLIS, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void adjust(Set<?> reads) {
+        long stalled = reads.stream().filter(earlierReads::contains).count();
+        if (!earlierReads.isEmpty()) {
+            // Two for each, because further requests are probably waiting for the same disk.
+            scheduler.setParallelism(Math.clamp(usual + 2 * stalled, usual, Math.max(usual, MOST)));
+        }
+        earlierReads = reads;
+        if (stalled > 0) {
+            // The scheduler starts a carrier only for new work, and only if the submitting thread has none queued.
+            Thread.ofPlatform().name("kv-carriers-work").daemon(true).start(() -> Thread.startVirtualThread(() -> {}));
+        }
+    }
+
+    @Override
+    public void close() {
+        timer.shutdownNow();
+    }
+}
