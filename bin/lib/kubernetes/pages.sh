@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Finds the command blocks of the manual by page, heading and number, and runs them.
 
-readonly GUIDE=docs/operate/helm.md RUNBOOK=docs/runbooks/containers.md
+readonly GUIDE=docs/operate/helm.md CHANGES=docs/operate/helm-changes.md RUNBOOK=docs/runbooks/containers.md
 # This block needs the Prometheus operator.
 readonly NOT_RUN="$GUIDE: Monitoring: 1"
 readonly SHORT_PAUSES="--set minReadySeconds=1 --set probes.startup.periodSeconds=1 --set probes.startup.failureThreshold=600"
@@ -34,9 +34,10 @@ adapt() {
 
 # guide HEADING [NUMBER]: every command must succeed.
 guide() {
-    local script
-    script=$(block "$GUIDE" "$@" | adapt) || return
-    printf '%s\n' "--- $GUIDE: $*" "$script" ---
+    local script page=$GUIDE
+    grep -qxE "#+ $1" "$ROOT/$page" || page=$CHANGES
+    script=$(block "$page" "$@" | adapt) || return
+    printf '%s\n' "--- $page: $*" "$script" ---
     timeout 1200 bash -e -o pipefail -c "$script"
 }
 
@@ -58,7 +59,7 @@ runbook() {
 require_every_block_was_run() {
     local missed
     echo "$NOT_RUN" >>"$WORK/blocks"
-    missed=$({ command_lines "$GUIDE" && command_lines "$RUNBOOK"; } | awk -F '\t' '$2 ~ /kubectl|helm|_maintenance/ { print $1 }' |
-        sort -u | grep -vxFf "$WORK/blocks") || true
+    missed=$({ command_lines "$GUIDE" && command_lines "$CHANGES" && command_lines "$RUNBOOK"; } |
+        awk -F '\t' '$2 ~ /kubectl|helm|_maintenance/ { print $1 }' | sort -u | grep -vxFf "$WORK/blocks") || true
     [ -z "$missed" ] || fail "no scenario runs these blocks: $missed"
 }
