@@ -466,6 +466,7 @@ paths:
       tags: [operations]
       summary: Apply one step of a migration from etcd
       description: For `kvctl migrate-etcd`. The body is a `MigrationStep` of `migration.proto`. Safe to repeat.
+        The step `keys` only reads. Its body is a key that is too long for a URL, and it returns the `MigrationPage` after that key.
       operationId: applyMigrationStep
       parameters:
         - {name: step, in: path, required: true, description: The kind of the step in the body, schema: {type: string}}

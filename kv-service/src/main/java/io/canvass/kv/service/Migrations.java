@@ -1,6 +1,8 @@
 package io.canvass.kv.service;
 
 import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.disk.FreeSpace;
+import io.canvass.kv.replica.Replication;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.model.Commands;
 import io.canvass.proto.kv.v1.Command;
@@ -8,6 +10,7 @@ import io.canvass.proto.kv.v1.MigrationPage;
 import io.canvass.proto.kv.v1.MigrationStep;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.raft.core.Bytes;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.stereotype.Component;
 
 /** Serves {@code kvctl migrate-etcd}. Every method needs the admin right, and may throw a {@link Refusal}. Thread-safe. */
@@ -16,13 +19,19 @@ public final class Migrations {
     private final Writes writes;
     private final ReadBarrier reads;
     private final GuardedQueries queries;
+    private final Replication replication;
+    private final ObjectProvider<FreeSpace> space;
     private final int maxValueBytes;
     private final int maxStepBytes;
 
-    Migrations(Writes writes, ReadBarrier reads, GuardedQueries queries, KvProperties settings) {
+    Migrations(
+            Writes writes, ReadBarrier reads, GuardedQueries queries, Replication replication, ObjectProvider<FreeSpace> space,
+            KvProperties settings) {
         this.writes = writes;
         this.reads = reads;
         this.queries = queries;
+        this.replication = replication;
+        this.space = space;
         maxValueBytes = settings.value().maxBytes();
         maxStepBytes = new CommandLimits(settings).maxStepBytes();
     }
@@ -35,7 +44,13 @@ public final class Migrations {
     /** A linearizable form of {@link KvQueries#migration}, with this node's limits. */
     public MigrationPage read(KvQueries.Migrated what, Bytes after) {
         reads.awaitFreshness(Consistency.LINEARIZABLE);
-        return queries.migration(what, after).toBuilder()
+        MigrationPage.Builder page = queries.migration(what, after).toBuilder();
+        MigrationPage.Target.Builder target = page.getTargetBuilder().setSupported(replication.supports(Commands.ETCD_VERSION));
+        space.stream().flatMap(free -> free.disks().stream())
+                .mapToLong(disk -> Math.max(0, disk.freeBytes() - disk.reserveBytes()))
+                .min()
+                .ifPresent(target::setFreeBytes);
+        return page
                 .setMaxKeyBytes(CommandLimits.MAX_KEY_BYTES)
                 .setMaxValueBytes(maxValueBytes)
                 .setMaxStepBytes(maxStepBytes)

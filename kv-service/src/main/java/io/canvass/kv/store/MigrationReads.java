@@ -24,6 +24,10 @@ final class MigrationReads {
 
     static MigrationPage page(Database database, ReadView view, KvQueries.Migrated what, Bytes after) {
         MigrationPage.Builder page = MigrationPage.newBuilder().setState(state(database, view.options()));
+        page.getTargetBuilder()
+                .setRevision(view.state().revision())
+                .setKeys(view.state().keyCount())
+                .setLeases(database.systemState(view.options()).map(system -> system.leases).orElse(0L));
         switch (view.state().migrating() ? what : KvQueries.Migrated.NOTHING) {
             case NOTHING -> {}
             case KEYS -> keys(database, view, after, page);

@@ -70,6 +70,12 @@ final class MigrationRequests implements Endpoints {
     private void apply(HttpServletRequest request, HttpServletResponse response) throws IOException {
         QueryParameters.parse(request.getQueryString(), List.of());
         RequestHeaders.requirePlainBody(request);
+        if (RawPath.of(request).equals(PATH + "/keys")) {
+            // A read, whose position is too long for a URL.
+            byte[] after = RequestBody.bounded(request, migrations.maxStepBytes()).readAllBytes();
+            send(request, response, migrations.read(Migrated.KEYS, Bytes.wrap(after)));
+            return;
+        }
         RequestHeaders.requireContentType(request, MediaType.APPLICATION_PROTOBUF);
         MigrationStep step;
         try {

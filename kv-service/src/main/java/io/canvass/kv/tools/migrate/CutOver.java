@@ -23,8 +23,8 @@ import io.canvass.proto.kv.v1.MigratedLease;
 import io.canvass.proto.kv.v1.MigrationStep;
 
 /**
- * Ends a migration, if the copy equals etcd and nobody has written meanwhile. Leases keep expiring in etcd, so their
- * deletions are followed instead of counting as writes. Use an instance once.
+ * Ends a migration, if the copy equals etcd and nobody has written or renewed meanwhile. Leases keep expiring in etcd, so
+ * their deletions are followed instead of counting as writes. Use an instance once.
  */
 final class CutOver {
     private static final int MAX_ROUNDS = 5;
@@ -33,6 +33,7 @@ final class CutOver {
     private final MigrationTarget target;
     private final EtcdFollower follower;
     private final MigrationText text;
+    private final LeaseHolders holders;
     /** The TTL of each of etcd's leases, in milliseconds. */
     private final Map<Long, Long> ttls = new HashMap<>();
     /** One key of each lease that etcd does not list. Such a lease has just ended, unless etcd is damaged. */
@@ -45,18 +46,25 @@ final class CutOver {
         this.target = target;
         this.follower = follower;
         this.text = text;
+        holders = new LeaseHolders(source, text);
     }
 
-    /** @param quiet the least time for which etcd must not be written */
-    void run(Duration quiet) {
+    /**
+     * @param quiet the least time for which etcd must not be written
+     * @param leaseWait the longest further time for which leases are observed
+     */
+    void run(Duration quiet, Duration leaseWait) {
         follower.catchUp();
         long startNanos = System.nanoTime();
         List<Long> listed = source.leaseIds();
-        source.grantedTtls(listed).forEach((id, seconds) ->
-                ttls.put(id, Math.min(TimeUnit.SECONDS.toMillis(seconds), ApplyLimits.MAX_TTL_MILLIS)));
+        holders.observe(listed).forEach(lease ->
+                ttls.put(lease.id(), Math.min(TimeUnit.SECONDS.toMillis(lease.grantedSeconds()), ApplyLimits.MAX_TTL_MILLIS)));
         compareKeys(target.state().getRevision());
         copyLeases();
         Retries.sleep(quiet.minusNanos(System.nanoTime() - startNanos));
+        // A writer is reported before the long wait.
+        catchUp(listed);
+        holders.requireNone(leaseWait);
 
         MigrationStep.Finish finish = catchUp(listed);
         // Leases that keep expiring must not keep the migration from finishing.
@@ -99,7 +107,9 @@ final class CutOver {
                             : key.getKey());
                 }
                 last = key.getKey();
-                if (key.getLease() != 0 && !ttls.containsKey(key.getLease())) {
+                if (ttls.containsKey(key.getLease())) {
+                    holders.attached(key.getLease(), last);
+                } else if (key.getLease() != 0) {
                     unlisted.putIfAbsent(key.getLease(), last);
                 }
             }
@@ -134,15 +144,13 @@ final class CutOver {
     }
 
     private boolean hasEnded(long lease) {
-        return !ttls.containsKey(lease) || source.grantedTtls(List.of(lease)).isEmpty();
+        return !ttls.containsKey(lease) || source.leaseTimes(List.of(lease)).isEmpty();
     }
 
     private void requireNoOrphans() {
         unlisted.forEach((lease, key) -> {
             if (!expired.contains(lease)) {
-                throw new ToolException(ExitStatus.REFUSED, "In etcd, the key " + MigrationText.of(key) + " has the lease "
-                        + Long.toHexString(lease) + ", which does not exist. Put the key again or delete it, and run this"
-                        + " command again.");
+                throw new ToolException(ExitStatus.REFUSED, MigrationText.orphan(key, lease) + " Then run this command again.");
             }
         });
     }

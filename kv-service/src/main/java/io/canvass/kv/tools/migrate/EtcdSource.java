@@ -1,11 +1,10 @@
 package io.canvass.kv.tools.migrate;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.tools.cli.ExitStatus;
@@ -37,6 +36,8 @@ final class EtcdSource {
     private static final int MAX_PAGE_KEYS = 5000;
     private static final long PAGE_BYTES = 4 << 20;
     private static final int LEASES_AT_ONCE = 100;
+    /** etcd rounds a remaining TTL down to seconds, and its clock may drift from ours. */
+    private static final long TTL_ERROR_MILLIS = 1250;
 
     private final EtcdConnection connection;
     private long clusterId;
@@ -137,26 +138,41 @@ final class EtcdSource {
         });
     }
 
-    /** The granted TTL, in seconds, of each of these leases that still exists. */
-    Map<Long, Long> grantedTtls(List<Long> ids) {
-        Map<Long, Long> ttls = new HashMap<>();
+    /**
+     * One observation of a lease. Unless it is renewed, it ends between the two times, which are on this process's monotonic clock.
+     *
+     * @param term etcd's Raft term
+     */
+    record LeaseTime(long id, long grantedSeconds, long remainingSeconds, long endsAfterMillis, long endsByMillis, long term) {}
+
+    /** Observes those of the leases that still exist. */
+    List<LeaseTime> leaseTimes(List<Long> ids) {
+        List<LeaseTime> times = new ArrayList<>();
         for (int from = 0; from < ids.size(); from += LEASES_AT_ONCE) {
             List<Long> some = ids.subList(from, Math.min(ids.size(), from + LEASES_AT_ONCE));
-            for (LeaseTimeToLiveResponse lease : connection.call(channel -> timesToLive(channel, some))) {
-                if (lease.getGrantedTTL() > 0) {
-                    ttls.put(lease.getID(), lease.getGrantedTTL());
-                }
-            }
+            times.addAll(connection.call(channel -> leaseTimes(channel, some)));
         }
-        return ttls;
+        return times;
     }
 
-    private List<LeaseTimeToLiveResponse> timesToLive(Channel channel, List<Long> ids) {
+    private List<LeaseTime> leaseTimes(Channel channel, List<Long> ids) {
         revision(channel);
         LeaseGrpc.LeaseFutureStub leases = LeaseGrpc.newFutureStub(channel).withDeadline(connection.deadline());
         List<Future<LeaseTimeToLiveResponse>> calls = new ArrayList<>();
+        long askedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
         ids.forEach(id -> calls.add(leases.leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder().setID(id).build())));
-        return calls.stream().map(EtcdSource::result).toList();
+        List<LeaseTimeToLiveResponse> found = calls.stream().map(EtcdSource::result).filter(lease -> lease.getGrantedTTL() > 0).toList();
+        long latestMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime()) + TTL_ERROR_MILLIS;
+        return found.stream()
+                .map(lease -> new LeaseTime(lease.getID(), lease.getGrantedTTL(), lease.getTTL(), askedMillis + 1000 * lease.getTTL(),
+                        latestMillis + 1000 * lease.getTTL(), lease.getHeader().getRaftTerm()))
+                .toList();
+    }
+
+    /** Whether the key outlives its lease. The lease is read first, because it may just be ending. */
+    boolean isOrphan(KeyValue key) {
+        return leaseTimes(List.of(key.getLease())).isEmpty()
+                && connection.call(channel -> range(channel, RangeRequest.newBuilder().setKey(key.getKey()))).getKvsList().contains(key);
     }
 
     private static <T> T result(Future<T> call) {

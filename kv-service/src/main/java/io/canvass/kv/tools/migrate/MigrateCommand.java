@@ -66,11 +66,15 @@ public final class MigrateCommand {
     int copy(
             @Mixin EtcdOptions etcd,
             @Mixin TargetOptions cluster,
-            @Option(names = "--follow", description = "Keep following etcd, through outages too, until 'finish' takes over.") boolean follow) {
+            @Option(names = "--follow", description = "Keep following etcd, through outages too, until 'finish' takes over.") boolean follow,
+            @Option(names = "--dry-run", description = "Change nothing, and list every obstacle. Exit status 1 if there is one.") boolean dryRun) {
         MigrationText text = text();
         try (EtcdConnection connection = etcd.connection(cluster.timeout(), text::report);
                 MigrationTarget target = cluster.target(text)) {
             EtcdSource source = new EtcdSource(connection);
+            if (dryRun) {
+                return new DryRun(source, target, text, this::print).run();
+            }
             EtcdCopy copy = new EtcdCopy(source, target, text);
             EtcdFollower follower = new EtcdFollower(source, target, text, copy::caughtUp);
             try {
@@ -110,7 +114,15 @@ public final class MigrateCommand {
                             converter = TimeSpan.class,
                             description = "Watch etcd for at least this long, and refuse if it is written. Expiring leases are"
                                     + " allowed. Default: ${DEFAULT-VALUE}.")
-                    Duration quiet) {
+                    Duration quiet,
+            @Option(
+                            names = "--lease-wait",
+                            paramLabel = "DURATION",
+                            defaultValue = "1m",
+                            converter = TimeSpan.class,
+                            description = "Then wait up to this long until each lease has less than half of its TTL left, and refuse"
+                                    + " if one is renewed. Leases that would need longer are named. Default: ${DEFAULT-VALUE}.")
+                    Duration leaseWait) {
         MigrationText text = text();
         try (EtcdConnection connection = etcd.connection(cluster.timeout(), text::report);
                 MigrationTarget target = cluster.target(text)) {
@@ -120,7 +132,7 @@ public final class MigrateCommand {
                     EtcdCopy copy = new EtcdCopy(source, target, text);
                     EtcdFollower follower = new EtcdFollower(source, target, text, copy::caughtUp);
                     copy.claim();
-                    copy.completeAnd(() -> new CutOver(source, target, follower, text).run(quiet));
+                    copy.completeAnd(() -> new CutOver(source, target, follower, text).run(quiet, leaseWait));
                     warnOfLaterChanges(target.state(), source.revision());
                 }
             } catch (MigrationTarget.TakenOver _) {

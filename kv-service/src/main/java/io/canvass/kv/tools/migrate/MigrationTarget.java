@@ -31,6 +31,7 @@ import io.canvass.proto.kv.v1.MigrationStep;
 final class MigrationTarget implements AutoCloseable {
     private static final String PATH = "/v1/migration";
     private static final String PROTOBUF = "application/x-protobuf";
+    private static final int MAX_KEY_BYTES_IN_URL = 1024;
     private static final int STEP_ITEMS = 5000;
     private static final int STEP_BYTES = 1 << 20;
     /** More than the fields of a step, apart from its items. */
@@ -70,9 +71,20 @@ final class MigrationTarget implements AutoCloseable {
         return read("").getState();
     }
 
+    /** The cluster as of the newest read. */
+    MigrationPage.Target cluster() {
+        if (!limits.hasTarget()) {
+            throw new ToolException(ExitStatus.REFUSED, "The node is too old for a dry run. Upgrade the cluster first.");
+        }
+        return limits.getTarget();
+    }
+
     /** The next keys; empty after the last one. */
     List<MigratedKey> keysAfter(ByteString key) {
-        return read("?list=keys" + after(key.toByteArray())).getKeyList();
+        MigrationPage page = key.size() <= MAX_KEY_BYTES_IN_URL
+                ? read("?list=keys" + after(key.toByteArray()))
+                : read("/keys", request -> request.POST(HttpRequest.BodyPublishers.ofByteArray(key.toByteArray())));
+        return page.getKeyList();
     }
 
     /** The next leases; empty after the last one. */
@@ -85,7 +97,11 @@ final class MigrationTarget implements AutoCloseable {
     }
 
     private MigrationPage read(String query) {
-        MigrationPage page = call(PATH + query, HttpRequest.Builder::GET, MigrationPage.parser(), ExitStatus.UNAVAILABLE);
+        return read(query, HttpRequest.Builder::GET);
+    }
+
+    private MigrationPage read(String suffix, UnaryOperator<HttpRequest.Builder> method) {
+        MigrationPage page = call(PATH + suffix, method, MigrationPage.parser(), ExitStatus.UNAVAILABLE);
         limits = page.toBuilder().clearKey().clearLease().build();
         state = page.getState();
         if (sequence > 0 && state.getSession() != session) {
@@ -136,17 +152,26 @@ final class MigrationTarget implements AutoCloseable {
 
     /** Returns the key if the cluster can store it. */
     MigratedKey requireFits(MigratedKey key) {
-        String again = " it in etcd, run 'kvctl migrate-etcd abandon', and start again.";
-        if (key.getKey().size() > limits.getMaxKeyBytes()) {
-            throw new ToolException(ExitStatus.REFUSED, "The key " + MigrationText.of(key.getKey()) + " has " + key.getKey().size()
-                    + " bytes, but Canvass allows " + limits.getMaxKeyBytes() + ". Delete" + again);
-        }
-        if (key.getValue().size() > limits.getMaxValueBytes()) {
-            throw new ToolException(ExitStatus.REFUSED, "The value of " + MigrationText.of(key.getKey()) + " has "
-                    + key.getValue().size() + " bytes, but the cluster allows " + limits.getMaxValueBytes()
-                    + ". Raise kv.value.max-size on every node, and run this command again. Or shrink or delete" + again);
+        List<String> misfits = misfits(key);
+        if (!misfits.isEmpty()) {
+            throw new ToolException(ExitStatus.REFUSED, misfits.getFirst() + " After a change in etcd, run 'kvctl migrate-etcd"
+                    + " abandon', and start again. 'kvctl migrate-etcd copy --dry-run' lists all such keys.");
         }
         return key;
+    }
+
+    /** Each reason why the cluster cannot store the key. */
+    List<String> misfits(MigratedKey key) {
+        List<String> reasons = new ArrayList<>();
+        if (key.getKey().size() > limits.getMaxKeyBytes()) {
+            reasons.add("The key " + MigrationText.of(key.getKey()) + " has " + key.getKey().size() + " bytes, but the cluster allows "
+                    + limits.getMaxKeyBytes() + ". Delete it in etcd.");
+        }
+        if (key.getValue().size() > limits.getMaxValueBytes()) {
+            reasons.add("The value of " + MigrationText.of(key.getKey()) + " has " + key.getValue().size() + " bytes, but the cluster"
+                    + " allows " + limits.getMaxValueBytes() + ". Raise kv.value.max-size on every node, or shrink it in etcd.");
+        }
+        return reasons;
     }
 
     /** @param lost the exit status if the request may have arrived but got no response */

@@ -33,6 +33,11 @@ final class MigrationText {
         }
     }
 
+    static String orphan(ByteString key, long lease) {
+        return "In etcd, the key " + of(key) + " has the lease " + Long.toHexString(lease) + ", which does not exist. Put the key again"
+                + " or delete it.";
+    }
+
     /** Quotes a key, with escapes for all bytes but printable ASCII. */
     static String of(ByteString key) {
         return "'" + TextFormat.escapeBytes(key.substring(0, Math.min(key.size(), MAX_SHOWN_BYTES)))

@@ -26,11 +26,14 @@ import io.canvass.kv.etcd.RealEtcd;
 import io.canvass.kv.replica.ReplicationException;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.MigrationSteps;
+import io.canvass.kv.store.model.Commands;
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.RangeQuery;
 import io.canvass.kv.tools.Kvctl;
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.proto.etcd.KeyValue;
+import io.canvass.proto.etcd.MaintenanceGrpc;
+import io.canvass.proto.etcd.SnapshotRequest;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.LeaseInfo;
 import io.canvass.proto.kv.v1.MigrationState;
@@ -270,6 +273,51 @@ class MigrateCommandTest extends ApiTest {
     }
 
     @Test
+    void refusesToFinishWhileAHolderOnlyRenewsItsLease() throws Exception {
+        source.put("idle", "1", source.grant(0, 3600));
+        source.put("lock/holder", "", source.grant(0x2a, 100));
+        Wire gateway = new Wire(etcd.port());
+        CompletableFuture<Integer> finishing = CompletableFuture.supplyAsync(this::finish, Thread.ofVirtual()::start);
+        await().atMost(LIMIT.multipliedBy(2)).until(() -> {
+            assertThat(gateway.json("/v3/lease/keepalive", "{\"ID\":42}").status()).isEqualTo(200);
+            return finishing.isDone();
+        });
+
+        assertExit(finishing.get(), ExitStatus.REFUSED, "etcd is still in use", "lease 2a, TTL 100 s, first key 'lock/holder'");
+        assertThat(err.toString()).doesNotContain("'idle'");
+        assertProblem(http.get("/v1/kv/idle"), 409, "migrating");
+    }
+
+    @Test
+    void waitsForAStoppedHolderAndNamesTheLeasesThatItCannotJudge() {
+        source.put("long", "1", source.grant(0, 3600));
+        source.put("short", "1", source.grant(0, 8));
+
+        assertExit(finish(), ExitStatus.DONE, "--lease-wait", "TTL 3600 s, first key 'long'");
+        assertThat(err.toString()).doesNotContain("'short'");
+    }
+
+    @Test
+    void aDryRunListsEveryObstacleAndChangesNothing() {
+        store.speak(Commands.ETCD_USERS_VERSION);
+        source.fill("k/", 100, 10);
+        source.put("leased", "1", source.grant(0, 600));
+        assertExit(kvctl("copy", "--dry-run", "--etcd=" + etcd.url()), ExitStatus.DONE, "Checked 101 keys", "1 leases. Obstacles: 0.");
+
+        List.of("a", "z".repeat(32769)).forEach(key -> source.put(key, "v".repeat(65537), 0));
+        http.put("/v1/kv/used", "1");
+        store.apply(Commands.parse(Commands.raiseRevision(1_000_000)));
+        store.speak(Commands.ETCD_VERSION - 1);
+        int commands = store.commands().size();
+        long revision = source.revision();
+
+        assertExit(kvctl("copy", "--dry-run", "--etcd=" + etcd.url()), ExitStatus.REFUSED, "must be empty, but has 1 keys",
+                "is not below etcd's", "The value of 'a'", "The value of 'zzz", "zzz...' has 32769 bytes", "Not all members", "Obstacles: 6.");
+        assertThat(store.commands()).hasSize(commands);
+        assertThat(source.revision()).isEqualTo(revision);
+    }
+
+    @Test
     void refusesToFinishACopyThatDiffers() {
         source.put("b", "1", 0);
         long revision = source.revision();
@@ -300,7 +348,8 @@ class MigrateCommandTest extends ApiTest {
             source.fill("k/", 150, 10);
             long copied = source.revision();
             assertExit(run("copy", "--url=" + node.httpUrl(), "--etcd=" + etcd.url()), ExitStatus.DONE);
-            assertThat(List.<ThrowingCallable>of(target::revision, target::ttls, () -> target.put("a", "1", 0), () -> target.grant(0, 9)))
+            assertThat(List.<ThrowingCallable>of(target::revision, target::ttls, () -> target.put("a", "1", 0), () -> target.grant(0, 9),
+                            () -> MaintenanceGrpc.newBlockingStub(node.channel()).snapshot(SnapshotRequest.getDefaultInstance()).next()))
                     .allSatisfy(call -> assertThatThrownBy(call).hasMessageContaining("FAILED_PRECONDITION: canvass: A migration"));
             Random random = new Random(2);
             List<Long> held = new ArrayList<>();
@@ -358,6 +407,7 @@ class MigrateCommandTest extends ApiTest {
             assertExit(kvctl("copy", url, ca, cert, key, "--etcd-user=root", wrong), ExitStatus.REFUSED, "authentication failed");
             assertThat(store.commands()).isEmpty();
             assertExit(kvctl("copy", url, ca, cert, key, "--etcd-user=root", right), ExitStatus.DONE);
+            assertExit(kvctl("copy", "--dry-run", "--etcd=" + etcd.url()), ExitStatus.REFUSED, "which this etcd cannot continue");
             assertExit(finish(), ExitStatus.REFUSED, "is from the etcd cluster");
             assertExit(kvctl("finish", url, ca, cert, key, "--etcd-user=root", right, AT_ONCE), ExitStatus.DONE);
             assertThat(http.get("/v1/kv/secret").text()).isEqualTo("1");
