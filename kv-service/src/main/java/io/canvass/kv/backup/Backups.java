@@ -22,17 +22,21 @@ import io.canvass.kv.store.model.StoreState;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.runtime.RateBound;
 import io.canvass.raft.runtime.StateCopy;
+import org.springframework.util.FileSystemUtils;
 
 /**
  * Creates and verifies backup snapshots, at most one of each at a time. Calls block on disk and CPU work, so do not
  * make them on a shared thread. Thread-safe.
  */
 public final class Backups {
+    private static final long STOP_CHECK_MILLIS = 100;
+
     private final Source source;
     private final Supplier<UUID> clusterId;
     private final String nodeId;
     private final Limits limits;
     private final SnapshotCheck check;
+    private final Path sorting;
     private final Clock clock;
     private final Semaphore making = new Semaphore(1);
     private final Semaphore checking = new Semaphore(1);
@@ -53,7 +57,7 @@ public final class Backups {
 
     /**
      * @param clusterId called for each snapshot
-     * @param scratch a dedicated directory inside the data directory, which is emptied
+     * @param scratch a dedicated directory inside the data directory, which is emptied, as is {@code sorting} beside it
      * @param clock supplies the creation time of snapshots
      * @throws IOException if the directory cannot be emptied
      */
@@ -66,7 +70,9 @@ public final class Backups {
         this.limits = limits;
         this.clock = clock;
         this.check = new SnapshotCheck(scratch);
+        this.sorting = scratch.resolveSibling("sorting");
         check.clear();
+        FileSystemUtils.deleteRecursively(sorting);
     }
 
     /**
@@ -120,6 +126,34 @@ public final class Backups {
         BackupWriter writer = new BackupWriter(header, copy.directory(), turn::await);
         writer.write(new DigestOutputStream(OutputStream.nullOutputStream(), digest), () -> {});
         return new Backup(header, Bytes.wrap(digest.digest()), writer, copy);
+    }
+
+    /**
+     * Copies the state, and writes it as an {@link EtcdSnapshot}. It waits for a backup in progress, which has a time limit.
+     *
+     * @param unwanted polled often; true ends the work with a {@link CancellationException}, as the node's shutdown does
+     * @throws IOException if copying or the sink fails, or the time limit passes
+     */
+    public void writeForEtcd(BooleanSupplier unwanted, EtcdSnapshot.Sink sink) throws IOException, InterruptedException {
+        BooleanSupplier stopped = () -> closed || unwanted.getAsBoolean();
+        do {
+            cancelIf(stopped);
+        } while (!making.tryAcquire(STOP_CHECK_MILLIS, TimeUnit.MILLISECONDS));
+        Turn turn = new Turn();
+        try (StateCopy copy = source.copy(stopped)) {
+            EtcdSnapshot.write(copy.directory(), sorting, bytes -> {
+                cancelIf(stopped);
+                turn.await(bytes);
+            }, sink);
+        } finally {
+            making.release();
+        }
+    }
+
+    private static void cancelIf(BooleanSupplier stopped) {
+        if (stopped.getAsBoolean()) {
+            throw new CancellationException();
+        }
     }
 
     /** The node cancelled the backup, because of the time limit or a shutdown. */
@@ -187,7 +221,7 @@ public final class Backups {
             long wait = rate.waitNanos(now, bytes);
             if (now + wait - startNanos > limits.maxDuration().toNanos()) {
                 throw new BrokenOffException("The snapshot took longer than " + limits.maxDuration().toSeconds()
-                        + " s and was aborted");
+                        + " s and was aborted (kv.backup.max-duration)");
             }
             TimeUnit.NANOSECONDS.sleep(wait);
             if (closed) {

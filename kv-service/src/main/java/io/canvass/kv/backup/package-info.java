@@ -7,6 +7,7 @@
  *   <li>{@link io.canvass.kv.backup.SnapshotCheck} verifies one.
  *   <li>{@link io.canvass.kv.backup.Restore} starts a new cluster from one.
  *   <li>{@link io.canvass.kv.backup.SoleSurvivor} recovers a cluster that has lost its majority.
+ *   <li>{@link io.canvass.kv.backup.EtcdSnapshot} writes a file that etcd restores.
  * </ul>
  */
 @NullMarked

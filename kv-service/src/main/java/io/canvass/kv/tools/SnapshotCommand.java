@@ -27,9 +27,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "snapshot",
         mixinStandardHelpOptions = true,
-        description = "Save and verify snapshots.",
+        description = "Save, verify and convert snapshots.",
         synopsisSubcommandLabel = "COMMAND",
-        subcommands = {SnapshotCommand.Save.class, SnapshotCommand.Verify.class})
+        subcommands = {SnapshotCommand.Save.class, SnapshotCommand.Verify.class, ToEtcdCommand.class})
 final class SnapshotCommand {
     private SnapshotCommand() {}
 

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
+import io.canvass.kv.e2e.harness.Shell;
 import io.canvass.proto.etcd.KVGrpc;
 import io.canvass.proto.etcd.MaintenanceGrpc;
 import io.canvass.proto.etcd.RangeRequest;
@@ -46,7 +47,7 @@ public final class RealEtcd implements AutoCloseable {
     private final Thread lastResort = new Thread(this::discard);
     private volatile Process process;
 
-    private RealEtcd(Path program, List<String> flags) throws IOException {
+    private RealEtcd(Path program, List<String> flags, Optional<Path> snapshot) throws IOException {
         boolean inMemory = Files.isWritable(RAM_DISK) && Files.getFileStore(RAM_DISK).getUsableSpace() > NEEDED_BYTES;
         folder = inMemory ? Files.createTempDirectory(RAM_DISK, "canvass-etcd") : Files.createTempDirectory("canvass-etcd");
         String peer = "http://127.0.0.1:" + Ports.next();
@@ -56,6 +57,8 @@ public final class RealEtcd implements AutoCloseable {
                 "--initial-cluster=real=" + peer, "--logger=zap", "--log-outputs=stderr", "--log-level=error"));
         // A further URL must not replace the one that this class uses.
         flags.forEach(flag -> command.add(flag.startsWith("--listen-client-urls=") ? flag + "," + url() : flag));
+        snapshot.ifPresent(file -> snapshot("restore", file.toString(), "--name=real", "--data-dir=" + folder.resolve("data"),
+                "--initial-advertise-peer-urls=" + peer, "--initial-cluster=real=" + peer));
         process = launch();
         channel = Grpc.newChannelBuilderForAddress("127.0.0.1", port, InsecureChannelCredentials.create())
                 .maxInboundMessageSize(Integer.MAX_VALUE)
@@ -69,9 +72,28 @@ public final class RealEtcd implements AutoCloseable {
      * @param flags extra flags, such as {@code --max-txn-ops=1000}
      */
     public static RealEtcd start(String... flags) {
+        return start(List.of(flags), Optional.empty());
+    }
+
+    /** Starts an etcd from a snapshot, and waits until it answers. */
+    public static RealEtcd restore(Path snapshot) {
+        return start(List.of("--heartbeat-interval=10", "--election-timeout=100"), Optional.of(snapshot));
+    }
+
+    /** Runs an offline {@code snapshot} command, which must succeed, and returns its output. Before etcd 3.5, etcdctl has these. */
+    public static String snapshot(String... arguments) {
+        Path etcdutl = program("etcd").resolveSibling("etcdutl");
+        List<String> words = new ArrayList<>(List.of((Files.exists(etcdutl) ? etcdutl : program("etcdctl")).toString(), "snapshot"));
+        words.addAll(List.of(arguments));
+        Shell.Result result = Shell.run(Path.of(System.getProperty("java.io.tmpdir")), START_LIMIT, words);
+        assertThat(result.exitValue()).as("%s", result).isZero();
+        return result.out();
+    }
+
+    private static RealEtcd start(List<String> flags, Optional<Path> snapshot) {
         RealEtcd etcd;
         try {
-            etcd = new RealEtcd(program("etcd"), List.of(flags));
+            etcd = new RealEtcd(program("etcd"), flags, snapshot);
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot start etcd", e);
         }

@@ -69,7 +69,7 @@ class DescriptorsIT {
         // Only jetcd declares this method. etcd does not have it.
         ofOurTypes.remove("etcdserverpb.Watch.Progress");
         assertThat(onlyIn(ofOurTypes, ours)).allSatisfy(definition -> assertThat(definition)
-                .matches("(Auth\\.(AuthEnable|AuthDisable|User|Role)|Cluster\\.Member(Add|Remove|Update|Promote)|Maintenance\\.(Hash|Snapshot)).*"));
+                .matches("(Auth\\.(AuthEnable|AuthDisable|User|Role)|Cluster\\.Member(Add|Remove|Update|Promote)|Maintenance\\.Hash).*"));
     }
 
     private static List<String> onlyIn(Map<String, String> these, Map<String, String> others) {

@@ -220,12 +220,12 @@ class JetcdIT {
         assertThat(status.getLeader()).isEqualTo(member.getId()).isEqualTo(status.getHeader().getMemberId());
         assertThat(client.getMaintenanceClient().listAlarms().get().getAlarms()).isEmpty();
         client.getMaintenanceClient().defragmentMember(url).get();
+        assertThat(client.getMaintenanceClient().snapshot(OutputStream.nullOutputStream()).get() % 4096).as("the digest").isEqualTo(32);
         client.getMaintenanceClient().moveLeader(member.getId()).get();
     }
 
     @Test
     void callsThatAreLeftOutNameTheCommandToUse() {
-        assertThatThrownBy(client.getMaintenanceClient().snapshot(OutputStream.nullOutputStream())::get).hasMessageContaining("kvctl snapshot");
         assertThatThrownBy(client.getClusterClient().removeMember(1)::get).hasMessageContaining("kvctl member");
     }
 

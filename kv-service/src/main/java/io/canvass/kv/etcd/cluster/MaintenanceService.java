@@ -26,6 +26,8 @@ import io.canvass.proto.etcd.DefragmentResponse;
 import io.canvass.proto.etcd.MaintenanceGrpc;
 import io.canvass.proto.etcd.MoveLeaderRequest;
 import io.canvass.proto.etcd.MoveLeaderResponse;
+import io.canvass.proto.etcd.SnapshotRequest;
+import io.canvass.proto.etcd.SnapshotResponse;
 import io.canvass.proto.etcd.StatusRequest;
 import io.canvass.proto.etcd.StatusResponse;
 import io.canvass.proto.kv.v1.AdminReply;
@@ -36,7 +38,7 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import org.springframework.stereotype.Component;
 
-/** etcd's status, alarms, defragmentation and leadership transfer. */
+/** etcd's status, alarms, snapshots, defragmentation and leadership transfer. */
 @Component
 final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     private static final List<RequiredPermission> ADMIN = List.of(RequiredPermission.of(Right.ADMIN));
@@ -48,9 +50,11 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     private final NodeReports reports;
     private final ClusterOperations cluster;
     private final Admission admission;
+    private final SnapshotStreams snapshots;
 
     MaintenanceService(
-            Calls calls, Headers headers, EtcdIds ids, LocalView view, NodeReports reports, ClusterOperations cluster, Admission admission) {
+            Calls calls, Headers headers, EtcdIds ids, LocalView view, NodeReports reports, ClusterOperations cluster, Admission admission,
+            SnapshotStreams snapshots) {
         this.calls = calls;
         this.headers = headers;
         this.ids = ids;
@@ -58,6 +62,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         this.reports = reports;
         this.cluster = cluster;
         this.admission = admission;
+        this.snapshots = snapshots;
     }
 
     @Override
@@ -95,6 +100,11 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         return EtcdAlarms.of(all, view.state(), ids).stream()
                 .filter(alarm -> type == AlarmType.NONE || alarm.getAlarm() == type)
                 .toList();
+    }
+
+    @Override
+    public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> out) {
+        snapshots.send(calls.open(out, Effect.READ));
     }
 
     /** Does nothing, because the store frees space by itself. */

@@ -28,7 +28,6 @@ public final class Unimplemented extends HandlerRegistry {
         add(all, "Cluster", "Use 'kvctl member remove'.", "MemberRemove");
         add(all, "Cluster", "Use 'kvctl member update'.", "MemberUpdate");
         add(all, "Cluster", "Use 'kvctl member promote'.", "MemberPromote");
-        add(all, "Maintenance", "Use 'kvctl snapshot save' and 'kvctl restore'.", "Snapshot");
         add(all, "Maintenance", "The nodes compare their data by themselves. 'kvctl alarms' shows a difference.", "Hash", "HashKV");
         add(all, "Maintenance", "To keep a rollback possible, set kv.raft.protocol-version before an upgrade.", "Downgrade");
         add(all, "Auth", "Set kv.security.authentication on every node.", "AuthEnable", "AuthDisable");

@@ -189,9 +189,12 @@ public class EtcdctlCommands {
     }
 
     @Test
-    void aSnapshotIsRefusedWithTheCommandToUse() {
-        assertThat(failure("snapshot", "save", "backup.db")).contains("Unimplemented", "kvctl snapshot");
-        assertThat(folder.resolve("backup.db")).doesNotExist();
+    void aFollowersSnapshotHasTheNewestWrite() {
+        long revision = json("put", "saved", "1").path("header").path("revision").asLong();
+        run("snapshot", "save", "backup.db");
+
+        String status = RealEtcd.snapshot("status", folder.resolve("backup.db").toString(), "-w=json");
+        assertThat(JsonMapper.shared().readTree(status).path("revision").asLong()).isGreaterThanOrEqualTo(revision).isPositive();
     }
 
     /** The fifth column of the status says whether the member leads. */

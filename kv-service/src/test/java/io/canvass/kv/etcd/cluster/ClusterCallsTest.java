@@ -26,6 +26,7 @@ import io.canvass.proto.etcd.MaintenanceGrpc;
 import io.canvass.proto.etcd.Member;
 import io.canvass.proto.etcd.MemberListRequest;
 import io.canvass.proto.etcd.MoveLeaderRequest;
+import io.canvass.proto.etcd.SnapshotRequest;
 import io.canvass.proto.etcd.StatusRequest;
 import io.canvass.proto.etcd.StatusResponse;
 import io.canvass.raft.transport.Ports;
@@ -152,6 +153,17 @@ class ClusterCallsTest {
         assertThat(members(node)).extracting(Member::getID).containsExactly(first);
     }
 
+    @Test
+    void aSnapshotNeedsTheRightToBackUp() throws IOException, InterruptedException {
+        SnapshotRequest request = SnapshotRequest.getDefaultInstance();
+        assertThatThrownBy(() -> MaintenanceGrpc.newBlockingStub(node.channel()).snapshot(request).next()).hasMessageContaining("user name");
+        assertThatThrownBy(() -> maintenance(reader).snapshot(request).next()).hasMessage(DENIED);
+
+        send("PUT", "/v1/auth/roles/backup", "{\"rights\":[{\"right\":\"backup\"}]}");
+        String created = send("POST", "/v1/auth/tokens", "{\"name\":\"backup\",\"roles\":[\"backup\"]}").body();
+        assertThat(maintenance(JsonMapper.shared().readTree(created).required("token").asString()).snapshot(request)).toIterable().isNotEmpty();
+    }
+
     /** Repeats a change of kv-2 while the leader is busy with its own. */
     private void change(String method, String action, String body) {
         await().atMost(PATIENCE).untilAsserted(() -> {
@@ -218,10 +230,10 @@ class ClusterCallsTest {
     @Test
     void aMissingMethodNamesItsReplacement() {
         MethodDescriptor.Marshaller<Empty> empty = ProtoUtils.marshaller(Empty.getDefaultInstance());
-        assertThat(new Unimplemented().methods()).hasSize(23).allSatisfy(name -> {
+        assertThat(new Unimplemented().methods()).hasSize(22).allSatisfy(name -> {
             MethodDescriptor<Empty, Empty> method = MethodDescriptor.newBuilder(empty, empty)
                     .setFullMethodName(name)
-                    .setType(name.endsWith("Snapshot") ? MethodDescriptor.MethodType.SERVER_STREAMING : MethodDescriptor.MethodType.UNARY)
+                    .setType(MethodDescriptor.MethodType.UNARY)
                     .build();
             assertThatThrownBy(() -> ClientCalls.blockingUnaryCall(as(ADMIN, node), method, CallOptions.DEFAULT, Empty.getDefaultInstance()))
                     .hasMessageMatching("UNIMPLEMENTED: canvass: .*(kvctl |/v1/auth/|kv\\.).*");

@@ -237,13 +237,19 @@ class JsonGatewayTest {
     @CsvSource({
         "cluster/member/list, 200", "auth/status, 200", "maintenance/status, 200", "maintenance/alarm, 200", "lease/leases, 200",
         "kv/lease/timetolive, 200", "lease/revoke, 404", "maintenance/transfer-leadership, 400", "auth/authenticate, 400",
-        "cluster/member/add, 501", "maintenance/snapshot, 501", "auth/enable, 501", "auth/user/changepw, 501", "auth/role/grant, 501"
+        "cluster/member/add, 501", "auth/enable, 501", "auth/user/changepw, 501", "auth/role/grant, 501"
     })
     void irregularPathsReachTheirMethods(String path, int status) throws IOException {
         Reply reply = http.post("/v3/" + path, "{}");
 
         assertThat(reply.status()).isEqualTo(status);
         assertThat(reply.json().has(status == 200 ? "header" : "code")).isTrue();
+    }
+
+    @Test
+    void aSnapshotIsStreamed() throws IOException {
+        assertThat(http.post("/v3/maintenance/snapshot", "{}").status()).isEqualTo(200);
+        assertThat(result(http.chunk()).propertyNames()).containsExactly("header", "remaining_bytes", "blob");
     }
 
     @Test

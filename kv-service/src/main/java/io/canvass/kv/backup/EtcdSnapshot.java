@@ -1,0 +1,146 @@
+package io.canvass.kv.backup;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.List;
+
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.UnsafeByteOperations;
+import io.canvass.kv.store.CopyReader;
+import io.canvass.kv.store.CopyReader.Visitor;
+import io.canvass.kv.store.model.StoredValue;
+import io.canvass.proto.etcd.KeyValue;
+import io.canvass.proto.kv.v1.LeaseInfo;
+import io.canvass.raft.core.Bytes;
+import org.springframework.util.FileSystemUtils;
+
+/**
+ * Writes a copy of the state as an etcd snapshot: a bbolt database, followed by its SHA-256. It is the database of an etcd that has
+ * just compacted its newest revision, and has no members and no users. Not thread-safe.
+ */
+public final class EtcdSnapshot {
+    /** What an operator must know about each such snapshot. */
+    public static final String LEFT_OUT = "It has no users or roles, so the restored etcd has authentication off. It also lacks the"
+            + " history, and the locks and elections of /v1.";
+
+    private static final int STAMP_BYTES = 2 * Long.BYTES + 1;
+    private static final int LEASE_ID_FIELD = 1;
+    private static final int LEASE_TTL_FIELD = 2;
+
+    private final CopyReader state;
+    private final MessageDigest digest = SnapshotFormat.sha256();
+    private long sequence;
+    private long remainingBytes;
+
+    /** Receives the file in parts, and may block. */
+    @FunctionalInterface
+    public interface Sink {
+        /** @param remainingBytes the rest of the database after this part. The last part is the digest, which does not count */
+        void write(long revision, byte[] part, long remainingBytes) throws IOException, InterruptedException;
+    }
+
+    private EtcdSnapshot(CopyReader state) {
+        this.state = state;
+    }
+
+    /**
+     * Verifies a backup, and writes its state.
+     *
+     * @param scratch an empty directory with space for the backup and its keys, which the caller deletes afterwards
+     */
+    public static SnapshotHeader convert(InputStream backup, Path scratch, OutputStream out)
+            throws IOException, InterruptedException, InvalidSnapshotException, SnapshotTooLargeException {
+        Path copy = scratch.resolve("state");
+        SnapshotHeader header = new SnapshotCheck(copy).extract(backup, Long.MAX_VALUE).header();
+        write(copy, scratch, _ -> {}, (_, part, _) -> out.write(part));
+        return header;
+    }
+
+    /** @param pace receives the size of each piece of work before the next one begins */
+    static void write(Path copy, Path scratch, Visitor<Integer> pace, Sink sink) throws IOException, InterruptedException {
+        // Only its owner can read a temporary directory.
+        Path sorted = Files.createTempDirectory(Files.createDirectories(scratch), "keys");
+        try {
+            CopyReader.read(copy, sorted, pace, state -> new EtcdSnapshot(state).write(pace, sink));
+        } finally {
+            FileSystemUtils.deleteRecursively(sorted);
+        }
+    }
+
+    /** The first pages point to the last one. So the database is built twice, which needs neither memory nor disk for all of it. */
+    private void write(Visitor<Integer> pace, Sink sink) throws IOException, InterruptedException {
+        BoltWriter trial = new BoltWriter(node -> pace.visit(node.length));
+        byte[] start = fill(trial);
+        remainingBytes = trial.bytes();
+        Visitor<byte[]> send = part -> {
+            pace.visit(part.length);
+            digest.update(part);
+            remainingBytes -= part.length;
+            sink.write(state.revision(), part, remainingBytes);
+        };
+        send.visit(start);
+        fill(new BoltWriter(send));
+        sink.write(state.revision(), digest.digest(), 0);
+    }
+
+    private byte[] fill(BoltWriter file) throws IOException, InterruptedException {
+        for (String empty : List.of("alarm", "auth", "authRoles", "authUsers", "cluster")) {
+            file.endBucket(empty);
+        }
+        sequence = 0;
+        state.keys(entry -> file.put(stamp(entry.modRevision(), sequence++), row(entry)));
+        // etcd lets a watch start at the compacted revision, and that watch must not miss a deletion.
+        state.lastDeletions(key -> file.put(tombstone(stamp(state.revision(), sequence++)), named(key).build().toByteArray()));
+        file.endBucket("key");
+        state.leases(lease -> file.put(ByteBuffer.allocate(Long.BYTES).putLong(lease.getId()).array(), row(lease)));
+        file.endBucket("lease");
+        file.endBucket("members");
+        file.endBucket("members_removed");
+        // etcd continues from this revision, even if no key has it.
+        for (String name : List.of("finishedCompactRev", "scheduledCompactRev")) {
+            file.put(name.getBytes(StandardCharsets.US_ASCII), stamp(state.revision(), 0));
+        }
+        file.endBucket("meta");
+        return file.finish();
+    }
+
+    private static byte[] stamp(long revision, long sequence) {
+        return ByteBuffer.allocate(STAMP_BYTES).putLong(revision).put((byte) '_').putLong(sequence).array();
+    }
+
+    private static byte[] tombstone(byte[] stamp) {
+        return ByteBuffer.allocate(STAMP_BYTES + 1).put(stamp).put((byte) 't').array();
+    }
+
+    private static KeyValue.Builder named(Bytes key) {
+        return KeyValue.newBuilder().setKey(UnsafeByteOperations.unsafeWrap(key.array()));
+    }
+
+    private static byte[] row(StoredValue entry) {
+        return named(entry.key())
+                .setValue(UnsafeByteOperations.unsafeWrap(entry.value().array()))
+                .setCreateRevision(entry.createRevision())
+                .setModRevision(entry.modRevision())
+                .setVersion(entry.version())
+                .setLease(entry.lease())
+                .build()
+                .toByteArray();
+    }
+
+    /** A lease that is ending gets the shortest TTL, so that etcd deletes the rest of its keys. */
+    private static byte[] row(LeaseInfo lease) throws IOException {
+        ByteArrayOutputStream row = new ByteArrayOutputStream();
+        CodedOutputStream fields = CodedOutputStream.newInstance(row, 0);
+        fields.writeInt64(LEASE_ID_FIELD, lease.getId());
+        fields.writeInt64(LEASE_TTL_FIELD, lease.getEnding() ? 1 : Math.ceilDiv(lease.getTtlMillis(), 1000));
+        fields.flush();
+        return row.toByteArray();
+    }
+}

@@ -1,0 +1,106 @@
+package io.canvass.kv.store;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.KeyState;
+import io.canvass.kv.store.model.StoreException;
+import io.canvass.kv.store.model.StoreLimits;
+import io.canvass.kv.store.model.StoreState;
+import io.canvass.kv.store.model.StoredValue;
+import io.canvass.proto.kv.v1.LeaseInfo;
+import io.canvass.raft.core.Bytes;
+import org.rocksdb.ReadOptions;
+
+/**
+ * Reads the current keys and leases of a checkpoint, with about 32 MiB of native memory. Methods throw a {@link StoreException} if
+ * the copy cannot be read. Not thread-safe.
+ */
+public final class CopyReader {
+    private static final StoreLimits LIMITS = new StoreLimits(16 << 20, 8 << 20, StoreLimits.DEFAULT_REPLAY_BYTES);
+
+    private final Database database;
+    private final ReadOptions options;
+    private final RevisionOrder order;
+    private final StoreState state;
+
+    /** Receives one item. It may block, and its exception ends the read. */
+    @FunctionalInterface
+    public interface Visitor<T> {
+        void visit(T item) throws IOException, InterruptedException;
+    }
+
+    private CopyReader(Database database, RevisionOrder order) {
+        this.database = database;
+        this.order = order;
+        options = database.latest();
+        state = database.state(options);
+        state.requireVisible();
+    }
+
+    /**
+     * Opens a copy for the duration of {@code work}. A copy that was made during a migration is refused.
+     *
+     * @param scratch a new directory for the keys without their values, which the caller deletes afterwards
+     * @param pace receives the size of each key that is sorted before the work begins
+     */
+    public static void read(Path copy, Path scratch, Visitor<Integer> pace, Visitor<CopyReader> work)
+            throws IOException, InterruptedException {
+        try (RocksDbOptions rocksOptions = new RocksDbOptions(LIMITS);
+                Database database = Database.openReadOnly(copy, rocksOptions);
+                RevisionOrder order = new RevisionOrder(scratch, rocksOptions)) {
+            CopyReader reader = new CopyReader(database, order);
+            reader.sort(pace);
+            work.visit(reader);
+        }
+    }
+
+    private void sort(Visitor<Integer> pace) throws IOException, InterruptedException {
+        try (Cursor index = database.cursor(database.index(), options, KeySpan.ALL)) {
+            for (index.first(); index.isValid(); index.next()) {
+                pace.visit(index.key().length);
+                order.add(KeyState.decode(index.value()).modRevision(), index.key());
+            }
+        }
+    }
+
+    public long revision() {
+        return state.revision();
+    }
+
+    /** Visits the existing keys in the order of their last writes. */
+    public void keys(Visitor<StoredValue> visitor) throws IOException, InterruptedException {
+        try (Cursor rows = order.rows()) {
+            for (rows.first(); rows.isValid(); rows.next()) {
+                long revision = ByteBuffer.wrap(rows.key()).getLong();
+                byte[] key = rows.value();
+                visitor.visit(database.get(database.versions(), options, KeyLayout.versionKey(key, revision))
+                        .flatMap(record -> KeyLayout.stored(Bytes.wrap(key), revision, record))
+                        .orElseThrow(() -> StoreException.damaged("a key has no value at revision " + revision)));
+            }
+        }
+    }
+
+    /** Visits the keys that the newest revision deleted. */
+    public void lastDeletions(Visitor<Bytes> visitor) throws IOException, InterruptedException {
+        List<KeyLayout.Changed> changes =
+                database.get(database.changes(), options, KeyLayout.number(revision())).map(KeyLayout::changed).orElse(List.of());
+        for (KeyLayout.Changed change : changes) {
+            if (change.kind() == KeyLayout.DELETE && database.get(database.index(), options, change.key()).isEmpty()) {
+                visitor.visit(Bytes.wrap(change.key()));
+            }
+        }
+    }
+
+    /** Visits all leases, also those that are ending, in the order of their unsigned IDs. */
+    public void leases(Visitor<LeaseInfo> visitor) throws IOException, InterruptedException {
+        try (Cursor rows = database.cursor(database.system(), options, SystemLayout.all(SystemLayout.LEASE))) {
+            for (rows.first(); rows.isValid(); rows.next()) {
+                visitor.visit(LeaseRecord.decode(rows.value()).info(SystemLayout.lastNumber(rows.key())));
+            }
+        }
+    }
+}
