@@ -127,7 +127,18 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule ETCD_HANDLERS_KNOW_NO_TRANSPORT = noClasses()
             .that().resideInAPackage(ETCD).and().resideOutsideOfPackages("io.canvass.kv.etcd.server..", "io.canvass.kv.etcd.gateway..")
-            .should().dependOnClassesThat().resideInAnyPackage("io.grpc.netty..", "tools.jackson..");
+            .should().dependOnClassesThat().resideInAPackage("tools.jackson..");
+
+    /** gRPC promises nothing about the Netty inside its jar. This rule also covers the libraries. */
+    @ArchTest
+    static final ArchRule ONLY_THE_TRANSPORTS_USE_NETTY = noClasses()
+            .that().resideOutsideOfPackages("io.canvass.raft.transport", "io.canvass.kv.etcd.server", "io.canvass.kv.etcd.gateway")
+            .should().dependOnClassesThat().resideInAnyPackage("io.grpc.netty..", "io.netty..");
+
+    @ArchTest
+    static final ArchRule NOTHING_USES_INTERNALS_OF_GRPC_OR_NETTY = noClasses()
+            .should().dependOnClassesThat().resideInAPackage("io.grpc..internal..")
+            .orShould().dependOnClassesThat().haveNameMatching("io\\.grpc\\..*Internal.*");
 
     @ArchTest
     static final ArchRule NOTHING_USES_THE_ROOT_PACKAGE = noClasses()

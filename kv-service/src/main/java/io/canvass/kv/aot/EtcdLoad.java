@@ -1,7 +1,6 @@
 package io.canvass.kv.aot;
 
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
@@ -13,10 +12,11 @@ import io.canvass.proto.etcd.PutRequest;
 import io.canvass.proto.etcd.RangeRequest;
 import io.canvass.proto.etcd.RequestOp;
 import io.canvass.proto.etcd.TxnRequest;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingSystem;
 
@@ -29,8 +29,8 @@ final class EtcdLoad implements AutoCloseable {
     EtcdLoad(int port) {
         // Without a configuration, Netty would log every frame.
         LoggingSystem.get(EtcdLoad.class.getClassLoader()).setLogLevel(LoggingSystem.ROOT_LOGGER_NAME, LogLevel.WARN);
-        channel = NettyChannelBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
-                .usePlaintext()
+        channel = Grpc.newChannelBuilderForAddress(InetAddress.getLoopbackAddress().getHostAddress(), port, InsecureChannelCredentials.create())
+                .proxyDetector(_ -> null)
                 .directExecutor()
                 .build();
     }

@@ -28,7 +28,6 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -129,12 +128,8 @@ final class MemberCalls implements AutoCloseable {
     }
 
     private ManagedChannel dial(String address) {
-        return NodeChannels.towards(address, security.towardsAnyNode())
-                // Peer traffic must bypass any HTTP proxy configured for the JVM.
-                .proxyDetector(_ -> null)
-                .disableServiceConfigLookUp()
+        return NodeChannels.direct(address, security.towardsAnyNode(), TIMEOUT)
                 .maxInboundMessageSize(MAX_ANSWER_BYTES)
-                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(TIMEOUT.toMillis()))
                 .idleTimeout(IDLE.toSeconds(), TimeUnit.SECONDS)
                 .build();
     }

@@ -23,7 +23,6 @@ import io.canvass.raft.storage.StoreInspection;
 import io.canvass.raft.transport.NodeChannels;
 import io.canvass.raft.transport.PeerSecurity;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 
 /** Fetches a copy of the state from a peer's {@link StateSender}. Not thread-safe. */
 final class StateReceiver {
@@ -58,12 +57,8 @@ final class StateReceiver {
      * @throws IllegalArgumentException if the address is malformed or the copy's base cannot be decoded
      */
     LogBase receive(String nodeId, String address, Path copy) throws IOException {
-        ManagedChannel channel = NodeChannels.towards(address, security.towards(nodeId))
-                // Peer traffic must bypass any HTTP proxy configured for the JVM.
-                .proxyDetector(_ -> null)
-                .disableServiceConfigLookUp()
+        ManagedChannel channel = NodeChannels.direct(address, security.towards(nodeId), ANSWER)
                 .maxInboundMessageSize(maxMessageBytes)
-                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(ANSWER.toMillis()))
                 .keepAliveTime(SILENCE.toSeconds(), TimeUnit.SECONDS)
                 .keepAliveTimeout(ANSWER.toSeconds(), TimeUnit.SECONDS)
                 .build();

@@ -59,7 +59,7 @@ record FirstStart(String nodeId, Configuration voters, PeerAddress listen, PeerS
     /** Opens a new channel for each call. A reused channel could still be backing off after the other replica has started. */
     private NodeReport ask(Configuration.Member other) {
         String id = other.key().nodeId();
-        ManagedChannel channel = NodeChannels.towards(other.address(), security.towards(id)).build();
+        ManagedChannel channel = NodeChannels.direct(other.address(), security.towards(id), Duration.ofSeconds(CALL_SECONDS)).build();
         try {
             var reports = ReportsGrpc.newBlockingStub(channel).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
             return ReportService.decode(reports.report(ReportRequest.getDefaultInstance()), id);

@@ -1,7 +1,11 @@
 package io.canvass.raft.transport;
 
+import java.time.Duration;
+
 import io.grpc.ChannelCredentials;
+import io.grpc.ManagedChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 
 /**
  * Creates gRPC channels to nodes by address. Unlike gRPC's own resolver, it accepts host names with underscores, which
@@ -18,6 +22,14 @@ public final class NodeChannels {
      */
     public static NettyChannelBuilder towards(String address, ChannelCredentials credentials) {
         return towards(address, credentials, HostResolver.SYSTEM);
+    }
+
+    /** Like {@link #towards(String, ChannelCredentials)}, but bypasses the JVM's HTTP proxy, and exposes no type of Netty. */
+    public static ManagedChannelBuilder<?> direct(String address, ChannelCredentials credentials, Duration connectTimeout) {
+        return towards(address, credentials)
+                .proxyDetector(target -> null)
+                .disableServiceConfigLookUp()
+                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(connectTimeout.toMillis()));
     }
 
     static NettyChannelBuilder towards(String address, ChannelCredentials credentials, HostResolver resolver) {
