@@ -3,6 +3,7 @@ package io.canvass.kv.service;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
@@ -15,6 +16,9 @@ import io.canvass.proto.kv.v1.Result;
 /**
  * One admitted request: its caller, and everything that it holds. The API runs the request's work inside {@link #run}, and
  * closes it after the response. One thread at a time works for a request, but any thread may close it.
+ *
+ * <p>A request with {@linkplain Client#patience patience} waits in order for each budget. It takes them in the order body, log or
+ * response, result, scan, thread, and holds no thread or turn while it waits. So no two requests wait for each other.
  */
 public final class Admitted implements AutoCloseable {
     /** Bodies and results up to this size are part of a request's fixed cost, so large ones never keep small ones out. */
@@ -31,6 +35,7 @@ public final class Admitted implements AutoCloseable {
     private final Budgets budgets;
     private final ScopedValue.Carrier scope;
     private final Holdings holdings = new Holdings();
+    private final BudgetWait budgetWait = new BudgetWait();
 
     /** Whether the request has got a budget before, so that a refusal would interrupt its work. */
     private volatile boolean begun;
@@ -95,10 +100,48 @@ public final class Admitted implements AutoCloseable {
      */
     public void awaitThread() {
         try {
-            holdings.hold(Part.THREAD, 0, budgets.awaitThread(this).orElseThrow(budgets::tooManyActive));
+            if (!budgetWait.run(this::tryHoldThread, client.patience().filter(Duration::isPositive).orElse(budgets.longWait))) {
+                throw budgets.tooManyActive();
+            }
         } catch (InterruptedException e) {
             throw stopped();
         }
+    }
+
+    private boolean tryHoldThread(Duration wait) throws InterruptedException {
+        Optional<Runnable> thread = budgets.awaitThread(this, wait);
+        thread.ifPresent(release -> holdings.hold(Part.THREAD, 0, release));
+        return thread.isPresent();
+    }
+
+    /**
+     * Gives the thread or turn of a patient request to others, before it blocks.
+     *
+     * @return the action that takes a thread again; it never fails, because the request may have written by then
+     */
+    public Runnable stepAside() {
+        if (client.patience().isEmpty() || !(holdings.holds(Part.THREAD) || holdings.holds(Part.TURN))) {
+            return () -> {};
+        }
+        holdings.release(Part.THREAD);
+        holdings.release(Part.TURN);
+        return () -> {
+            try {
+                boolean _ = budgetWait.run(this::tryHoldThread, urgent ? Duration.ZERO : budgets.longWait);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        };
+    }
+
+    /** Whether a patient request is waiting for a budget now. Any thread may ask. */
+    public boolean isQueued() {
+        return budgetWait.isWaiting();
+    }
+
+    /** From now on, a patient request is refused instead of waiting. Any thread may call it. */
+    public void abandon() {
+        budgetWait.abandon();
     }
 
     /** For a request whose response is sent without its thread. The result's memory stays reserved. */
@@ -153,7 +196,7 @@ public final class Admitted implements AutoCloseable {
 
     /** Like {@link #holdBody}, but returns false instead of waiting. */
     public boolean tryHoldBody(long bytes) {
-        return bytes <= SMALL_BYTES || bytes <= holdings.bytesOf(Part.BODY) || tryReserve(Part.BODY, budgets.bodies, bytes, Duration.ZERO);
+        return bytes <= SMALL_BYTES || bytes <= holdings.bytesOf(Part.BODY) || tryReserve(Part.BODY, budgets.bodies, bytes);
     }
 
     /**
@@ -171,6 +214,35 @@ public final class Admitted implements AutoCloseable {
         holdings.release(Part.BODY);
     }
 
+    /** Returns true if the next write, of this size and without a result, will not have to wait for the log. */
+    public boolean tryHoldLog(long bytes) {
+        Budgets.LogShare log = budgets.logFor(bytes);
+        return tryReserve(Part.LOG, log.memory(), log.charge(bytes));
+    }
+
+    /**
+     * Reserves a write's result. A patient request first waits for its share of the log. The result counts there too, so that
+     * writes without a majority leave memory for reads.
+     */
+    void holdWrite(IntSupplier commandBytes, long resultBytes) {
+        if (client.patience().isPresent() && !holdings.holds(Part.LOG)) {
+            long bytes = commandBytes.getAsInt() + resultBytes;
+            if (bytes > SMALL_BYTES) {
+                releaseResult();
+            }
+            Budgets.LogShare log = budgets.logFor(bytes);
+            reserve(Part.LOG, log.memory(), log.charge(bytes), patience());
+        }
+        holdResult(resultBytes);
+    }
+
+    void releaseLogAfter(CompletableFuture<?> write) {
+        Held share = holdings.take(Part.LOG);
+        if (share != null) {
+            CompletableFuture<?> _ = write.whenComplete((_, _) -> share.release().run());
+        }
+    }
+
     /** Reserves memory for the next result, in place of the previous one. */
     public void holdResult(long bytes) {
         if (bytes > SMALL_BYTES) {
@@ -180,7 +252,7 @@ public final class Admitted implements AutoCloseable {
 
     /** Like {@link #holdResult}, but returns false instead of waiting. */
     boolean tryHoldResult(long bytes) {
-        return tryReserve(Part.RESULT, budgets.results, bytes, Duration.ZERO);
+        return tryReserve(Part.RESULT, budgets.results, bytes);
     }
 
     /** Like {@link #holdResult}, for a request that has already done much of its work. */
@@ -248,7 +320,7 @@ public final class Admitted implements AutoCloseable {
 
     private void beginScan() {
         try {
-            if (!budgets.beginScan(Duration.ZERO) && !(mayQueue() && budgets.beginScan(budgets.longWait))) {
+            if (!budgets.beginScan(Duration.ZERO) && !queue(budgets::beginScan, budgets.longWait)) {
                 throw budgets.tooManyScans();
             }
         } catch (InterruptedException e) {
@@ -261,26 +333,42 @@ public final class Admitted implements AutoCloseable {
     }
 
     private void reserve(Part part, Budgets.Memory memory, long bytes, Duration wait) {
-        if (tryReserve(part, memory, bytes, Duration.ZERO)) {
+        if (tryReserve(part, memory, bytes)) {
             return;
         }
         memory.holders().shortage();
-        if (!mayQueue() || !tryReserve(part, memory, bytes, wait)) {
+        if (!queue(time -> tryReserve(part, memory, bytes, time), wait)) {
             throw memory.usedUp();
         }
     }
 
-    /** A new result replaces the previous one, whereas a body grows. */
-    private boolean tryReserve(Part part, Budgets.Memory memory, long bytes, Duration wait) {
-        if (part == Part.RESULT) {
-            holdings.release(part);
-        }
-        Optional<MemoryBudget.Hold> more;
+    /** @param wait the limit for a request without patience */
+    private boolean queue(BudgetWait.Attempt attempt, Duration wait) {
+        Optional<Duration> patience = client.patience();
+        Runnable resume = stepAside();
         try {
-            more = memory.budget().reserve(bytes - holdings.bytesOf(part), wait);
+            return patience.isPresent() ? budgetWait.run(attempt, patience.get()) : mayQueue() && attempt.within(wait);
+        } catch (InterruptedException e) {
+            throw stopped();
+        } finally {
+            resume.run();
+        }
+    }
+
+    private boolean tryReserve(Part part, Budgets.Memory memory, long bytes) {
+        try {
+            return tryReserve(part, memory, bytes, Duration.ZERO);
         } catch (InterruptedException e) {
             throw stopped();
         }
+    }
+
+    /** A new result replaces the previous one, whereas a body grows. */
+    private boolean tryReserve(Part part, Budgets.Memory memory, long bytes, Duration wait) throws InterruptedException {
+        if (part == Part.RESULT) {
+            holdings.release(part);
+        }
+        Optional<MemoryBudget.Hold> more = memory.budget().reserve(bytes - holdings.bytesOf(part), wait);
         more.ifPresent(reserved -> {
             begun = true;
             Held before = holdings.take(part);

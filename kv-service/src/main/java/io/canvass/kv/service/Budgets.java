@@ -38,6 +38,8 @@ public final class Budgets implements MeterBinder {
     /** The longest wait for a budget by a request that has begun its work. */
     final Duration longWait;
 
+    private final LogShare smallWrites;
+    private final LogShare largeWrites;
     private final int maxActive;
     private final Semaphore active;
     private final Holders activeHolders;
@@ -59,15 +61,28 @@ public final class Budgets implements MeterBinder {
         }
     }
 
+    /** @param places the most writes in flight, however small they are */
+    record LogShare(Memory memory, int places) {
+        long charge(long bytes) {
+            return Math.max(bytes, memory.budget().maxBytes() / places);
+        }
+    }
+
     Budgets(Capacity capacity, ResultMemory resultMemory, KvProperties settings, Timers timers) {
         bodies = new Memory(BODIES, "request bodies", new MemoryBudget(capacity.bodyBytes()), timers);
         results = new Memory(RESULTS, "results", resultMemory, timers);
         responses = new Memory(RESPONSES, "large responses", new MemoryBudget(capacity.responseBytes()), timers);
+        // The leader refuses what exceeds its log, so each node takes a third. Forwarding keeps places for renewals.
+        long log = Math.min(capacity.logBytes(),
+                Math.min(settings.raft().maxUncommittedSize().toBytes(), settings.forward().maxInFlightSize().toBytes()));
+        int places = Math.min(settings.forward().maxInFlight(), settings.request().maxInFlight());
+        smallWrites = new LogShare(new Memory(LOG, "small writes", new MemoryBudget(log / 12), timers), Math.ceilDiv(places, 2));
+        largeWrites = new LogShare(new Memory(LOG, "large writes", new MemoryBudget(log / 4), timers), Math.ceilDiv(places, 4));
         // A quarter of the threads is kept for the steps of waiting requests.
         int steps = Math.ceilDiv(capacity.activeRequests(), 4);
         turns = new Turns(steps, timers);
         maxActive = Math.max(1, capacity.activeRequests() - steps);
-        active = new Semaphore(maxActive);
+        active = new Semaphore(maxActive, true);
         activeHolders = new Holders(timers, PATIENCE, () -> active.availablePermits() == 0);
         queued = new Semaphore(maxActive / 2);
         longWait = settings.request().timeout().dividedBy(2);
@@ -82,13 +97,17 @@ public final class Budgets implements MeterBinder {
         return Optional.of(holdThread(request));
     }
 
-    /** Like {@link #takeThread}, but waits for one. */
-    Optional<Runnable> awaitThread(Admitted request) throws InterruptedException {
-        Optional<Runnable> free = takeThread(request);
-        if (free.isPresent() || !active.tryAcquire(longWait.toNanos(), TimeUnit.NANOSECONDS)) {
-            return free;
+    /** Like {@link #takeThread}, but waits for one, in order of arrival. */
+    Optional<Runnable> awaitThread(Admitted request, Duration wait) throws InterruptedException {
+        if (active.availablePermits() == 0) {
+            activeHolders.shortage();
         }
-        return Optional.of(holdThread(request));
+        return active.tryAcquire(wait.toNanos(), TimeUnit.NANOSECONDS) ? Optional.of(holdThread(request)) : Optional.empty();
+    }
+
+    /** Where a write of this size waits if its client does not retry. */
+    LogShare logFor(long bytes) {
+        return bytes > Admitted.SMALL_BYTES ? largeWrites : smallWrites;
     }
 
     private Runnable holdThread(Admitted request) {

@@ -1,6 +1,7 @@
 package io.canvass.kv.service;
 
 import java.time.Duration;
+import java.util.Optional;
 
 /** The connection of one request, as its API sees it. Thread-safe, and never blocks. */
 public interface Client {
@@ -17,6 +18,14 @@ public interface Client {
 
     /** Whether the client has disconnected. Called about once a second for each waiting request. */
     boolean isGone();
+
+    /**
+     * How much longer the request may wait for a budget, if its client does not retry a refusal. The API must then limit its open
+     * requests. Empty for a client that prefers a quick refusal.
+     */
+    default Optional<Duration> patience() {
+        return Optional.empty();
+    }
 
     /** Makes the request fail if it is waiting for the client, and no bytes have moved for at least this long. */
     void disconnectIfBlocked(Duration silence);

@@ -21,6 +21,7 @@ final class Holders {
     private final BooleanSupplier usedUp;
     private final Set<Admitted> requests = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean checking = new AtomicBoolean();
+    private volatile long shortageNanos;
 
     /** @param patience how long a client may neither send nor read */
     Holders(Timers timers, Duration patience, BooleanSupplier usedUp) {
@@ -40,6 +41,11 @@ final class Holders {
 
     /** Reports that a request did not get its part at once. */
     void shortage() {
+        shortageNanos = System.nanoTime();
+        checkSoon();
+    }
+
+    private void checkSoon() {
         if (checking.compareAndSet(false, true)) {
             Future<?> _ = timers.after(CHECK_NANOS, this::check);
         }
@@ -48,6 +54,10 @@ final class Holders {
     private void check() {
         checking.set(false);
         if (!usedUp.getAsBoolean()) {
+            // The request that reported the shortage may not have joined the queue yet.
+            if (System.nanoTime() - shortageNanos < SLOWEST.toNanos()) {
+                checkSoon();
+            }
             return;
         }
         shortage();

@@ -17,6 +17,7 @@ final class Holdings {
     /** What a request gives back when it parks. */
     enum Part {
         BODY,
+        LOG,
         RESULT,
         RESPONSE,
         QUEUE_PLACE,

@@ -1,5 +1,6 @@
 package io.canvass.kv.service;
 
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
@@ -28,7 +29,13 @@ public record Pending<T>(CompletableFuture<?> done, Supplier<T> result) {
     /** Returns the future's result, or throws its exception unwrapped. The future must have a deadline of its own. */
     public static <T> T join(CompletableFuture<T> future) throws InterruptedException {
         try {
-            return future.get();
+            Optional<Admitted> request = future.isDone() ? Optional.empty() : Admitted.current();
+            Runnable resume = request.map(Admitted::stepAside).orElse(() -> {});
+            try {
+                return future.get();
+            } finally {
+                resume.run();
+            }
         } catch (ExecutionException e) {
             switch (e.getCause()) {
                 case RuntimeException failure -> throw failure;

@@ -87,7 +87,7 @@ public final class Writes {
     }
 
     /**
-     * Starts a write. It blocks only for a command that returns values or revokes a lease.
+     * Starts a write. It blocks only for a command that returns values or revokes a lease, or in {@link Admitted#holdWrite}.
      *
      * @param once the request's idempotency key and deadline
      * @param repeat whether a retry without a key is safe
@@ -156,10 +156,11 @@ public final class Writes {
             requireMayEnd(command.getLeaseRevoke().getLease());
         }
         long resultBytes = sizes.of(command);
-        if (resultBytes > 0) {
-            Admitted.current().ifPresent(request -> request.holdResult(resultBytes));
-        }
-        return replicate(authorized, repeat);
+        Optional<Admitted> request = Admitted.current();
+        request.ifPresent(holder -> holder.holdWrite(authorized::getSerializedSize, resultBytes));
+        Pending<Result> write = replicate(authorized, repeat);
+        request.ifPresent(holder -> holder.releaseLogAfter(write.done()));
+        return write;
     }
 
     /** Refuses an unconditional write to a protected key early, before its value is read. */

@@ -53,7 +53,7 @@ final class AdmittedCalls implements Calls {
         exchange.spawn(() -> {
             request.awaitThread();
             try {
-                if (!exchange.isGone()) {
+                if (!exchange.hasEnded()) {
                     answer(request, out, () -> {
                         reachFirstRevision();
                         return work.get();
@@ -89,6 +89,10 @@ final class AdmittedCalls implements Calls {
         }
         check(exchange, effect);
         Admitted request = exchange.admit(effect);
+        if (effect == Effect.WRITE && !request.tryHoldLog(exchange.requestBytes())) {
+            onThread(exchange, request, out, otherwise);
+            return;
+        }
         Pending<Optional<R>> pending = request.run(begin::get);
         exchange.retain();
         CompletableFuture<?> _ = pending.done().whenComplete((_, _) -> exchange.onLoop(() -> {

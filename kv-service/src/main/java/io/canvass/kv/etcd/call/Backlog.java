@@ -20,12 +20,13 @@ public final class Backlog {
     /** A client that needs longer for one message counts as stalled even if a few bytes still move. */
     static final Duration SLOWEST = Duration.ofSeconds(10);
 
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    static final Duration PATIENCE = Duration.ofSeconds(2);
     private static final Duration OVERRUN_PATIENCE = Duration.ofMillis(500);
 
     private final long maxBytes;
     private final AtomicLong input = new AtomicLong();
     private final AtomicLong output = new AtomicLong();
+    private final AtomicLong smallRequests = new AtomicLong();
     private final Queue<Runnable> paused = new ConcurrentLinkedQueue<>();
 
     public Backlog(EtcdCapacity capacity) {
@@ -45,6 +46,19 @@ public final class Backlog {
             // Resuming all would fill the backlog again with the first of them.
             resume(2);
         }
+    }
+
+    /** Counts a small request on the heap. These have the limit to themselves, so that large ones cannot keep them out. */
+    boolean tryAddSmallRequest(int bytes) {
+        if (smallRequests.addAndGet(bytes) <= maxBytes) {
+            return true;
+        }
+        removeSmallRequest(bytes);
+        return false;
+    }
+
+    void removeSmallRequest(int bytes) {
+        smallRequests.addAndGet(-bytes);
     }
 
     public long usedBytes() {

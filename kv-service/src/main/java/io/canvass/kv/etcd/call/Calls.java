@@ -67,7 +67,7 @@ public interface Calls {
         /** Sets what runs, without blocking, each time {@link #isReady} becomes true. */
         void onReady(Runnable action);
 
-        /** Never blocks. Does nothing after the end. */
+        /** Blocks only for a {@link PagedResponse}; a stream that has those sends only in its steps. Does nothing after the end. */
         void send(R message);
 
         /** Ends the call after the messages that were sent. A second end does nothing. */

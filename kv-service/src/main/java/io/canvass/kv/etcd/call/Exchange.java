@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -33,8 +35,18 @@ import org.slf4j.LoggerFactory;
  * back its place and its memory. Thread-safe.
  */
 public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingServerCall<Q, R> implements Client {
+    /** The most that is unsent of a response that is sent while it is encoded. */
+    public static final int PACED_BYTES = 128 << 10;
+
+    /** Each waiting call of a frozen client would in turn hold memory until it counts as stalled, so pings find such clients. */
+    private static final Duration PING_AFTER = Duration.ofSeconds(1);
+
+    private static final Duration PING_TIMEOUT = Duration.ofSeconds(5);
+    private static final Status EXPIRED = Status.DEADLINE_EXCEEDED.withDescription("context deadline exceeded");
     private static final Status TOO_SLOW = Status.DEADLINE_EXCEEDED.withDescription(
             "canvass: The request did not arrive within kv.request.body-timeout. Nothing was done.");
+    private static final String BODIES = "capacity.body_bytes";
+    private static final String BODY_TIMEOUT = "kv.request.body-timeout";
     private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
     private static final ScopedValue<Exchange<?, ?>> CURRENT = ScopedValue.newInstance();
 
@@ -59,6 +71,8 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
     private volatile boolean gone;
     private volatile Effect effect = Effect.READ;
     private volatile @Nullable OpenStream<?> stream;
+    private volatile @Nullable Admitted request;
+    private volatile OptionalLong timeoutNanos = OptionalLong.empty();
 
     // Only the loop uses these.
     private Listener<Q> handler = new Listener<>() {};
@@ -84,6 +98,7 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
 
     /** Starts the handler, unless the call is refused. Returns the listener for the transport's events. */
     public Listener<Q> start(ServerCallHandler<Q, R> next, Metadata metadata) {
+        timeoutNanos = Timeouts.nanosOf(metadata);
         Status refusal = node.refusal(this);
         if (refusal != null) {
             fail(refusal);
@@ -131,10 +146,28 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
 
     @Override
     public void sendMessage(R message) {
-        // The budget for results covers a large unary response until the call is over.
-        long bytes = message instanceof MessageLite known ? known.getSerializedSize() : Admitted.SMALL_BYTES;
-        boolean covered = stream == null && getMethodDescriptor().getType().serverSendsOneMessage();
-        outbox.send(() -> delegate().sendMessage(message), covered ? Math.min(bytes, Admitted.SMALL_BYTES) : bytes);
+        long bytes = PACED_BYTES;
+        if (message instanceof MessageLite known) {
+            // The budget for results covers a large unary response until the call is over.
+            boolean covered = stream == null && getMethodDescriptor().getType().serverSendsOneMessage();
+            bytes = covered ? Math.min(known.getSerializedSize(), Admitted.SMALL_BYTES) : known.getSerializedSize();
+        }
+        outbox.send(() -> delegate().sendMessage(message), bytes);
+    }
+
+    /**
+     * Blocks the sender of a large message until the client has taken a piece of it. From then on, the message's memory limits the
+     * number of such senders, so they need no thread or turn.
+     *
+     * @throws StatusRuntimeException if the call has ended
+     */
+    public void awaitClient(CompletableFuture<Boolean> written) {
+        Admitted sender = Admitted.current().orElseThrow();
+        Runnable _ = sender.stepAside();
+        if (!outbox.await(written)) {
+            throw endStatus().orElse(Status.CANCELLED).asRuntimeException();
+        }
+        sender.madeProgress();
     }
 
     @Override
@@ -148,6 +181,10 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
             // The audit log shows what the work did, even if the client has left.
             outcome = status;
         }
+        endWith(status, trailers);
+    }
+
+    private void endWith(Status status, Metadata trailers) {
         if (end.compareAndSet(null, status)) {
             outbox.close(status.getCode() == Status.Code.UNAUTHENTICATED ? denial : status, trailers);
             tellEnd();
@@ -158,6 +195,14 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
         OpenStream<?> open = stream;
         if (open != null) {
             open.ended();
+        }
+        abandon(request);
+        abandon(inbox.body());
+    }
+
+    private static void abandon(@Nullable Admitted part) {
+        if (part != null) {
+            part.abandon();
         }
     }
 
@@ -177,10 +222,20 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
     }
 
     @Override
+    public Optional<Duration> patience() {
+        if (stream == null && node.isNearlyFull()) {
+            return Optional.of(Duration.ZERO);
+        }
+        // The deadline itself ends the wait, so that the client gets the usual error.
+        return Optional.of(Duration.ofNanos(timeoutNanos.isPresent() ? Long.MAX_VALUE : node.bodyNanos));
+    }
+
+    @Override
     public void disconnectIfBlocked(Duration silence) {
-        // A stream's steps never wait for the client, so its unsent output keeps no other request waiting.
-        if (stream == null || inbox.awaitedNanos(System.nanoTime()) > 0) {
-            cutIfStalled(silence);
+        // A stream's unsent output keeps other requests waiting only in the middle of a large message.
+        if (stream == null || outbox.blocksSender() || inbox.awaitedNanos(System.nanoTime()) > 0) {
+            // Not the given time, which also counts how long the call has waited for this node.
+            cutIfStalled(Backlog.PATIENCE);
         }
     }
 
@@ -189,9 +244,9 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
         long now = System.nanoTime();
         long patience = (now - movedNanos < silence.toNanos() ? Backlog.SLOWEST : silence).toNanos();
         if (outbox.waitedNanos(now) > patience) {
-            link.abort();
+            abort(Backlog.LIMIT);
         } else if (inbox.awaitedNanos(now) > patience) {
-            onLoop(() -> failIfAwaiting(EtcdError.TOO_MANY_REQUESTS.status()));
+            onLoop(() -> failIfAwaiting(EtcdError.TOO_MANY_REQUESTS.status(), BODIES));
         }
     }
 
@@ -202,10 +257,21 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
         }
     }
 
-    /** Ends the call if its request takes too long, or if the caller of a stream has been revoked. */
-    void check(long now, long bodyNanos) {
-        if (inbox.awaitedNanos(now) > bodyNanos) {
-            onLoop(() -> failIfAwaiting(TOO_SLOW));
+    /** Ends the call at its deadline, if its client takes too long, or if the caller of a stream has been revoked. */
+    void check(long now) {
+        if (now - startNanos > timeoutNanos.orElse(Long.MAX_VALUE)) {
+            gone = true;
+            endWith(EXPIRED, new Metadata());
+        }
+        if (inbox.awaitedNanos(now) > node.bodyNanos) {
+            onLoop(() -> failIfAwaiting(TOO_SLOW, BODY_TIMEOUT));
+        }
+        if (outbox.blocksSender() && outbox.waitedNanos(now) > node.bodyNanos) {
+            abort(BODY_TIMEOUT);
+        }
+        Admitted queued = stream != null || request == null ? inbox.body() : request;
+        if (queued != null && queued.isQueued() && link.ignoresPing(PING_AFTER, PING_TIMEOUT)) {
+            queued.abandon();
         }
         if (stream != null && !hasEnded()) {
             guarded(this::requireKnown);
@@ -213,10 +279,19 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
     }
 
     /** On the loop, because a request that has just arrived may already be running. */
-    private void failIfAwaiting(Status status) {
-        if (inbox.awaitedNanos(System.nanoTime()) > 0) {
+    private void failIfAwaiting(Status status, String limit) {
+        if (inbox.awaitedNanos(System.nanoTime()) > 0 && !hasEnded()) {
+            node.meters.refused(limit);
             fail(status);
         }
+    }
+
+    private void abort(String limit) {
+        if (!gone) {
+            gone = true;
+            node.meters.refused(limit);
+        }
+        link.abort();
     }
 
     void requireKnown() {
@@ -229,9 +304,16 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
         if (!isAnonymous()) {
             link.admitted();
         }
-        Admitted request = node.admission.admit(call, this);
-        whenOver(request::close);
-        return request;
+        Admitted begun = node.admission.admit(call, this);
+        request = begun;
+        whenOver(begun::close);
+        if (hasEnded()) {
+            begun.abandon();
+        }
+        if (isRenewal()) {
+            begun.markUrgent();
+        }
+        return begun;
     }
 
     void opened(OpenStream<?> opened) {
@@ -339,7 +421,11 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
 
     /** Clients of the JSON gateway renew a lease with one short request, although the method is a stream. */
     boolean isSingleRenewal() {
-        return link.isJson() && getMethodDescriptor().getFullMethodName().equals(LeaseGrpc.getLeaseKeepAliveMethod().getFullMethodName());
+        return link.isJson() && isRenewal();
+    }
+
+    private boolean isRenewal() {
+        return getMethodDescriptor().getFullMethodName().equals(LeaseGrpc.getLeaseKeepAliveMethod().getFullMethodName());
     }
 
     /** Whether the call lacks credentials that the node requires. */

@@ -52,6 +52,7 @@ public final class Exchanges implements AutoCloseable {
     final Backlog backlog;
     final CallMeters meters;
     final Failures failures;
+    final long bodyNanos;
 
     private final Security security;
     private final ReadBarrier reads;
@@ -59,7 +60,6 @@ public final class Exchanges implements AutoCloseable {
     private final Spans spans;
     private final int maxCalls;
     private final LeaderRequirement leader;
-    private final long bodyNanos;
     private final Set<Exchange<?, ?>> open = ConcurrentHashMap.newKeySet();
     private final AtomicInteger streams = new AtomicInteger();
     private final AtomicInteger anonymous = new AtomicInteger();
@@ -145,6 +145,11 @@ public final class Exchanges implements AutoCloseable {
                 : null;
     }
 
+    /** The last places are kept from calls that would wait for memory, so that small calls get through. */
+    boolean isNearlyFull() {
+        return open.size() > maxCalls - maxCalls / SHORT_CALL_SHARE / 2;
+    }
+
     private Status tooMany() {
         crowded = true;
         meters.refused(LIMIT);
@@ -206,7 +211,7 @@ public final class Exchanges implements AutoCloseable {
             } else if (leader.endsStreams() && exchange.requiresLeader()) {
                 exchange.endIfStream(EtcdError.NO_LEADER.status());
             }
-            exchange.check(now, bodyNanos);
+            exchange.check(now);
             if (shortage) {
                 exchange.cutIfStalled(backlog.patience());
             }

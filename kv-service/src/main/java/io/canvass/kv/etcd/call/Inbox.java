@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 final class Inbox {
     private static final Status ONE_MESSAGE = Status.INVALID_ARGUMENT.withDescription("canvass: This method takes exactly one request.");
 
+    /** A request up to this size is part of a call's fixed cost. */
+    private static final int FREE_BYTES = 1 << 10;
+
     private final Exchanges node;
     private final Exchange<?, ?> exchange;
     private final ServerCall<?, ?> transport;
@@ -28,7 +31,7 @@ final class Inbox {
     private boolean reserving;
 
     /** The memory of the large message that is arriving, or that the handler has not finished with. */
-    private @Nullable Admitted body;
+    private volatile @Nullable Admitted body;
 
     /** Whether the transport was asked for a message, and has not delivered it. */
     private boolean taking;
@@ -77,7 +80,7 @@ final class Inbox {
     }
 
     private void reserve(int bytes) {
-        if (bytes <= Admitted.SMALL_BYTES) {
+        if (bytes <= Admitted.SMALL_BYTES && fitsBacklog(bytes)) {
             take();
             return;
         }
@@ -85,16 +88,35 @@ final class Inbox {
         node.admission.authorize(exchange.call(), List::of);
         Admitted memory = node.admission.admit(exchange.call(), exchange);
         body = memory;
-        if (memory.tryHoldBody(bytes)) {
+        // A small message that does not fit waits like a large one.
+        long share = Math.max(bytes, Admitted.SMALL_BYTES + 1);
+        if (memory.tryHoldBody(share)) {
             take();
             return;
         }
         reserving = true;
         awaitedSinceNanos = 0;
         exchange.spawn(() -> {
-            memory.holdBody(bytes);
+            memory.holdBody(share);
             exchange.onLoop(this::reserved);
         });
+    }
+
+    /** A unary call keeps its request while it waits, and thousands may wait. */
+    private boolean fitsBacklog(int bytes) {
+        if (!oneMessage || bytes <= FREE_BYTES) {
+            return true;
+        }
+        boolean fits = node.backlog.tryAddSmallRequest(bytes);
+        if (fits) {
+            exchange.whenOver(() -> node.backlog.removeSmallRequest(bytes));
+        }
+        return fits;
+    }
+
+    /** Any thread may ask. */
+    @Nullable Admitted body() {
+        return body;
     }
 
     private void reserved() {

@@ -1,6 +1,7 @@
 package io.canvass.kv.etcd.call;
 
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
 
@@ -19,6 +20,9 @@ public interface Link {
 
     /** The connection's event loop. */
     Executor loop();
+
+    /** Pings a client that has been quiet for this long, and returns whether the answer is overdue. HTTP/1.1 has no pings. */
+    boolean ignoresPing(Duration quiet, Duration limit);
 
     /** From now until the call is over, its connection is not idle. Called at most once, on the loop. */
     void admitted();

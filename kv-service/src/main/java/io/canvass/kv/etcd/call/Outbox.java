@@ -1,5 +1,6 @@
 package io.canvass.kv.etcd.call;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.canvass.kv.service.Admitted;
@@ -7,6 +8,7 @@ import io.canvass.proto.etcd.LeaseGrpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Orders a call's output, and counts it in the {@link Backlog} until the transport has written all of it. Encoding a large
@@ -34,6 +36,7 @@ final class Outbox {
     private long waitingSinceNanos;
     private boolean sending;
     private boolean closed;
+    private volatile @Nullable CompletableFuture<Boolean> awaited;
     private Runnable afterSend = () -> {};
 
     /** @param resume called, without blocking, when the backlog no longer holds the call back */
@@ -43,8 +46,6 @@ final class Outbox {
         this.resume = resume;
         keepsLeasesAlive =
                 transport.getMethodDescriptor().getFullMethodName().equals(LeaseGrpc.getLeaseKeepAliveMethod().getFullMethodName());
-        // The transport is then ready only while it has nothing to write.
-        transport.setOnReadyThreshold(1);
     }
 
     synchronized void sendHeaders(Metadata headers) {
@@ -72,6 +73,34 @@ final class Outbox {
         }
     }
 
+    /** Waits, inside a send, until a piece is written. Returns false if the call ends first. */
+    boolean await(CompletableFuture<Boolean> written) {
+        synchronized (this) {
+            if (closed) {
+                return false;
+            }
+            awaited = written;
+            waitingSinceNanos = System.nanoTime();
+        }
+        boolean taken = written.join();
+        synchronized (this) {
+            awaited = null;
+            waitingSinceNanos = 0;
+        }
+        return taken;
+    }
+
+    boolean blocksSender() {
+        return awaited != null;
+    }
+
+    private void markClosed() {
+        closed = true;
+        if (awaited != null) {
+            awaited.complete(false);
+        }
+    }
+
     private void sent() {
         boolean missed;
         synchronized (this) {
@@ -90,7 +119,7 @@ final class Outbox {
         if (closed) {
             return;
         }
-        closed = true;
+        markClosed();
         if (sending) {
             afterSend = () -> transport.close(status, trailers);
         } else {
@@ -116,7 +145,7 @@ final class Outbox {
 
     /** The transport has finished with the call. */
     synchronized void drop() {
-        closed = true;
+        markClosed();
         forget();
     }
 

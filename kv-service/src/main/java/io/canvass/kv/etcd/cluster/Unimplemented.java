@@ -5,20 +5,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-import com.google.protobuf.Empty;
-import io.grpc.HandlerRegistry;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.ServerCall;
-import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
-import io.grpc.protobuf.ProtoUtils;
-import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
 /** Answers the methods of etcd 3.6 that Canvass leaves out, and says what to use instead. Thread-safe. */
 @Component
-public final class Unimplemented extends HandlerRegistry {
+public final class Unimplemented {
     private static final String PACKAGE = "etcdserverpb.";
     private static final Map<String, Status> REFUSALS = refusals();
 
@@ -57,23 +50,5 @@ public final class Unimplemented extends HandlerRegistry {
     /** The answer to a method; empty unless it is one of {@link #methods}. */
     public Optional<Status> statusOf(String method) {
         return Optional.ofNullable(REFUSALS.get(method));
-    }
-
-    @Override
-    public @Nullable ServerMethodDefinition<?, ?> lookupMethod(String method, @Nullable String authority) {
-        return statusOf(method).map(status -> refusing(method, status)).orElse(null);
-    }
-
-    /** The call ends before any message is read, so its type and its messages do not matter. */
-    private static ServerMethodDefinition<Empty, Empty> refusing(String method, Status status) {
-        MethodDescriptor.Marshaller<Empty> unread = ProtoUtils.marshaller(Empty.getDefaultInstance());
-        MethodDescriptor<Empty, Empty> descriptor = MethodDescriptor.newBuilder(unread, unread)
-                .setFullMethodName(method)
-                .setType(MethodDescriptor.MethodType.UNKNOWN)
-                .build();
-        return ServerMethodDefinition.create(descriptor, (call, _) -> {
-            call.close(status, new Metadata());
-            return new ServerCall.Listener<>() {};
-        });
     }
 }

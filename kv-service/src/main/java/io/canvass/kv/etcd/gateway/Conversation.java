@@ -41,7 +41,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One HTTP/1.1 connection. It serves one request at a time. Only the event loop uses it. */
-final class Conversation extends ChannelInboundHandlerAdapter {
+final class Conversation extends ChannelInboundHandlerAdapter implements HttpStream {
     private static final Logger LOG = LoggerFactory.getLogger(Conversation.class);
     private static final DateTimeFormatter DATE =
             DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US).withZone(ZoneOffset.UTC);
@@ -67,21 +67,6 @@ final class Conversation extends ChannelInboundHandlerAdapter {
     private boolean continueDue;
     private boolean requestRead;
     private boolean responseWritten;
-
-    /** Gets a request's body and the progress of its response. */
-    interface Receiver {
-        /** The receiver releases the part. No further part arrives before it calls {@link Conversation#readBody}. */
-        void body(ByteBuf part);
-
-        void bodyEnded();
-
-        void bodyBroken();
-
-        /** The client has taken output. */
-        void moved();
-
-        void disconnected();
-    }
 
     private record Output(HttpObject part, Runnable written) {}
 
@@ -141,8 +126,8 @@ final class Conversation extends ChannelInboundHandlerAdapter {
         gateway.route(request, this);
     }
 
-    /** Without a receiver, the body is discarded. */
-    void receiveWith(@Nullable Receiver next) {
+    @Override
+    public void receiveWith(Receiver next) {
         receiver = next;
     }
 
@@ -151,7 +136,7 @@ final class Conversation extends ChannelInboundHandlerAdapter {
         if (content.decoderResult().isFailure()) {
             keepAlive = false;
             if (to != null) {
-                to.bodyBroken();
+                to.bodyRefused(MessageReader.invalid("The request's chunked encoding is invalid").getStatus());
             }
             return;
         }
@@ -169,8 +154,8 @@ final class Conversation extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Asks for the next part of the body. */
-    void readBody() {
+    @Override
+    public void readBody() {
         if (requestRead) {
             return;
         }
@@ -188,8 +173,8 @@ final class Conversation extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** The connection will not serve another request. */
-    void closeAfterResponse() {
+    @Override
+    public void closeAfterResponse() {
         keepAlive = false;
     }
 
@@ -199,8 +184,8 @@ final class Conversation extends ChannelInboundHandlerAdapter {
         return head;
     }
 
-    /** Sends a whole response, and releases its content. */
-    void respond(HttpResponse head, List<ByteBuf> content, Runnable written) {
+    @Override
+    public void respond(HttpResponse head, List<ByteBuf> content, Runnable written) {
         HttpUtil.setContentLength(head, content.stream().mapToLong(ByteBuf::readableBytes).sum());
         queueHead(head);
         for (ByteBuf piece : content) {
@@ -213,8 +198,8 @@ final class Conversation extends ChannelInboundHandlerAdapter {
         endResponse(written);
     }
 
-    /** Begins a response of unknown length. */
-    void beginStream(HttpResponse head) {
+    @Override
+    public void beginStream(HttpResponse head) {
         HttpUtil.setTransferEncodingChunked(head, chunks);
         keepAlive &= chunks;
         queueHead(head);
@@ -231,12 +216,13 @@ final class Conversation extends ChannelInboundHandlerAdapter {
         output.add(new Output(head, () -> {}));
     }
 
-    /** Sends the pieces as exactly one chunk, and releases them. */
-    void chunk(List<ByteBuf> pieces, Runnable written) {
+    @Override
+    public void chunk(List<ByteBuf> pieces, Runnable written) {
         write(new DefaultHttpContent(allocator().compositeDirectBuffer(Integer.MAX_VALUE).addComponents(true, pieces)), written);
     }
 
-    void endResponse(Runnable written) {
+    @Override
+    public void endResponse(Runnable written) {
         write(LastHttpContent.EMPTY_LAST_CONTENT, () -> {
             responseWritten = true;
             receiver = null;
@@ -322,12 +308,18 @@ final class Conversation extends ChannelInboundHandlerAdapter {
         peer.close();
     }
 
-    HttpPeer peer() {
+    @Override
+    public void abort() {
+        peer.close();
+    }
+
+    @Override
+    public HttpPeer peer() {
         return peer;
     }
 
-    /** Any thread may use it. */
-    ByteBufAllocator allocator() {
+    @Override
+    public ByteBufAllocator allocator() {
         return channel.alloc();
     }
 }

@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -36,14 +37,15 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponse;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpUtil;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.QueryStringDecoder;
+import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
-/** Decides what answers each HTTP/1.1 request on the etcd port. Thread-safe. */
+/** Decides what answers each request on the etcd port that is not gRPC. Thread-safe. */
 @Component
 public final class Gateway {
     /** The headers that become metadata, with or without etcd's prefix. */
     private static final List<Metadata.Key<String>> METADATA = Stream.of(
-                    "authorization", "token", "hasleader", "x-request-id", "traceparent", "tracestate")
+                    "authorization", "token", "hasleader", "x-request-id", "traceparent", "tracestate", "grpc-timeout")
             .map(name -> Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER))
             .toList();
 
@@ -99,12 +101,22 @@ public final class Gateway {
         return headTimeout;
     }
 
-    void route(HttpRequest request, Conversation conversation) {
+    public static boolean isGrpc(CharSequence method, @Nullable CharSequence contentType) {
+        String type = String.valueOf(contentType).toLowerCase(Locale.ROOT);
+        return HttpMethod.POST.asciiName().contentEquals(method) && type.startsWith("application/grpc") && !type.startsWith("application/grpc-");
+    }
+
+    /** Call it on the stream's loop. */
+    public void route(HttpRequest request, HttpStream http) {
         Optional<Answer> malformed = malformed(request);
         if (malformed.isPresent()) {
-            conversation.closeAfterResponse();
-            send(conversation, malformed.get());
+            http.closeAfterResponse();
+            send(http, malformed.get());
             return;
+        }
+        if (shedding.isOn()) {
+            // A proxy would keep this HTTP/1.1 connection, and use it for gRPC later.
+            http.closeAfterResponse();
         }
         QueryStringDecoder target = new QueryStringDecoder(request.uri());
         String path = target.rawPath();
@@ -112,23 +124,26 @@ public final class Gateway {
         HttpMethod verb = request.method().equals(HttpMethod.HEAD) ? HttpMethod.GET : request.method();
         HttpMethod allowed = method.isPresent() ? HttpMethod.POST : HttpMethod.GET;
         if (method.isEmpty() && !Probes.PATHS.contains(path)) {
-            send(conversation, Answer.plain(404, "Not Found. This port serves etcd's v3 API. /v1 and metrics are on the HTTP port."));
+            send(http, Answer.plain(404, "Not Found. This port serves etcd's v3 API. /v1 and metrics are on the HTTP port."));
         } else if (!verb.equals(allowed)) {
             Answer refusal = Answer.plain(405, "Method Not Allowed. Use " + allowed + ".");
             HttpResponse head = Conversation.head(refusal.status(), refusal.type());
             head.headers().set(HttpHeaderNames.ALLOW, allowed);
-            send(conversation, head, refusal.text());
+            send(http, head, refusal.text());
         } else if (method.isPresent()) {
-            call(method.get(), request, conversation);
+            call(method.get(), request, http);
         } else {
             CompletableFuture<?> _ = probes.answer(path, target.rawQuery())
-                    .thenAccept(answer -> conversation.peer().onLoop(() -> send(conversation, answer)));
+                    .thenAccept(answer -> http.peer().onLoop(() -> send(http, answer)));
         }
     }
 
     private static Optional<Answer> malformed(HttpRequest request) {
         if (request.decoderResult().cause() instanceof TooLongFrameException) {
             return Optional.of(Answer.plain(431, "The request line or the headers are too large."));
+        }
+        if (isGrpc(request.method().name(), request.headers().get(HttpHeaderNames.CONTENT_TYPE))) {
+            return Optional.of(Answer.plain(503, "gRPC needs HTTP/2, and a node that is in service."));
         }
         List<String> codings = request.headers().getAll(HttpHeaderNames.TRANSFER_ENCODING);
         boolean current = request.protocolVersion().equals(HttpVersion.HTTP_1_1);
@@ -140,19 +155,19 @@ public final class Gateway {
         return valid ? Optional.empty() : Optional.of(Answer.plain(400, "The request is not valid HTTP/1.1."));
     }
 
-    private void call(String name, HttpRequest request, Conversation conversation) {
+    private void call(String name, HttpRequest request, HttpStream http) {
         HttpHeaders headers = request.headers();
         ServerMethodDefinition<Object, Object> method = methods.get(name);
         if (!origins.allows(headers.get("Sec-Fetch-Site"), headers.get(HttpHeaderNames.ORIGIN), headers.get(HttpHeaderNames.HOST))) {
-            refuse(conversation, CROSS_ORIGIN);
+            refuse(http, CROSS_ORIGIN);
         } else if (method == null) {
-            refuse(conversation, unimplemented.statusOf(name).orElseThrow());
+            refuse(http, unimplemented.statusOf(name).orElseThrow());
         } else if (shedding.isOn() && !DIAGNOSTIC.contains(name)) {
-            conversation.closeAfterResponse();
-            refuse(conversation, EtcdError.STOPPED.status());
+            refuse(http, EtcdError.STOPPED.status());
         } else {
             long bodyBytes = HttpUtil.isTransferEncodingChunked(request) ? -1 : HttpUtil.getContentLength(request, 0L);
-            new JsonCall(conversation, method).start(exchanges, metadata(headers), limits, bodyBytes);
+            new JsonCall(http, method)
+                    .start(exchanges, metadata(headers), (exchange, listener) -> new JsonRequests(http, exchange, listener, limits, bodyBytes));
         }
     }
 
@@ -165,18 +180,18 @@ public final class Gateway {
         return metadata;
     }
 
-    private static void refuse(Conversation conversation, Status status) {
-        conversation.respond(
+    private static void refuse(HttpStream http, Status status) {
+        http.respond(
                 Conversation.head(Statuses.http(status.getCode()), HttpHeaderValues.APPLICATION_JSON),
-                Pieces.of(conversation.allocator(), out -> MessageWriter.error(status, out)),
+                Pieces.of(http.allocator(), out -> MessageWriter.error(status, out)),
                 () -> {});
     }
 
-    private static void send(Conversation conversation, Answer answer) {
-        send(conversation, Conversation.head(answer.status(), answer.type()), answer.text());
+    private static void send(HttpStream http, Answer answer) {
+        send(http, Conversation.head(answer.status(), answer.type()), answer.text());
     }
 
-    private static void send(Conversation conversation, HttpResponse head, String text) {
-        conversation.respond(head, List.of(Unpooled.copiedBuffer(text, StandardCharsets.UTF_8)), () -> {});
+    private static void send(HttpStream http, HttpResponse head, String text) {
+        http.respond(head, List.of(Unpooled.copiedBuffer(text, StandardCharsets.UTF_8)), () -> {});
     }
 }

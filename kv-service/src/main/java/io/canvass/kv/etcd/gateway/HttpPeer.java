@@ -1,6 +1,7 @@
 package io.canvass.kv.etcd.gateway;
 
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
 
@@ -14,6 +15,9 @@ public interface HttpPeer {
 
     /** Runs the task later on the loop, unless the port has closed. Any thread may call it. */
     void onLoop(Runnable task);
+
+    /** See {@link io.canvass.kv.etcd.call.Link#ignoresPing}. Any thread may call it. */
+    boolean ignoresPing(Duration quiet, Duration limit);
 
     void pauseInput();
 

@@ -14,8 +14,8 @@ import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
  * Turns a request's body into the messages of a call. It buffers a small message unasked, and a large one only after the call has
  * asked for it. Only the event loop uses it.
  */
-final class JsonRequests {
-    private final Conversation conversation;
+final class JsonRequests implements HttpCall.Requests {
+    private final HttpStream http;
     private final Exchange<?, ?> exchange;
     private final ServerCall.Listener<Object> listener;
     private final RequestLimits limits;
@@ -32,9 +32,9 @@ final class JsonRequests {
     private boolean advancing;
 
     /** @param bodyBytes -1 if unknown */
-    JsonRequests(Conversation conversation, Exchange<?, ?> exchange, ServerCall.Listener<Object> listener, RequestLimits limits,
+    JsonRequests(HttpStream http, Exchange<?, ?> exchange, ServerCall.Listener<Object> listener, RequestLimits limits,
             long bodyBytes) {
-        this.conversation = conversation;
+        this.http = http;
         this.exchange = exchange;
         this.listener = listener;
         this.limits = limits;
@@ -44,7 +44,8 @@ final class JsonRequests {
     }
 
     /** Admits a large body before it is read, so that a client that waits for 100 Continue never sends a refused one. */
-    void begin() {
+    @Override
+    public void begin() {
         if (maxMessageBytes > limits.jsonBytes()) {
             exchange.refuseLength(maxMessageBytes, limits.jsonBytes());
         } else if (onlyOne && maxMessageBytes > Admitted.SMALL_BYTES) {
@@ -57,21 +58,25 @@ final class JsonRequests {
         return maxMessageBytes < 0 ? limits.jsonBytes() : (int) maxMessageBytes;
     }
 
-    void add(ByteBuf next) {
-        exchange.moved();
+    @Override
+    public void add(ByteBuf next) {
         part.release();
         part = next;
         advance();
     }
 
-    void end() {
+    @Override
+    public void end() {
         bodyEnded = true;
         advance();
     }
 
-    /** The call asks for the message that was announced. */
-    void request() {
+    @Override
+    public void request() {
         wanted = true;
+        if (onlyOne && !splitter.isComplete()) {
+            http.expect(messageLimit());
+        }
         advance();
     }
 
@@ -111,8 +116,8 @@ final class JsonRequests {
             announce(messageLimit());
         } else if (!bodyEnded) {
             dropPart();
-            conversation.readBody();
-            return false;
+            http.readBody();
+            return part.isReadable() || bodyEnded;
         } else if (splitter.length() > 0) {
             throw MessageReader.invalid("The request ends inside a JSON object");
         } else {
@@ -136,7 +141,8 @@ final class JsonRequests {
         listener.onMessage(message);
     }
 
-    void close() {
+    @Override
+    public void close() {
         finished = true;
         dropPart();
     }

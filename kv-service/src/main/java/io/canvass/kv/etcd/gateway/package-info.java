@@ -1,4 +1,4 @@
-/** etcd's JSON gateway: HTTP/1.1 requests become calls of the same handlers that serve gRPC. */
+/** etcd's JSON gateway: HTTP requests become calls of the same handlers that serve gRPC. */
 @NullMarked
 package io.canvass.kv.etcd.gateway;
 

@@ -19,10 +19,11 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One client's connection, in either protocol. It reads nothing while the client does not take its output, because each request
- * or ping would add to that output. Only the event loop changes it.
+ * or ping would add to that output. Only the event loop changes it, apart from the time of a ping.
  */
 final class Connection extends ChannelInboundHandlerAdapter implements HttpPeer {
     /** What Netty holds for a connection that is not writable, and the answers to its last read. */
@@ -42,6 +43,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements HttpPeer 
     private volatile long blockedSinceNanos;
 
     private volatile boolean identified;
+    private volatile @Nullable Runnable ping;
+    private volatile long heardNanos = System.nanoTime();
+
+    /** When the unanswered ping was sent; 0 if there is none. */
+    private volatile long pingedNanos;
 
     Connection(Channel channel, Backlog backlog) {
         this.channel = channel;
@@ -64,7 +70,37 @@ final class Connection extends ChannelInboundHandlerAdapter implements HttpPeer 
     }
 
     @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        heard();
+        context.fireChannelRead(message);
+    }
+
+    private void heard() {
+        heardNanos = System.nanoTime();
+        pingedNanos = 0;
+    }
+
+    void pingWith(Runnable send) {
+        ping = send;
+    }
+
+    @Override
+    public boolean ignoresPing(Duration quiet, Duration limit) {
+        long now = System.nanoTime();
+        Runnable send = ping;
+        if (send != null && pingedNanos == 0 && now - heardNanos > quiet.toNanos()) {
+            pingedNanos = now;
+            onLoop(send);
+        }
+        return since(pingedNanos, now) > limit.toNanos();
+    }
+
+    @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
+        if (channel.isWritable()) {
+            // A ping may be far behind in the output that the client is taking.
+            heard();
+        }
         setBlocked(channel.isActive() && !channel.isWritable() ? System.nanoTime() : 0);
         context.fireChannelWritabilityChanged();
     }
@@ -161,7 +197,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements HttpPeer 
         });
     }
 
-    /** Closes the socket at once. The handlers of gRPC and TLS would first wait for the client. */
+    /** Closes the socket at once. The handlers of HTTP/2 and TLS would first wait for the client. */
     @Override
     public void close() {
         onLoop(() -> channel.unsafe().close(channel.voidPromise()));

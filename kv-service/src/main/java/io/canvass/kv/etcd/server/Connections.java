@@ -18,8 +18,13 @@ final class Connections {
     /** A connection that was just opened or used is probably about to send a call. */
     private static final long GRACE_NANOS = Duration.ofSeconds(1).toNanos();
 
-    /** A client that vanished with unsent output answers no ping, but a blocked connection sends none. */
+    /** Finds a client that vanished with unsent output, also over HTTP/1.1, which has no pings. */
     private static final long BLOCKED_NANOS = Duration.ofMinutes(5).toNanos();
+
+    /** Pings find vanished clients, whose locks and watchers would otherwise stay. */
+    private static final Duration PING_AFTER = Duration.ofMinutes(1);
+
+    private static final Duration PING_TIMEOUT = Duration.ofSeconds(20);
 
     private final int max;
     private final long headNanos;
@@ -89,7 +94,9 @@ final class Connections {
         spare.clear();
         searched = false;
         for (Connection connection : open) {
-            if (connection.blockedNanos(now) > patience || (!connection.isIdentified() && connection.idleNanos(now) > headNanos)) {
+            if (connection.blockedNanos(now) > patience
+                    || connection.ignoresPing(PING_AFTER, PING_TIMEOUT)
+                    || (!connection.isIdentified() && connection.idleNanos(now) > headNanos)) {
                 connection.close();
             }
         }

@@ -8,7 +8,7 @@ import java.util.Set;
 
 import io.canvass.kv.etcd.call.Shedding;
 
-/** Keeps gRPC connections away from a node that cannot serve. Only the accepting loop uses it. */
+/** Keeps HTTP/2 connections, and so gRPC, away from a node that cannot serve. Only the accepting loop uses it. */
 final class GrpcAdmission {
 
     /** A node usually serves moments after its port opens. A refused client would fail its calls, and back off for a second. */
@@ -19,6 +19,7 @@ final class GrpcAdmission {
     private final long openedNanos = System.nanoTime();
     private final Map<Connection, Runnable> waiting = new LinkedHashMap<>();
     private final Set<Connection> served = new HashSet<>();
+    private boolean closed;
 
     /** @param lastCalls how long a connection that was sent away may finish its calls */
     GrpcAdmission(Shedding shedding, Duration lastCalls) {
@@ -28,7 +29,9 @@ final class GrpcAdmission {
 
     /** Serves the connection, now or later, or closes it. Its client sends no call before the server's first frame. */
     void offer(Connection connection, Runnable serve) {
-        if (!shedding.isOn()) {
+        if (closed) {
+            connection.close();
+        } else if (!shedding.isOn()) {
             served.add(connection);
             serve.run();
         } else if (System.nanoTime() - openedNanos < START_NANOS) {
@@ -43,9 +46,15 @@ final class GrpcAdmission {
         served.remove(connection);
     }
 
+    /** Sends all clients away, because the node stops. */
+    void close() {
+        closed = true;
+        sweep();
+    }
+
     /** Call it a few times a second. */
     void sweep() {
-        if (shedding.refresh()) {
+        if (shedding.refresh() || closed) {
             served.forEach(connection -> connection.sendAway(lastCalls));
             served.clear();
         }

@@ -2,64 +2,67 @@ package io.canvass.kv.etcd.server;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 
-import com.google.protobuf.Message;
-import io.canvass.kv.etcd.call.Exchange;
 import io.canvass.kv.etcd.call.Exchanges;
 import io.canvass.kv.etcd.call.RequestLimits;
 import io.canvass.kv.etcd.call.Services;
-import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
-import io.grpc.HandlerRegistry;
+import io.canvass.kv.etcd.cluster.Unimplemented;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
-import org.jspecify.annotations.Nullable;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Headers;
+import io.grpc.netty.shaded.io.netty.util.AsciiString;
 
-/** Offers the API's methods to gRPC, each behind a {@link RequestParser} and an {@link Exchange}. Thread-safe. */
-final class GrpcMethods extends HandlerRegistry {
-    private final Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
+/** Decides what answers each gRPC request. Thread-safe. */
+final class GrpcMethods {
+    private static final AsciiString ENCODING = AsciiString.cached("grpc-encoding");
+    private static final Set<String> ENCODINGS = Set.of("identity", "gzip");
+    private static final Set<String> TRANSPORT_HEADERS = Set.of("te", "content-type", "user-agent", "grpc-accept-encoding");
+
+    private final Map<String, Method> methods = new HashMap<>();
     private final Exchanges exchanges;
-    private final HandlerRegistry others;
+    private final Unimplemented unimplemented;
 
-    /** @param others answers the methods that no service has */
-    GrpcMethods(Services services, Exchanges exchanges, RequestLimits limits, HandlerRegistry others) {
+    private record Method(ServerMethodDefinition<Object, Object> definition, RequestParser parser) {}
+
+    @SuppressWarnings("unchecked") // A handler gets only messages of its own type.
+    GrpcMethods(Services services, Exchanges exchanges, RequestLimits limits, Unimplemented unimplemented) {
         this.exchanges = exchanges;
-        this.others = others;
-        services.methods().forEach(method -> methods.put(method.getMethodDescriptor().getFullMethodName(), guarded(method, limits)));
+        this.unimplemented = unimplemented;
+        for (ServerMethodDefinition<?, ?> method : services.methods()) {
+            RequestParser parser = new RequestParser(Services.requestOf(method.getMethodDescriptor()), limits);
+            methods.put("/" + method.getMethodDescriptor().getFullMethodName(), new Method((ServerMethodDefinition<Object, Object>) method, parser));
+        }
     }
 
-    @Override
-    public @Nullable ServerMethodDefinition<?, ?> lookupMethod(String name, @Nullable String authority) {
-        ServerMethodDefinition<?, ?> method = methods.get(name);
-        return method == null ? others.lookupMethod(name, authority) : method;
+    void route(Http2Headers headers, Http2Request http) {
+        String path = headers.path().toString();
+        Method method = methods.get(path);
+        if (method == null) {
+            String name = path.replaceFirst("^/", "");
+            GrpcCall.refuse(http, unimplemented.statusOf(name).orElseGet(() -> Status.UNIMPLEMENTED.withDescription("Method not found: " + name)));
+        } else if (!ENCODINGS.contains(headers.get(ENCODING, "identity").toString())) {
+            GrpcCall.refuse(http, Status.UNIMPLEMENTED.withDescription("canvass: A request can only be compressed with gzip."));
+        } else {
+            new GrpcCall(http, method.definition())
+                    .start(exchanges, metadata(headers), (exchange, listener) -> new GrpcRequests(http, exchange, listener, method.parser()));
+        }
     }
 
-    @SuppressWarnings("unchecked") // The handler gets only messages of its own type.
-    private <R> ServerMethodDefinition<Object, R> guarded(ServerMethodDefinition<?, R> method, RequestLimits limits) {
-        MethodDescriptor<?, R> declared = method.getMethodDescriptor();
-        Message prototype = Services.requestOf(declared);
-        ServerCallHandler<Object, R> handler = (ServerCallHandler<Object, R>) method.getServerCallHandler();
-        return ServerMethodDefinition.create(
-                declared.toBuilder(new RequestParser(prototype, limits), declared.getResponseMarshaller()).build(),
-                (call, metadata) -> start(call, metadata, handler));
-    }
-
-    private <R> ServerCall.Listener<Object> start(ServerCall<Object, R> call, Metadata metadata, ServerCallHandler<Object, R> handler) {
-        GrpcStream stream = GrpcStream.opening();
-        Exchange<Object, R> exchange = exchanges.open(stream.watching(call), metadata, stream);
-        stream.attach(exchange);
-        return new SimpleForwardingServerCallListener<>(exchange.start(handler, metadata)) {
-            @Override
-            public void onMessage(Object message) {
-                if (message instanceof Status refusal) {
-                    exchange.fail(refusal);
-                } else {
-                    super.onMessage(message);
-                }
+    private static Metadata metadata(Http2Headers headers) {
+        Metadata metadata = new Metadata();
+        for (Map.Entry<CharSequence, CharSequence> header : headers) {
+            String name = header.getKey().toString();
+            if (isTextMetadata(name)) {
+                metadata.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), header.getValue().toString());
             }
-        };
+        }
+        return metadata;
+    }
+
+    private static boolean isTextMetadata(String name) {
+        return !name.startsWith(":") && !TRANSPORT_HEADERS.contains(name) && !name.endsWith(Metadata.BINARY_HEADER_SUFFIX)
+                && name.chars().allMatch(c -> (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-' || c == '_' || c == '.');
     }
 }

@@ -2,8 +2,8 @@ package io.canvass.kv.etcd.server;
 
 import java.util.concurrent.TimeUnit;
 
-import io.grpc.netty.shaded.io.netty.channel.Channel;
-import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
+import io.grpc.netty.shaded.io.netty.buffer.PooledByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.IoHandlerFactory;
 import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -21,20 +21,18 @@ final class Loops {
     private static final int MAX_WORKERS = 8;
     private static final long CLOSE_SECONDS = 5;
 
+    private static final int WORKERS = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, MAX_WORKERS);
+
+    /** One arena for each loop, which grows by 2 MiB. Virtual threads would spread over all of Netty's default arenas. */
+    static final ByteBufAllocator BUFFERS = new PooledByteBufAllocator(true, WORKERS, WORKERS, 8192, 8, 256, 64, false);
+
     private final boolean epoll = Epoll.isAvailable();
     private final EventLoopGroup acceptor = group(1, "kv-etcd-accept");
-    private final EventLoopGroup workers =
-            group(Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, MAX_WORKERS), "kv-etcd-io");
+    private final EventLoopGroup workers = group(WORKERS, "kv-etcd-io");
 
     private EventLoopGroup group(int threads, String name) {
         IoHandlerFactory handler = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
-        return new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name, true), handler) {
-            // gRPC registers each connection that it gets, but by then the first bytes have been read.
-            @Override
-            public ChannelFuture register(Channel channel) {
-                return channel.isRegistered() ? channel.newSucceededFuture() : super.register(channel);
-            }
-        };
+        return new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name, true), handler);
     }
 
     EventLoopGroup acceptor() {

@@ -22,15 +22,15 @@ final class ProtocolSwitch extends ChannelInboundHandlerAdapter {
     private static final ByteBuf HTTP2 = Unpooled.unreleasableBuffer(Unpooled.copiedBuffer("PRI", StandardCharsets.US_ASCII));
 
     private final Connection connection;
-    private final Consumer<Runnable> grpc;
+    private final Consumer<Runnable> http2;
     private final Runnable http;
     private @Nullable ByteBuf first;
     private boolean chosen;
 
-    /** @param grpc adds gRPC's handlers, and then runs its argument on the connection's loop */
-    ProtocolSwitch(Connection connection, Consumer<Runnable> grpc, Runnable http) {
+    /** @param http2 adds the handler for HTTP/2, and then runs its argument on the connection's loop */
+    ProtocolSwitch(Connection connection, Consumer<Runnable> http2, Runnable http) {
         this.connection = connection;
-        this.grpc = grpc;
+        this.http2 = http2;
         this.http = http;
     }
 
@@ -42,14 +42,14 @@ final class ProtocolSwitch extends ChannelInboundHandlerAdapter {
             return;
         }
         chosen = true;
-        connection.identify();
         if (ByteBufUtil.equals(first, first.readerIndex(), HTTP2, 0, HTTP2.readableBytes())) {
             connection.pauseInput();
-            grpc.accept(() -> {
+            http2.accept(() -> {
                 connection.resumeInput();
                 passOn(context);
             });
         } else {
+            connection.identify();
             http.run();
             passOn(context);
         }

@@ -1,7 +1,9 @@
 package io.canvass.kv.etcd.server;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.zip.GZIPInputStream;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
@@ -11,16 +13,11 @@ import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import com.google.protobuf.WireFormat;
 import io.canvass.kv.etcd.call.RequestLimits;
-import io.grpc.KnownLength;
-import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 
-/**
- * Parses a request into a message, or into the {@link Status} that refuses it. gRPC would log a parser's exception as a bug.
- * Thread-safe.
- */
-final class RequestParser implements MethodDescriptor.Marshaller<Object> {
+/** Parses one method's requests. A refusal is thrown as a {@link StatusRuntimeException}. Thread-safe. */
+final class RequestParser {
     private final Descriptor type;
     private final Parser<? extends Message> parser;
     private final RequestLimits limits;
@@ -33,10 +30,12 @@ final class RequestParser implements MethodDescriptor.Marshaller<Object> {
         hasLists = type.getFields().stream().anyMatch(field -> field.isRepeated() || isMessage(field));
     }
 
-    @Override
-    public Object parse(InputStream stream) {
+    int maxBytes() {
+        return limits.grpcBytes();
+    }
+
+    Message parse(byte[] bytes) {
         try {
-            byte[] bytes = read(stream);
             if (hasLists) {
                 count(CodedInputStream.newInstance(bytes), type, 1, 0);
             }
@@ -45,21 +44,27 @@ final class RequestParser implements MethodDescriptor.Marshaller<Object> {
             Message message = parser.parseFrom(in);
             in.checkLastTagWas(0);
             return message;
-        } catch (StatusRuntimeException e) {
-            return e.getStatus();
         } catch (IOException _) {
-            return Status.INVALID_ARGUMENT.withDescription("canvass: The message is not a valid " + type.getName() + ".");
+            throw invalid();
         }
     }
 
-    /** gRPC limits the size, also of a compressed message. */
-    private static byte[] read(InputStream stream) throws IOException {
-        if (!(stream instanceof KnownLength)) {
-            return stream.readAllBytes();
+    Message parseCompressed(byte[] gzip) {
+        try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(gzip))) {
+            byte[] bytes = in.readNBytes(maxBytes());
+            if (in.read() >= 0) {
+                throw Status.RESOURCE_EXHAUSTED
+                        .withDescription("grpc: received message after decompression larger than max " + maxBytes())
+                        .asRuntimeException();
+            }
+            return parse(bytes);
+        } catch (IOException _) {
+            throw invalid();
         }
-        byte[] bytes = new byte[stream.available()];
-        int _ = stream.readNBytes(bytes, 0, bytes.length);
-        return bytes;
+    }
+
+    private StatusRuntimeException invalid() {
+        return Status.INVALID_ARGUMENT.withDescription("canvass: The message is not a valid " + type.getName() + ".").asRuntimeException();
     }
 
     /** Returns the number of elements so far, without creating them. */
@@ -92,10 +97,5 @@ final class RequestParser implements MethodDescriptor.Marshaller<Object> {
 
     private static boolean isMessage(FieldDescriptor field) {
         return field.getJavaType() == FieldDescriptor.JavaType.MESSAGE;
-    }
-
-    @Override
-    public InputStream stream(Object request) {
-        throw new UnsupportedOperationException("A server sends no requests");
     }
 }

@@ -69,7 +69,8 @@ final class ServerTls {
         return settings.filter(ssl -> ssl.isEnabled()).map(ssl -> new ServerTls(ssl, bundles));
     }
 
-    SslHandler newHandler() {
+    /** @param protocols the names for ALPN, the preferred one first */
+    SslHandler newHandler(String... protocols) {
         Material current = material;
         SSLEngine engine = current.context().createSSLEngine();
         engine.setUseClientMode(false);
@@ -81,8 +82,7 @@ final class ServerTls {
             case WANT -> parameters.setWantClientAuth(true);
             case NONE -> {}
         }
-        // gRPC clients offer only h2. curl offers both, and JSON needs HTTP/1.1.
-        parameters.setApplicationProtocols(new String[] {"http/1.1", "h2"});
+        parameters.setApplicationProtocols(protocols);
         engine.setSSLParameters(parameters);
         SslHandler handler = new SslHandler(engine);
         // kv.request.head-timeout covers the handshake.

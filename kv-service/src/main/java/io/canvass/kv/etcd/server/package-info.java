@@ -1,4 +1,4 @@
-/** The etcd port: its connections, TLS, the choice between gRPC and HTTP/1.1, and gRPC's transport. */
+/** The etcd port: its connections, TLS, the choice between HTTP/1.1 and HTTP/2, and gRPC's framing. */
 @NullMarked
 package io.canvass.kv.etcd.server;
 

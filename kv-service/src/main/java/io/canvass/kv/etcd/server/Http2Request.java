@@ -1,0 +1,267 @@
+package io.canvass.kv.etcd.server;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+import io.canvass.kv.etcd.call.Backlog;
+import io.canvass.kv.etcd.gateway.HttpPeer;
+import io.canvass.kv.etcd.gateway.HttpStream;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
+import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelPromise;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderValues;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpMethod;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponse;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpUtil;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Error;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Headers;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Stream;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.HttpConversionUtil;
+import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One stream of an HTTP/2 connection. The client may send more only when the receiver has asked for more, so a request that
+ * waits holds one window of input.
+ */
+final class Http2Request implements HttpStream {
+    /** Waiting input up to this size is part of a call's fixed cost. */
+    private static final int FREE_BYTES = 4 << 10;
+
+    /** How long a client may take to read a probe's answer. */
+    private static final long ANSWER_SECONDS = 10;
+
+    private static final long BLOCKED_NANOS = Duration.ofMillis(500).toNanos();
+
+    private final Http2Session session;
+    private final ChannelHandlerContext context;
+    private final Http2Stream stream;
+    private final Backlog backlog;
+    private final boolean withoutContent;
+
+    private @Nullable Receiver receiver;
+    private Runnable onClose = () -> {};
+
+    /** Input that the receiver has not asked for. */
+    private @Nullable ByteBuf held;
+
+    /** The size of the part that the receiver has. */
+    private int passedBytes;
+
+    private int chargedBytes;
+    private boolean continueDue;
+    private boolean wanted;
+    private boolean endDue;
+    private boolean closed;
+
+    Http2Request(Http2Session session, ChannelHandlerContext context, Http2Stream stream, Http2Headers headers, Backlog backlog) {
+        this.session = session;
+        this.context = context;
+        this.stream = stream;
+        this.backlog = backlog;
+        withoutContent = HttpMethod.HEAD.asciiName().contentEquals(headers.method());
+        continueDue = headers.contains(HttpHeaderNames.EXPECT, HttpHeaderValues.CONTINUE, true);
+    }
+
+    @Override
+    public HttpPeer peer() {
+        return session.peer();
+    }
+
+    @Override
+    public ByteBufAllocator allocator() {
+        return context.alloc();
+    }
+
+    @Override
+    public void receiveWith(Receiver next) {
+        receiver = next;
+    }
+
+    boolean isCall() {
+        return receiver != null;
+    }
+
+    void received(ByteBuf data) {
+        Receiver to = receiver;
+        if (to == null || !data.isReadable()) {
+            return;
+        }
+        // A slice would keep the whole buffer that was read from the socket.
+        held = (held == null ? allocator().directBuffer(data.readableBytes()) : held).writeBytes(data);
+        pass();
+        if (chargedBytes > FREE_BYTES && backlog.isOverrun()) {
+            to.bodyRefused(session.overrun());
+        }
+    }
+
+    void requestEnded() {
+        endDue = true;
+        pass();
+    }
+
+    @Override
+    public void readBody() {
+        if (continueDue) {
+            beginWith(new DefaultHttp2Headers().status(HttpResponseStatus.CONTINUE.codeAsText()));
+        }
+        session.consume(stream, passedBytes);
+        passedBytes = 0;
+        wanted = true;
+        pass();
+    }
+
+    private void pass() {
+        ByteBuf part = held;
+        if (receiver != null && wanted && part != null) {
+            held = null;
+            wanted = false;
+            passedBytes = part.readableBytes();
+            receiver.body(part);
+        }
+        if (receiver != null && endDue && held == null) {
+            endDue = false;
+            receiver.bodyEnded();
+        }
+        charge();
+    }
+
+    private void charge() {
+        int bytes = closed ? 0 : passedBytes + (held == null ? 0 : held.readableBytes());
+        backlog.addInput(bytes - chargedBytes);
+        chargedBytes = bytes;
+    }
+
+    @Override
+    public void expect(int bytes) {
+        if (bytes > Http2Session.STREAM_WINDOW_BYTES && !closed) {
+            session.widen(stream, bytes);
+        }
+    }
+
+    /** The client has taken output. */
+    void moved() {
+        if (receiver != null) {
+            receiver.moved();
+        }
+    }
+
+    @Override
+    public void respond(HttpResponse head, List<ByteBuf> content, Runnable written) {
+        long bytes = content.stream().mapToLong(ByteBuf::readableBytes).sum();
+        if (!isCall() && !closed) {
+            // No call accounts for this output, or notices that it stalls.
+            Future<?> deadline = context.executor().schedule(this::abort, ANSWER_SECONDS, TimeUnit.SECONDS);
+            backlog.addOutput(bytes);
+            onClose = () -> {
+                deadline.cancel(false);
+                backlog.addOutput(-bytes);
+            };
+        }
+        HttpUtil.setContentLength(head, bytes);
+        beginStream(head);
+        chunk(content, () -> {});
+        endResponse(written);
+    }
+
+    @Override
+    public void beginStream(HttpResponse head) {
+        beginWith(HttpConversionUtil.toHttp2Headers(head, false));
+    }
+
+    void beginWith(Http2Headers headers) {
+        continueDue = false;
+        if (takesOutput()) {
+            ChannelFuture _ = session.encoder().writeHeaders(context, stream.id(), headers, 0, false, promise(() -> {}));
+        }
+    }
+
+    @Override
+    public void chunk(List<ByteBuf> pieces, Runnable written) {
+        int left = pieces.size();
+        for (ByteBuf piece : pieces) {
+            if (takesOutput() && !withoutContent) {
+                ChannelFuture _ = session.encoder().writeData(context, stream.id(), piece, 0, false, promise(--left == 0 ? written : () -> {}));
+            } else {
+                piece.release();
+            }
+        }
+    }
+
+    @Override
+    public void endResponse(Runnable written) {
+        if (takesOutput()) {
+            ChannelFuture _ = session.encoder().writeData(context, stream.id(), Unpooled.EMPTY_BUFFER, 0, true, lastPromise(written));
+        }
+    }
+
+    void endWith(Http2Headers trailers, Runnable written) {
+        if (takesOutput()) {
+            ChannelFuture _ = session.encoder().writeHeaders(context, stream.id(), trailers, 0, true, lastPromise(written));
+        }
+    }
+
+    private boolean takesOutput() {
+        return !closed && !stream.isResetSent();
+    }
+
+    /** After a failed write, the codec closes the stream. */
+    private ChannelPromise promise(Runnable written) {
+        session.flushSoon();
+        return context.newPromise().addListener(result -> {
+            if (result.isSuccess()) {
+                moved();
+                written.run();
+            }
+        });
+    }
+
+    private ChannelPromise lastPromise(Runnable written) {
+        return promise(() -> {
+            receiver = null;
+            written.run();
+            if (stream.state().remoteSideOpen()) {
+                // A client could otherwise keep answered streams open without limit (RFC 9113, section 8.1).
+                peer().onLoop(() -> reset(Http2Error.NO_ERROR));
+            }
+        });
+    }
+
+    @Override
+    public void abort() {
+        if (session.peer().blockedNanos(System.nanoTime()) > BLOCKED_NANOS) {
+            // The client reads nothing at all, so it would not get the reset.
+            peer().close();
+        } else {
+            // Clients resume a stream after an internal error, but not after a cancellation.
+            reset(Http2Error.INTERNAL_ERROR);
+        }
+    }
+
+    private void reset(Http2Error error) {
+        if (takesOutput()) {
+            ChannelFuture _ = session.resetStream(context, stream.id(), error.code(), promise(() -> {}));
+        }
+    }
+
+    void closed() {
+        closed = true;
+        ReferenceCountUtil.release(held);
+        held = null;
+        charge();
+        onClose.run();
+        Receiver to = receiver;
+        receiver = null;
+        if (to != null) {
+            to.disconnected();
+        }
+    }
+}
