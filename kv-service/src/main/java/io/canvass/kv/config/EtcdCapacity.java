@@ -14,6 +14,10 @@ public record EtcdCapacity(int connections, int calls, long backlogBytes, long h
     private static final long KIB = 1 << 10;
     private static final long MIB = 1 << 20;
 
+    private static final int HEAP_PERCENT = 50;
+    /** The rest pays for the watches and waiters of both ports, which cost more with TLS. 2 GiB then serve 5,000 and 1,000. */
+    private static final int TLS_HEAP_PERCENT = 44;
+
     /** HTTP/2's state, with both header tables full. */
     private static final long CONNECTION_BYTES = 16 * KIB;
 
@@ -33,7 +37,7 @@ public record EtcdCapacity(int connections, int calls, long backlogBytes, long h
             return OFF;
         }
         long connectionBytes = CONNECTION_BYTES + (port.tls() ? TLS_BYTES : 0);
-        long heap = Capacity.longLivedBytes(resources) / 2;
+        long heap = Capacity.longLivedBytes(resources) / 100 * (port.tls() ? TLS_HEAP_PERCENT : HEAP_PERCENT);
         long affordable = Math.min(
                 heap / (connectionBytes + CALLS_PER_CONNECTION * CALL_BYTES), FileShares.of(resources.openFiles()).clients() / 2);
         int connections = Math.clamp(affordable, 1, settings.maxConnections());
