@@ -93,6 +93,15 @@ public final class RawHttp implements AutoCloseable {
         return chunk;
     }
 
+    /** The remaining chunks of the response, as one document. */
+    public JsonNode chunkedJson() throws IOException {
+        StringBuilder body = new StringBuilder();
+        for (String next = chunk(); !next.isEmpty(); next = chunk()) {
+            body.append(next);
+        }
+        return JsonMapper.shared().readTree(body.toString());
+    }
+
     /** Reads until the server closes the connection. */
     public String rest() throws IOException {
         try {

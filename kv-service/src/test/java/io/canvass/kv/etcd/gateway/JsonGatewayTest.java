@@ -209,7 +209,8 @@ class JsonGatewayTest {
         }
         String range = "{\"key\":\"" + base64(name + "/") + "\",\"range_end\":\"" + base64(name + "0") + "\"}";
 
-        JsonNode both = http.post("/v3/kv/txn", "{\"success\":[{\"request_range\":" + range + "},{\"request_range\":{" + key + "}}]}").json();
+        http.post("/v3/kv/txn", "{\"success\":[{\"request_range\":" + range + "},{\"request_range\":{" + key + "}}]}");
+        JsonNode both = http.chunkedJson();
         http.post("/v3/kv/deleterange", range);
 
         assertThat(both.at("/responses/0/response_range/kvs").valueStream().map(entry -> entry.path("value").asString().length()))

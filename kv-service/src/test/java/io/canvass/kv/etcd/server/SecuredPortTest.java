@@ -216,14 +216,14 @@ class SecuredPortTest {
     }
 
     @Test
-    void aClientThatOffersBothProtocolsGetsTheOneForJson() throws IOException {
+    void aClientThatOffersBothProtocolsGetsHttp2() throws IOException {
         try (SSLSocket socket = (SSLSocket) socket(node.etcdPort())) {
             SSLParameters parameters = socket.getSSLParameters();
             parameters.setApplicationProtocols(new String[] {"h2", "http/1.1"});
             socket.setSSLParameters(parameters);
             socket.startHandshake();
 
-            assertThat(socket.getApplicationProtocol()).isEqualTo("http/1.1");
+            assertThat(socket.getApplicationProtocol()).isEqualTo("h2");
         }
     }
 
