@@ -1,9 +1,11 @@
 package io.canvass.kv.service;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.replica.MemoryBudget;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.store.PinnedView;
@@ -25,7 +27,8 @@ import org.springframework.stereotype.Component;
  * not affect it. Thread-safe.
  *
  * <p>The result is measured first. Then its memory is reserved at once, so two large reads never wait for each other's half.
- * That takes two passes. While memory is plentiful, a page of a list borrows some, and needs only one.
+ * That takes two passes. While memory is plentiful, a page of a list borrows some, and needs only one. A large result
+ * is read while it is sent, and reserves only one page.
  */
 @Component
 public final class RangeReads {
@@ -34,17 +37,25 @@ public final class RangeReads {
     /** A page borrows this much for each entry of its limit, and at most one of this many shares of the budget. */
     private static final long LOAN_PER_ENTRY = 16 << 10;
 
+    /** A gRPC message has less than 2 GiB, as in etcd. This leaves room for the headers of a transaction's ranges. */
+    static final long MAX_ENCODED_BYTES = 2047L << 20;
+
+    /** A large result pins a state of the store, so its client must take it within this many {@code kv.request.body-timeout}. */
+    private static final int SEND_TIMEOUTS = 10;
+
     private static final int LOAN_SHARES = 8;
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
     private final GuardedQueries queries;
     private final Security security;
     private final Budgets budgets;
+    private final Duration sendTime;
 
-    RangeReads(GuardedQueries queries, Security security, Budgets budgets) {
+    RangeReads(GuardedQueries queries, Security security, Budgets budgets, KvProperties settings) {
         this.queries = queries;
         this.security = security;
         this.budgets = budgets;
+        sendTime = settings.request().bodyTimeout().multipliedBy(SEND_TIMEOUTS);
     }
 
     /**
@@ -63,7 +74,7 @@ public final class RangeReads {
             branches.operations().forEach(operation -> reads.add(new RangeRead(view, rangeOf(operation), encoding)));
             boolean isLarge = reserve(reads, request);
             reads.forEach(RangeRead::prepare);
-            return isLarge ? ReadResult.paged(view, branches, reads, request) : ReadResult.whole(view, branches, reads, request);
+            return isLarge ? ReadResult.paged(view, branches, reads, request, sendTime) : ReadResult.whole(view, branches, reads, request);
         } catch (RuntimeException | Error e) {
             view.close();
             throw e;
@@ -131,8 +142,9 @@ public final class RangeReads {
         long sortShare = sortBytes / 2;
         long maxShare = budgets.results.budget().maxBytes();
         if (sortShare > maxShare) {
-            throw tooLarge("Sorting the range needs " + sortBytes + " bytes, but this node has " + 2 * maxShare + " for it",
-                    Budgets.RESULTS, maxShare, "Set a lower limit, sort by key");
+            throw Refusal.of(Refusal.Kind.INVALID, "Sorting the range needs " + sortBytes + " bytes, but this node has " + 2 * maxShare
+                            + " for it (" + Budgets.RESULTS + "). Set a lower limit, sort by key, or give the node a larger heap.")
+                    .ofLimit(Budgets.RESULTS, maxShare);
         }
         request.awaitResult(sortShare);
         RangeRead.Size size = RangeRead.Size.NONE;
@@ -146,9 +158,10 @@ public final class RangeReads {
             request.awaitResult(sortShare + size.heapBytes());
             return false;
         }
-        request.holdResponse(size.encodedBytes());
+        long heldBytes = sortShare + ReadResult.PAGE_BYTES + size.largestBytes();
+        request.holdResponse(heldBytes);
         requireClient(request);
-        request.awaitResult(sortShare + ReadResult.PAGE_BYTES + size.largestBytes());
+        request.awaitResult(heldBytes);
         return true;
     }
 
@@ -158,7 +171,7 @@ public final class RangeReads {
         long encodedBytes = 0;
         long sortBytes = 0;
         for (RangeRead read : reads) {
-            read.survey(maxKeptBytes - keptBytes, budgets.responses.budget().maxBytes() - encodedBytes);
+            read.survey(maxKeptBytes - keptBytes, MAX_ENCODED_BYTES - encodedBytes);
             encodedBytes += read.size().encodedBytes();
             requireFits(encodedBytes);
             keptBytes += read.keptBytes();
@@ -167,16 +180,10 @@ public final class RangeReads {
         return sortBytes;
     }
 
-    private void requireFits(long encodedBytes) {
-        long maxBytes = budgets.responses.budget().maxBytes();
-        if (encodedBytes > maxBytes) {
-            throw tooLarge("The response would have more than " + maxBytes + " bytes", Budgets.RESPONSES, maxBytes,
-                    "Read the range in pages or as a stream");
+    private static void requireFits(long encodedBytes) {
+        if (encodedBytes > MAX_ENCODED_BYTES) {
+            throw Refusal.of(Refusal.Kind.INVALID, "The response would have more than " + MAX_ENCODED_BYTES
+                    + " bytes, which is the limit of a gRPC message. Read the range in pages or as a stream.");
         }
-    }
-
-    private static Refusal tooLarge(String what, String name, long limit, String advice) {
-        return Refusal.of(Refusal.Kind.INVALID, what + " (" + name + "). " + advice + ", or give the node a larger heap.")
-                .ofLimit(name, limit);
     }
 }

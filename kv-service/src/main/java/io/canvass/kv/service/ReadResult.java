@@ -1,5 +1,6 @@
 package io.canvass.kv.service;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -41,7 +42,9 @@ public record ReadResult(long revision, TxnDone done, List<Entries> paged) {
         return new ReadResult(view.revision(), branches.done(results.iterator()), List.of());
     }
 
-    static ReadResult paged(PinnedView view, Branches branches, List<RangeRead> reads, Admitted request) {
+    /** @param sendTime the caller must take all entries within this time */
+    static ReadResult paged(PinnedView view, Branches branches, List<RangeRead> reads, Admitted request, Duration sendTime) {
+        long startNanos = System.nanoTime();
         List<Entries> paged = new ArrayList<>();
         for (RangeRead read : reads) {
             boolean isLast = paged.size() == reads.size() - 1;
@@ -53,7 +56,7 @@ public record ReadResult(long revision, TxnDone done, List<Entries> paged) {
 
                 @Override
                 public void forEach(Consumer<StoredValue> action) {
-                    drain(read, request, action);
+                    drain(read, request, action.andThen(_ -> requireTime(startNanos, sendTime)));
                     if (isLast) {
                         view.close();
                         request.releaseResult();
@@ -63,6 +66,13 @@ public record ReadResult(long revision, TxnDone done, List<Entries> paged) {
         }
         TxnDone outline = branches.done(reads.stream().map(read -> OperationResult.newBuilder().setRanged(read.summary()).build()).iterator());
         return new ReadResult(view.revision(), outline, List.copyOf(paged));
+    }
+
+    private static void requireTime(long startNanos, Duration sendTime) {
+        if (System.nanoTime() - startNanos > sendTime.toNanos()) {
+            throw Refusal.of(Refusal.Kind.TOO_STALE, "The client did not take the response within " + DurationText.format(sendTime) + ".")
+                    .ofLimit("kv.request.body-timeout", sendTime.toMillis());
+        }
     }
 
     private static void drain(RangeRead read, Admitted request, Consumer<StoredValue> action) {

@@ -10,7 +10,9 @@ import com.google.protobuf.ByteString;
 import io.canvass.kv.api.Rights;
 import io.canvass.kv.replica.MemoryBudget;
 import io.canvass.kv.security.Call;
+import io.canvass.kv.store.PinnedView;
 import io.canvass.kv.store.RangeRead;
+import io.canvass.kv.store.model.Branches;
 import io.canvass.kv.store.model.Right;
 import io.canvass.proto.kv.v1.Compare;
 import io.canvass.proto.kv.v1.KeyRange;
@@ -101,7 +103,7 @@ class RangeReadsTest extends ServiceTest {
                 return true;
             });
             assertThat(count).hasValue(KEYS);
-            assertThat(responses.usedBytes()).isGreaterThanOrEqualTo((long) KEYS * VALUE_BYTES);
+            assertThat(responses.usedBytes()).isBetween(ReadResult.PAGE_BYTES, 2 * ReadResult.PAGE_BYTES);
         }
     }
 
@@ -147,15 +149,26 @@ class RangeReadsTest extends ServiceTest {
     }
 
     @Test
-    void aResponseMayFillTheBudgetAndALargerOneIsRefused() {
+    void aResponseMayFillAGrpcMessageAndALargerOneIsRefused() {
         Txn.Builder txn = Txn.newBuilder().addThen(range("a/"));
-        long perKey = responses.maxBytes() / KEYS;
+        long perKey = RangeReads.MAX_ENCODED_BYTES / KEYS;
         try (Admitted request = admit(Client.NONE)) {
             assertThat(request.run(() -> reads.read(txn.build(), (_, _) -> perKey)).paged()).hasSize(1);
         }
         Refusal refusal = refusal(txn, (_, _) -> perKey + 1, Client.NONE);
         assertThat(refusal.kind()).isEqualTo(Refusal.Kind.INVALID);
-        assertThat(refusal.detail()).contains("capacity.response_bytes", Long.toString(responses.maxBytes()));
+        assertThat(refusal.detail()).contains(Long.toString(RangeReads.MAX_ENCODED_BYTES));
+    }
+
+    @Test
+    void aLargeResultEndsWhenItsTimeIsOver() {
+        Txn txn = Txn.newBuilder().addThen(range("a/")).build();
+        try (Admitted request = admit(Client.NONE); PinnedView view = store.pin()) {
+            RangeRead read = new RangeRead(view, txn.getThen(0).getRange(), VALUES);
+            read.survey(0, Long.MAX_VALUE);
+            ReadResult late = ReadResult.paged(view, new Branches(txn, _ -> true), List.of(read), request, Duration.ZERO);
+            assertThat(catchThrowable(() -> late.paged().getFirst().forEach(_ -> {}))).hasMessageContaining("did not take the response");
+        }
     }
 
     @Test

@@ -2,7 +2,10 @@ package io.canvass.kv.etcd.call;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.service.Admission.Effect;
@@ -35,6 +38,16 @@ final class AdmittedCalls implements Calls {
         Exchange<?, ?> exchange = Exchange.current();
         check(exchange, effect);
         onThread(exchange, exchange.admit(effect), out, work);
+    }
+
+    @Override
+    public <R> void chunks(StreamObserver<R> out, Effect effect, Function<Consumer<R>, R> work) {
+        Exchange<?, ?> exchange = Exchange.current();
+        unary(out, effect, () -> work.apply(chunk -> {
+            out.onNext(chunk);
+            exchange.awaitOutput();
+            Admitted.current().orElseThrow().releaseResult();
+        }));
     }
 
     private void check(Exchange<?, ?> exchange, Effect effect) {

@@ -2,6 +2,8 @@ package io.canvass.kv.etcd.call;
 
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.canvass.kv.service.Admission.Effect;
@@ -19,6 +21,12 @@ import io.grpc.stub.StreamObserver;
 public interface Calls {
     /** Runs work that may block on a virtual thread, and sends its response. */
     <R> void unary(StreamObserver<R> out, Effect effect, Supplier<R> work);
+
+    /**
+     * Like {@link #unary}, for a response in several messages. The work returns the last one, and passes the others to its
+     * argument. That blocks until the client has taken the message, and then releases the memory of the result.
+     */
+    <R> void chunks(StreamObserver<R> out, Effect effect, Function<Consumer<R>, R> work);
 
     /**
      * Serves a small call without a thread of its own. {@code begin} and its result must neither block nor read the disk.

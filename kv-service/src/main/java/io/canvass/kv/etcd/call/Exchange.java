@@ -148,8 +148,8 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
     public void sendMessage(R message) {
         long bytes = PACED_BYTES;
         if (message instanceof MessageLite known) {
-            // The budget for results covers a large unary response until the call is over.
-            boolean covered = stream == null && getMethodDescriptor().getType().serverSendsOneMessage();
+            // The budget for results covers a large response or chunk until it is written.
+            boolean covered = stream == null && request != null;
             bytes = covered ? Math.min(known.getSerializedSize(), Admitted.SMALL_BYTES) : known.getSerializedSize();
         }
         outbox.send(() -> delegate().sendMessage(message), bytes);
@@ -168,6 +168,11 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
             throw endStatus().orElse(Status.CANCELLED).asRuntimeException();
         }
         sender.madeProgress();
+    }
+
+    /** Like {@link #awaitClient}, until the client has taken every message. */
+    void awaitOutput() {
+        awaitClient(outbox.whenDrained());
     }
 
     @Override
@@ -252,7 +257,7 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
 
     /** Ends a stream that was never admitted, such as the health watch. Anyone can open those. */
     void endIfAnonymousStream(Status status) {
-        if (stream == null && System.nanoTime() - startNanos > Backlog.SLOWEST.toNanos()) {
+        if (request == null && System.nanoTime() - startNanos > Backlog.SLOWEST.toNanos()) {
             endIfStream(status);
         }
     }

@@ -37,6 +37,7 @@ final class Outbox {
     private boolean sending;
     private boolean closed;
     private volatile @Nullable CompletableFuture<Boolean> awaited;
+    private @Nullable CompletableFuture<Boolean> draining;
     private Runnable afterSend = () -> {};
 
     /** @param resume called, without blocking, when the backlog no longer holds the call back */
@@ -73,7 +74,7 @@ final class Outbox {
         }
     }
 
-    /** Waits, inside a send, until a piece is written. Returns false if the call ends first. */
+    /** Waits until output is written. Returns false if the call ends first. */
     boolean await(CompletableFuture<Boolean> written) {
         synchronized (this) {
             if (closed) {
@@ -85,9 +86,16 @@ final class Outbox {
         boolean taken = written.join();
         synchronized (this) {
             awaited = null;
-            waitingSinceNanos = 0;
+            // After a close, the output may still wait for the client.
+            waitingSinceNanos = closed && unsent > 0 ? waitingSinceNanos : 0;
         }
         return taken;
+    }
+
+    /** Completes when the transport has written everything. */
+    synchronized CompletableFuture<Boolean> whenDrained() {
+        draining = unsent == 0 ? CompletableFuture.completedFuture(true) : new CompletableFuture<>();
+        return draining;
     }
 
     boolean blocksSender() {
@@ -140,6 +148,9 @@ final class Outbox {
             return false;
         }
         forget();
+        if (draining != null) {
+            draining.complete(true);
+        }
         return true;
     }
 

@@ -15,7 +15,6 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
-import io.canvass.kv.store.RangeRead;
 import io.canvass.kv.store.model.StoredValue;
 import io.canvass.proto.etcd.RangeResponse;
 import io.canvass.proto.etcd.ResponseOp;
@@ -63,11 +62,6 @@ public final class PagedResponse {
 
     private static Message inner(ResponseOp operation) {
         return operation.hasResponseTxn() ? operation.getResponseTxn() : operation.getResponseRange();
-    }
-
-    /** Measures entries as the current call will send them. */
-    public static RangeRead.Encoding encoding() {
-        return Exchange.current().link().isJson() ? (entry, valueBytes) -> entryBytes(entry, valueBytes) * 4 / 3 + 128 : PagedResponse::entryBytes;
     }
 
     /** The bytes that an entry or event adds to its response. */
@@ -165,7 +159,7 @@ public final class PagedResponse {
         out.writeUInt64NoTag(bytes);
     }
 
-    /** gRPC drains a stream of known length straight into the connection's direct buffers. */
+    /** The transport sends the length first, and then drains the stream as fast as the client reads. */
     private final class Encoded extends InputStream implements KnownLength, Drainable {
         private int left = Math.toIntExact(sizeOf(outline));
 

@@ -90,7 +90,7 @@ final class KvReads {
                 return response(queries.get(key()));
             }
             Txn txn = Txn.newBuilder().addThen(Operation.newBuilder().setRange(TxnTranslation.range(request))).build();
-            ReadResult result = ranges.read(txn, PagedResponse.encoding());
+            ReadResult result = ranges.read(txn, PagedResponse::entryBytes);
             TxnResponse whole = outline(result);
             return sendable(whole.getResponses(0).getResponseRange().toBuilder().setHeader(whole.getHeader()).build(), result);
         }
@@ -127,7 +127,7 @@ final class KvReads {
         } else {
             barrier.awaitFreshness(Consistency.LINEARIZABLE);
         }
-        ReadResult result = ranges.read(TxnTranslation.command(request), PagedResponse.encoding());
+        ReadResult result = ranges.read(TxnTranslation.command(request), PagedResponse::entryBytes);
         return sendable(outline(result), result);
     }
 

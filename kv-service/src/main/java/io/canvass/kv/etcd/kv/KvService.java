@@ -42,7 +42,7 @@ final class KvService implements BindableService {
                 .addMethod(PagedResponse.allowedIn(KVGrpc.getTxnMethod(), TxnResponse.class), ServerCalls.asyncUnaryCall(this::txn))
                 .addMethod(KVGrpc.getPutMethod(), ServerCalls.asyncUnaryCall(this::put))
                 .addMethod(KVGrpc.getRangeStreamMethod(),
-                        ServerCalls.asyncServerStreamingCall((request, out) -> chunks.send(request, calls.open(out, Effect.READ))))
+                        ServerCalls.asyncServerStreamingCall((request, out) -> calls.chunks(out, Effect.READ, send -> chunks.read(request, send))))
                 .addMethod(KVGrpc.getDeleteRangeMethod(),
                         ServerCalls.asyncUnaryCall((request, out) -> calls.unary(out, Effect.WRITE, () -> writes.deleteRange(request))))
                 .addMethod(KVGrpc.getCompactMethod(),

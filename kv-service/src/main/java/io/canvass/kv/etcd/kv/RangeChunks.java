@@ -2,14 +2,11 @@ package io.canvass.kv.etcd.kv;
 
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
-import io.canvass.kv.etcd.call.Calls;
 import io.canvass.kv.etcd.call.EtcdKeys;
 import io.canvass.kv.etcd.call.Headers;
-import io.canvass.kv.service.Admitted;
 import io.canvass.kv.service.GuardedQueries;
-import io.canvass.kv.service.RangeScans;
 import io.canvass.kv.store.KeyCount;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.PinnedView;
@@ -23,8 +20,9 @@ import io.grpc.Status;
 import org.springframework.stereotype.Component;
 
 /**
- * Streams a range in chunks at one revision. A chunk is read when the client has taken the one before it. A slow client pins no
- * state, so the stream fails if its revision is compacted, as in etcd. Thread-safe.
+ * Streams a range in chunks at one revision. A chunk is read when the client has taken the one before it, and waits for its memory
+ * like any result, so streams take turns. A slow client pins no state, so the stream fails if its revision is compacted, as in etcd.
+ * Thread-safe.
  */
 @Component
 final class RangeChunks {
@@ -33,77 +31,62 @@ final class RangeChunks {
 
     private final KvChecks checks;
     private final KvReads reads;
-    private final RangeScans scans;
     private final GuardedQueries queries;
     private final Headers headers;
 
-    RangeChunks(KvChecks checks, KvReads reads, RangeScans scans, GuardedQueries queries, Headers headers) {
+    RangeChunks(KvChecks checks, KvReads reads, GuardedQueries queries, Headers headers) {
         this.checks = checks;
         this.reads = reads;
-        this.scans = scans;
         this.queries = queries;
         this.headers = headers;
     }
 
-    void send(RangeRequest request, Calls.Stream<RangeStreamResponse> stream) {
-        stream.execute(() -> {
-            checks.check(request);
-            if (request.getSortTarget() != RangeRequest.SortTarget.KEY || request.getSortOrder() == RangeRequest.SortOrder.DESCEND) {
-                throw Status.UNIMPLEMENTED.withDescription("RangeStream does not support custom sort orders").asRuntimeException();
-            }
-            if (KvReads.hasBounds(request)) {
-                throw Status.UNIMPLEMENTED.withDescription("RangeStream does not support revision filters").asRuntimeException();
-            }
-            if (request.getCountOnly()) {
-                stream.send(chunk((RangeResponse) reads.new Read(request).get()));
-                stream.end(Status.OK);
-                return;
-            }
-            reads.awaitFreshness(request);
-            RangeScans.Scan scan = scans.begin();
-            Admitted.current().orElseThrow().onClose(scan::close);
-            Sender sender = new Sender(request, stream, scan);
-            stream.onReady(sender::wake);
-            sender.next();
-        });
+    /** Returns the last chunk, and passes the others to {@code send}. */
+    RangeStreamResponse read(RangeRequest request, Consumer<RangeStreamResponse> send) {
+        checks.check(request);
+        if (request.getSortTarget() != RangeRequest.SortTarget.KEY || request.getSortOrder() == RangeRequest.SortOrder.DESCEND) {
+            throw Status.UNIMPLEMENTED.withDescription("RangeStream does not support custom sort orders").asRuntimeException();
+        }
+        if (KvReads.hasBounds(request)) {
+            throw Status.UNIMPLEMENTED.withDescription("RangeStream does not support revision filters").asRuntimeException();
+        }
+        if (request.getCountOnly()) {
+            return chunk((RangeResponse) reads.new Read(request).get());
+        }
+        reads.awaitFreshness(request);
+        Reader reader = new Reader(request);
+        Optional<RangeStreamResponse> last = Optional.empty();
+        while (last.isEmpty()) {
+            last = reader.next(send);
+        }
+        return last.get();
     }
 
     private static RangeStreamResponse chunk(RangeResponse part) {
         return RangeStreamResponse.newBuilder().setRangeResponse(part).build();
     }
 
-    /** Its fields are used only by the stream's steps, except for {@code waiting}. */
-    private final class Sender {
-        private final RangeRequest request;
-        private final Calls.Stream<RangeStreamResponse> stream;
-        private final RangeScans.Scan scan;
+    /** Keeps no entries between two chunks. */
+    private final class Reader {
         private final KeySpan span;
         private final long limit;
-        private final AtomicBoolean waiting = new AtomicBoolean();
+        private final RangeQuery.Content content;
         private OptionalLong revision;
         private Optional<Bytes> last = Optional.empty();
         private long storeRevision;
         private long sent;
 
-        Sender(RangeRequest request, Calls.Stream<RangeStreamResponse> stream, RangeScans.Scan scan) {
-            this.request = request;
-            this.stream = stream;
-            this.scan = scan;
+        Reader(RangeRequest request) {
             span = EtcdKeys.span(request.getKey(), request.getRangeEnd());
             limit = request.getLimit() > 0 ? request.getLimit() : Long.MAX_VALUE;
+            content = request.getKeysOnly() ? RangeQuery.Content.KEYS : RangeQuery.Content.ENTRIES;
             revision = request.getRevision() > 0 ? OptionalLong.of(request.getRevision()) : OptionalLong.empty();
         }
 
-        void wake() {
-            if (waiting.compareAndSet(true, false)) {
-                stream.execute(this::next);
-            }
-        }
-
-        void next() {
-            KvQueries.RangePage page = scan.page(new RangeQuery(
-                    span, (int) Math.min(CHUNK_KEYS, limit - sent), CHUNK_BYTES, RangeQuery.Order.ASCENDING,
-                    request.getKeysOnly() ? RangeQuery.Content.KEYS : RangeQuery.Content.ENTRIES, Optional.empty(), revision, last));
+        /** Returns the next chunk if it is the last, and sends it otherwise. */
+        Optional<RangeStreamResponse> next(Consumer<RangeStreamResponse> send) {
+            KvQueries.RangePage page = queries.range(new RangeQuery(span, (int) Math.min(CHUNK_KEYS, limit - sent), CHUNK_BYTES,
+                    RangeQuery.Order.ASCENDING, content, Optional.empty(), revision, last));
             if (last.isEmpty()) {
                 storeRevision = revision.isPresent() ? queries.revision() : page.revision();
                 revision = OptionalLong.of(page.revision());
@@ -112,17 +95,12 @@ final class RangeChunks {
             sent += page.items().size();
             RangeResponse.Builder part = RangeResponse.newBuilder();
             page.items().forEach(entry -> part.addKvs(EtcdKeys.entry(entry)));
-            if (!page.more() || sent == limit) {
-                part.setCount(page.more() ? count() : sent).setMore(page.more());
-                stream.send(chunk(part.setHeader(headers.at(storeRevision)).build()));
-                stream.end(Status.OK);
-                return;
+            if (page.more() && sent < limit) {
+                send.accept(chunk(part.build()));
+                return Optional.empty();
             }
-            stream.send(chunk(part.build()));
-            waiting.set(true);
-            if (stream.isReady()) {
-                wake();
-            }
+            part.setCount(page.more() ? count() : sent).setMore(page.more());
+            return Optional.of(chunk(part.setHeader(headers.at(storeRevision)).build()));
         }
 
         private long count() {

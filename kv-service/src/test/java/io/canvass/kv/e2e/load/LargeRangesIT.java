@@ -5,6 +5,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
@@ -44,7 +45,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** Lists without a limit, on a node with a 256 MiB heap ({@link Repository#jvmFlags}). It prints how long they take. */
@@ -53,8 +53,6 @@ import static org.awaitility.Awaitility.await;
 class LargeRangesIT {
     private static final int LARGE_KEYS = 10_000;
     private static final int LARGE_BYTES = 12 << 10;
-    /** In base64, not all large keys fit into one response. */
-    private static final int JSON_KEYS = 8000;
     private static final int SMALL_KEYS = 100_000;
     private static final int PUTS_PER_TXN = 100;
     private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -136,12 +134,8 @@ class LargeRangesIT {
         assertThat(lists.get()).containsExactly(LARGE_KEYS, LARGE_KEYS, SMALL_KEYS, SMALL_KEYS, SMALL_KEYS);
         assertThat(timed("small in pages", this::listInPages)).isEqualTo(SMALL_KEYS);
 
-        RequestOp large = RequestOp.newBuilder().setRequestRange(under("large")).build();
-        assertThatThrownBy(() -> kv.txn(TxnRequest.newBuilder().addSuccess(large).addSuccess(large).build()))
-                .hasMessageContaining("capacity.response_bytes");
-        aStalledClientGivesWay(node);
-        assertThat(timed("most as JSON", () -> jsonBytes(JSON_KEYS))).isGreaterThan((long) JSON_KEYS * LARGE_BYTES / 3 * 4);
-        assertThat(jsonBytes(LARGE_KEYS)).as("the size of a refusal").isLessThan(1000);
+        aStalledClientDelaysNoOther(node);
+        assertThat(timed("large, four times as JSON", () -> jsonBytes(4))).isGreaterThan(4L * LARGE_KEYS * LARGE_BYTES / 3 * 4);
         assertThat(node.log()).doesNotContain("OutOfMemoryError", "OutOfDirectMemoryError", " ERROR ");
     }
 
@@ -163,14 +157,14 @@ class LargeRangesIT {
         }
     }
 
-    /** Two large responses do not fit together, and the first is never read. */
-    private void aStalledClientGivesWay(LocalNode node) {
+    private void aStalledClientDelaysNoOther(LocalNode node) {
         ClientCall<RangeRequest, RangeResponse> stalled = channel.newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT);
         stalled.start(new ClientCall.Listener<>() {}, new Metadata());
         stalled.sendMessage(under("large").build());
         stalled.halfClose();
         await().atMost(PATIENCE).until(() -> !isResponseMemoryFree(node));
-        assertThat(listed("large behind a stalled client", under("large"))).isEqualTo(LARGE_KEYS);
+        assertThat(listed("large beside a stalled client", under("large"))).isEqualTo(LARGE_KEYS);
+        stalled.cancel("Done", null);
         await().atMost(PATIENCE).until(() -> isResponseMemoryFree(node));
     }
 
@@ -180,9 +174,11 @@ class LargeRangesIT {
                 .findFirst().orElseThrow().endsWith(" 0.0");
     }
 
-    private long jsonBytes(int limit) {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/v3/kv/range"))
-                .POST(HttpRequest.BodyPublishers.ofString("{\"key\":\"bGFyZ2Uv\",\"range_end\":\"bGFyZ2Uw\",\"limit\":" + limit + "}"))
+    /** From two ranges on, the response is larger than the node's heap and than its direct memory. */
+    private long jsonBytes(int ranges) {
+        String range = "{\"request_range\":{\"key\":\"bGFyZ2Uv\",\"range_end\":\"bGFyZ2Uw\"}}";
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/v3/kv/txn"))
+                .POST(HttpRequest.BodyPublishers.ofString("{\"success\":[" + String.join(",", Collections.nCopies(ranges, range)) + "]}"))
                 .build();
         AtomicLong bytes = new AtomicLong();
         try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {

@@ -1,0 +1,127 @@
+package io.canvass.kv.etcd.server;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.canvass.kv.config.Capacity;
+import io.canvass.kv.etcd.EtcdNode;
+import io.canvass.kv.fuzz.Http2;
+import io.canvass.kv.security.Call;
+import io.canvass.kv.security.Caller;
+import io.canvass.kv.service.Admission;
+import io.canvass.kv.service.Admitted;
+import io.canvass.kv.service.Client;
+import io.canvass.proto.etcd.KVGrpc;
+import io.canvass.proto.etcd.RangeRequest;
+import io.canvass.proto.etcd.RequestOp;
+import io.canvass.proto.etcd.TxnRequest;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+/** Lists as Kubernetes sends them: huge, or many at once. */
+@Timeout(300)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("promise")
+class LargeListsTest {
+    private static final int KEYS = 20;
+
+    private final EtcdNode node = EtcdNode.start();
+    private final KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(node.channel());
+    private final Admitted other =
+            node.bean(Admission.class).admit(new Call(new Caller.Anybody(), "GET", "/", "127.0.0.1", "other"), Client.NONE);
+
+    @BeforeAll
+    void fill() {
+        for (int i = 0; i < KEYS; i++) {
+            kv.put(Clients.put("large" + i, 1_000_000));
+            kv.put(Clients.put("medium" + i, 20_000));
+            kv.put(Clients.put("small" + i, 10));
+        }
+    }
+
+    @AfterEach
+    void everythingIsGivenBack() {
+        other.rest();
+        awaitCalls(0);
+        assertThat(used("result_bytes") + used("response_bytes")).isZero();
+    }
+
+    @AfterAll
+    void stop() {
+        node.close();
+    }
+
+    private void awaitCalls(int calls) {
+        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(Clients.gauge(node, "kv.etcd.calls")).isEqualTo(calls));
+    }
+
+    private double used(String budget) {
+        return Clients.gauge(node, "kv.capacity.used", "budget", budget);
+    }
+
+    private static RangeRequest under(String prefix) {
+        return RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(prefix)).setRangeEnd(ByteString.copyFromUtf8(prefix + "~")).build();
+    }
+
+    private static int streamed(KVGrpc.KVBlockingStub client, String prefix) {
+        AtomicInteger keys = new AtomicInteger();
+        client.rangeStream(under(prefix)).forEachRemaining(chunk -> keys.addAndGet(chunk.getRangeResponse().getKvsCount()));
+        return keys.get();
+    }
+
+    private static byte[] framed(Message request) {
+        return Http2.message(0, request.getSerializedSize(), request.toByteArray());
+    }
+
+    @Test
+    void manyStreamsWaitUntilTheirDeadlinesAndASmallOnePasses() {
+        other.holdResult(node.bean(Capacity.class).resultBytes());
+        List<CompletableFuture<Integer>> streams = IntStream.range(0, 300)
+                .mapToObj(_ -> CompletableFuture.supplyAsync(() -> streamed(kv, "medium"), Thread::startVirtualThread))
+                .toList();
+
+        assertThatThrownBy(() -> streamed(kv.withDeadlineAfter(1, TimeUnit.SECONDS), "medium")).hasMessageStartingWith("DEADLINE_EXCEEDED");
+        assertThat(streamed(kv, "small")).isEqualTo(KEYS);
+        awaitCalls(streams.size());
+        other.rest();
+
+        assertThat(streams).extracting(CompletableFuture::join).containsOnly(KEYS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"KV/Range", "KV/RangeStream", "KV/Txn"})
+    void anUnreadListHoldsOnePageUntilOthersNeedIt(String method) throws Exception {
+        // 2,140 MB, just below the limit.
+        TxnRequest txn = TxnRequest.newBuilder()
+                .addAllSuccess(Collections.nCopies(107, RequestOp.newBuilder().setRequestRange(under("large")).build()))
+                .build();
+        try (RawGrpc deaf = new RawGrpc(node.etcdPort())) {
+            deaf.open(method).data(Http2.END_STREAM, framed(method.equals("KV/Txn") ? txn : under("large")));
+            await().atMost(Duration.ofMinutes(1)).until(() -> used("result_bytes") >= 1_000_000 && used("active_requests") == 0);
+
+            assertThat(used("result_bytes")).isLessThan(1_500_000);
+            assertThat(used("response_bytes")).isLessThan(1_500_000);
+            other.holdResult(node.bean(Capacity.class).resultBytes() - 1_600_000);
+            assertThat(streamed(kv, "large")).isEqualTo(KEYS);
+            awaitCalls(0);
+        }
+    }
+}
