@@ -22,7 +22,7 @@ import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.RangeQuery;
 import io.canvass.kv.store.model.RequiredPermission;
 import io.canvass.kv.store.model.Right;
-import io.canvass.kv.watch.Watch;
+import io.canvass.kv.watch.WatchGroup;
 import io.canvass.proto.kv.v1.LeaseInfo;
 import io.canvass.proto.kv.v1.LockSpace;
 import io.canvass.proto.kv.v1.MigrationPage;
@@ -126,7 +126,7 @@ public final class GuardedQueries implements KvQueries {
     @Override
     public FeedPage changes(FeedPosition from, int maxChanges, long maxBytes, Previous previous) {
         require(RequiredPermission.on(Right.READ, KeySpan.ALL));
-        return scan(() -> queries.changes(from, maxChanges, maxBytes, previous), Watch::bytesOf);
+        return scan(() -> queries.changes(from, maxChanges, maxBytes, previous), WatchGroup::heapOf);
     }
 
     @Override

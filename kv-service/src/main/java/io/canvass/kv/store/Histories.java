@@ -167,7 +167,7 @@ final class Histories {
                     return cut(revision, i, changes);
                 }
                 Change change = change(revision, changed.get(i));
-                bytes += bytesOf(change);
+                bytes += change.bytes(previous);
                 if (bytes > maxBytes && count > 0) {
                     return cut(revision, i, changes);
                 }
@@ -211,18 +211,6 @@ final class Histories {
             return previous == Previous.WITH && revision > oldest
                     ? Reads.at(database, view.options(), key, revision - 1)
                     : Optional.empty();
-        }
-
-        private static long bytesOf(Change change) {
-            return switch (change) {
-                case Change.Put put -> bytesOf(put.entry()) + put.previous().map(Feed::bytesOf).orElse(0L);
-                case Change.Delete delete -> delete.key().size() + delete.previous().map(Feed::bytesOf).orElse(0L);
-                case Change.Lock lock -> lock.name().size();
-            };
-        }
-
-        private static long bytesOf(StoredValue entry) {
-            return (long) entry.key().size() + entry.value().size();
         }
     }
 }

@@ -5,8 +5,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 
+import io.canvass.kv.store.model.MigratingException;
 import io.canvass.kv.store.model.RangeQuery;
 import io.canvass.kv.store.model.RequiredPermission;
+import io.canvass.kv.store.model.RevisionCompactedException;
+import io.canvass.kv.store.model.RevisionInFutureException;
 import io.canvass.kv.store.model.StoredValue;
 import io.canvass.proto.kv.v1.LeaseInfo;
 import io.canvass.proto.kv.v1.LockSpace;
@@ -209,6 +212,19 @@ public interface KvQueries extends KvReader {
 
         /** The queue of a lock or election changed. {@link KvQueries#lock} returns its current state. */
         record Lock(LockSpace space, Bytes name) implements Change {}
+
+        /** The size of the keys and values. */
+        default int bytes(Previous counted) {
+            return switch (this) {
+                case Put put -> put.entry().key().size() + put.entry().value().size() + bytesOf(put.previous(), counted);
+                case Delete delete -> delete.key().size() + bytesOf(delete.previous(), counted);
+                case Lock lock -> lock.name().size();
+            };
+        }
+
+        private static int bytesOf(Optional<StoredValue> previous, Previous counted) {
+            return counted == Previous.WITH && previous.isPresent() ? previous.get().key().size() + previous.get().value().size() : 0;
+        }
     }
 
     record LeasePage(long appliedIndex, List<LeaseInfo> leases, boolean more) {

@@ -1,89 +1,61 @@
 package io.canvass.kv.watch;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
-import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
 import io.canvass.kv.store.KvQueries.Change;
-import io.canvass.kv.store.KvQueries.FeedPage;
+import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.store.KvQueries.RevisionChanges;
 import io.canvass.kv.watch.Delivery.Event;
 
 /** Some whole revisions, and the watchers of a group that are still to get them. Not thread-safe. */
-final class Batch {
-    /** Revisions are combined up to these limits. Many clients accept only 4 MiB in one message. */
-    static final long MAX_BYTES = 1L << 20;
+final class Batch implements GroupQueue.Next {
+    /** Estimated heap overhead per change and per revision, in bytes. */
+    private static final int OVERHEAD_BYTES = 200;
 
-    static final int MAX_CHANGES = 1000;
-
-    private final List<Event> events = new ArrayList<>();
+    private final List<Event> events;
     private final long through;
-    private final Deque<Share> shares = new ArrayDeque<>();
+    private final WatchGroup.Mode mode;
+    private final SequencedMap<Watcher, Share> shares = LinkedHashMap.newLinkedHashMap(1);
 
     /** Only the bounds of a watcher's events are kept, so that memory does not grow with changes times watchers. */
     private static final class Share {
-        private final Watcher watcher;
         private int first;
         private int last;
-        /** Where the part after the peeked one begins. */
-        private int rest;
 
-        Share(Watcher watcher, int first) {
-            this.watcher = watcher;
+        Share(int first) {
             this.first = first;
         }
     }
 
-    private Batch(long through) {
+    /** @param through the last revision that the batch covers */
+    Batch(List<Event> events, long through, WatchGroup.Mode mode) {
+        this.events = events;
         this.through = through;
+        this.mode = mode;
     }
 
-    static Batch live(List<SharedRevision> revisions) {
-        Batch batch = new Batch(revisions.getLast().revision());
-        revisions.forEach(revision -> batch.add(revision.revision(), revision.changes()));
-        return batch;
-    }
-
-    /** Leaves out a revision that continues on the next page. */
-    static Batch of(FeedPage page) {
-        Batch batch = new Batch(page.through());
-        page.revisions().stream()
-                .filter(RevisionChanges::complete)
-                .forEach(revision -> batch.add(revision.revision(), revision.changes()));
-        return batch;
-    }
-
-    private void add(long revision, List<Change> changes) {
-        changes.forEach(change -> events.add(new Event(revision, change)));
-    }
-
-    /** The last revision that the batch covers. */
     long through() {
         return through;
     }
 
     /** Finds those of its readers that the batch concerns. Call it once. */
-    void match(SubscriptionIndex index, Predicate<Watcher> isReader) {
-        IdentityHashMap<Watcher, Share> found = new IdentityHashMap<>();
+    Batch match(SubscriptionIndex<Watcher> index, Predicate<Watcher> isReader) {
         for (int i = 0; i < events.size(); i++) {
             int at = i;
             Event event = events.get(i);
-            index.find(event.change(), subscription -> {
-                if (subscription instanceof Watcher watcher && isReader.test(watcher) && isNew(event, watcher)) {
-                    Share share = found.get(watcher);
-                    if (share == null) {
-                        share = new Share(watcher, at);
-                        found.put(watcher, share);
-                        shares.add(share);
-                    }
-                    share.last = at;
+            index.find(event.change(), watcher -> {
+                if (isReader.test(watcher) && isNew(event, watcher)) {
+                    shares.computeIfAbsent(watcher, _ -> new Share(at)).last = at;
                 }
             });
         }
+        return this;
     }
 
     private static boolean isNew(Event event, Watcher watcher) {
@@ -91,44 +63,54 @@ final class Batch {
     }
 
     /**
-     * The next delivery, until {@link #sent} is called. Empty if no watcher is left. Only a batch of one revision can be
-     * large enough for parts.
+     * The next watcher's events. Only a batch of one revision can be large enough for parts.
+     *
+     * @param reserve gets their estimated heap; if it throws, nothing has changed
      */
-    Optional<Delivery.Events> peek() {
-        while (!shares.isEmpty() && shares.getFirst().watcher.state() == Watcher.State.REMOVED) {
-            shares.remove();
+    Delivery next(LongConsumer reserve) {
+        if (isDone()) {
+            return Delivery.AGAIN;
         }
-        if (shares.isEmpty()) {
-            return Optional.empty();
-        }
-        Share share = shares.getFirst();
-        Watcher watcher = share.watcher;
+        Map.Entry<Watcher, Share> first = shares.firstEntry();
+        Watcher watcher = first.getKey();
+        Share share = first.getValue();
         List<Event> own = new ArrayList<>();
-        long bytes = 0;
+        long heap = 0;
         for (int i = share.first; i <= share.last; i++) {
             Event event = events.get(i);
             if (watcher.filter().includes(event.change()) && isNew(event, watcher)) {
-                bytes += watcher.bytesOf(event.change());
-                if (bytes > WatchGroup.PART_BYTES && !own.isEmpty() && watcher.options().large() == Watcher.Large.IN_PARTS) {
-                    share.rest = i;
-                    return Optional.of(new Delivery.Events(watcher, own, event.revision(), false));
+                int more = heapOf(event.change(), watcher.previous());
+                boolean full = heap + more - (own.size() + 1L) * OVERHEAD_BYTES > mode.partBytes || own.size() == mode.partChanges;
+                if (full && !own.isEmpty() && watcher.options().large() == Watcher.Large.IN_PARTS) {
+                    reserve.accept(heap);
+                    share.first = i;
+                    return new Delivery.Events(watcher, own, event.revision(), false);
                 }
+                heap += more;
                 own.add(event);
             }
         }
-        long covered = watcher.state() == Watcher.State.LIVE ? own.getLast().revision() : through;
-        return Optional.of(new Delivery.Events(watcher, own, covered, true));
-    }
-
-    void sent(Delivery.Events peeked) {
-        if (peeked.complete()) {
-            shares.remove().watcher.skipTo(through + 1);
-        } else {
-            shares.getFirst().first = shares.getFirst().rest;
-        }
+        reserve.accept(heap);
+        shares.remove(watcher);
+        return new Delivery.Events(watcher, own, watcher.state() == Watcher.State.LIVE ? own.getLast().revision() : through, true);
     }
 
     boolean isDone() {
+        while (!shares.isEmpty() && shares.firstEntry().getKey().state() == Watcher.State.REMOVED) {
+            shares.pollFirstEntry();
+        }
         return shares.isEmpty();
+    }
+
+    static long heapOf(RevisionChanges revision) {
+        long bytes = OVERHEAD_BYTES;
+        for (Change change : revision.changes()) {
+            bytes += heapOf(change, Previous.WITH);
+        }
+        return bytes;
+    }
+
+    static int heapOf(Change change, Previous previous) {
+        return OVERHEAD_BYTES + change.bytes(previous);
     }
 }

@@ -5,50 +5,56 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.SequencedSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiPredicate;
 
 import io.canvass.kv.store.KvQueries;
+import io.canvass.kv.store.KvQueries.Change;
 import io.canvass.kv.store.KvQueries.FeedPage;
 import io.canvass.kv.store.KvQueries.FeedPosition;
 import io.canvass.kv.store.KvQueries.FeedSelection;
 import io.canvass.kv.store.KvQueries.Previous;
+import io.canvass.kv.store.KvQueries.RevisionChanges;
+import io.canvass.kv.watch.Delivery.Event;
 import io.canvass.raft.core.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/** Reads history for the watchers of a group that are behind. They share pages, which have only their keys. Not thread-safe. */
+/**
+ * Reads history for the watchers of a group that are behind. They share pages, which have only their keys. A revision that
+ * exceeds a page is read separately for each watcher, because deleting a range can have gigabytes of previous values. Not
+ * thread-safe.
+ */
 final class CatchUp {
     private final KvQueries queries;
-    private final SubscriptionIndex index;
-    private final Watch.Meter meter;
-    private final long maxEventBytes;
-    private final Set<Watcher> behind = new LinkedHashSet<>();
+    private final SubscriptionIndex<Watcher> index;
+    private final WatchGroup.Meter meter;
+    private final WatchGroup.Mode mode;
+    private final List<Watcher> behind = new ArrayList<>();
 
-    // What is being delivered, and the watchers for which it was read.
+    // What is being delivered: a page or one large revision.
     private @Nullable Batch batch;
-    private @Nullable LargeRevision large;
+    private @Nullable Large large;
+    /** The watchers for which it was read. */
     private List<Watcher> readers = List.of();
     private long pageBytes;
     /** Where the last page began. It was read for the watchers that had come this far. */
     private long from;
     private boolean fromOldest;
 
+    private record Large(long revision, SequencedSet<Watcher> unserved) {}
+
     /** @param index all watchers of the group */
-    CatchUp(KvQueries queries, SubscriptionIndex index, Watch.Meter meter, long maxEventBytes) {
+    CatchUp(KvQueries queries, SubscriptionIndex<Watcher> index, WatchGroup.Meter meter, WatchGroup.Mode mode) {
         this.queries = queries;
         this.index = index;
         this.meter = meter;
-        this.maxEventBytes = maxEventBytes;
+        this.mode = mode;
     }
 
     void add(Watcher watcher) {
         watcher.become(Watcher.State.BEHIND);
         behind.add(watcher);
-    }
-
-    void remove(Watcher watcher) {
-        behind.remove(watcher);
     }
 
     boolean isEmpty() {
@@ -65,18 +71,13 @@ final class CatchUp {
         return pageBytes;
     }
 
-    boolean isInRevision() {
-        return large != null && large.isInRevision();
-    }
-
-    /** Lets the watchers that need nothing up to the group's position use its queue. */
+    /** Lets the watchers that need nothing up to the group's position use its queue, and forgets those that were removed. */
     void promote(long through) {
         behind.removeIf(watcher -> {
-            boolean caughtUp = watcher.next() > through && watcher.next() >= watcher.from();
-            if (caughtUp) {
+            if (watcher.state() == Watcher.State.BEHIND && watcher.next() > through && watcher.next() >= watcher.from()) {
                 watcher.become(Watcher.State.LIVE);
             }
-            return caughtUp;
+            return watcher.state() != Watcher.State.BEHIND;
         });
     }
 
@@ -98,16 +99,14 @@ final class CatchUp {
         from = fromOldest ? positions.getMin() : positions.getMax();
         List<Watcher> sharing = behind.stream().filter(this::isReader).toList();
         Previous previous = sharing.stream().anyMatch(watcher -> watcher.previous() == Previous.WITH) ? Previous.WITH : Previous.WITHOUT;
-        FeedSelection wanted = new FeedSelection(through, isWanted(Watch.Kind.PUT), isWanted(Watch.Kind.DELETE));
-        FeedPage page = meter.read(() ->
-                queries.selectedChanges(wanted, FeedPosition.at(from), Batch.MAX_CHANGES, Batch.MAX_BYTES, previous));
+        FeedSelection wanted = select(through, (key, kind) -> !readersOf(key, kind).isEmpty());
+        FeedPage page = meter.read(() -> queries.selectedChanges(wanted, FeedPosition.at(from), mode.batchChanges, mode.pageBytes, previous));
         if (page.revisions().size() == 1 && !page.revisions().getFirst().complete()) {
-            long revision = page.next().revision();
-            large = new LargeRevision(queries, meter, maxEventBytes, revision, concernedBy(revision));
+            large = new Large(page.next().revision(), concernedBy(page.next().revision()));
         } else {
-            batch = Batch.of(page);
-            pageBytes = Watch.bytesOf(page);
-            batch.match(index, this::isReader);
+            List<Event> events = page.revisions().stream().filter(RevisionChanges::complete).flatMap(whole -> Event.allOf(whole).stream()).toList();
+            batch = new Batch(events, page.through(), mode).match(index, this::isReader);
+            pageBytes = WatchGroup.heapOf(page);
         }
         readers = sharing;
         return true;
@@ -117,69 +116,76 @@ final class CatchUp {
         return watcher.state() == Watcher.State.BEHIND && watcher.next() >= from;
     }
 
-    /** Reads the rest of a revision that was dropped from the group's queue after the watcher had got some of its changes. */
-    void finishRevision(Watcher watcher, long revision, int sent) {
-        large = new LargeRevision(queries, meter, maxEventBytes, revision, List.of(watcher));
-        large.skip(sent);
+    private static FeedSelection select(long through, BiPredicate<Bytes, Watcher.Kind> wanted) {
+        return new FeedSelection(through, key -> wanted.test(key, Watcher.Kind.PUT), key -> wanted.test(key, Watcher.Kind.DELETE));
     }
 
-    private Predicate<Bytes> isWanted(Watch.Kind kind) {
+    private List<Watcher> readersOf(Bytes key, Watcher.Kind kind) {
         List<Watcher> found = new ArrayList<>();
-        return key -> {
-            found.clear();
-            find(key, kind, found::add);
-            return !found.isEmpty();
-        };
-    }
-
-    /** Reads only the revision's keys. */
-    private Set<Watcher> concernedBy(long revision) {
-        Set<Watcher> found = new LinkedHashSet<>();
-        FeedSelection none = new FeedSelection(revision, collect(Watch.Kind.PUT, found), collect(Watch.Kind.DELETE, found));
-        queries.selectedChanges(none, FeedPosition.at(revision), 1, 0, Previous.WITHOUT);
-        found.removeIf(watcher -> watcher.next() > revision);
+        index.find(new Change.Delete(key, Optional.empty()), found::add);
+        found.removeIf(watcher -> !isReader(watcher) || !watcher.options().kinds().contains(kind));
         return found;
     }
 
-    private Predicate<Bytes> collect(Watch.Kind kind, Set<Watcher> found) {
-        return key -> {
-            find(key, kind, found::add);
+    /** Reads only the revision's keys. */
+    private SequencedSet<Watcher> concernedBy(long revision) {
+        SequencedSet<Watcher> found = new LinkedHashSet<>();
+        FeedSelection none = select(revision, (key, kind) -> {
+            found.addAll(readersOf(key, kind));
             return false;
-        };
-    }
-
-    private void find(Bytes key, Watch.Kind kind, Consumer<Watcher> found) {
-        index.find(key, subscription -> {
-            if (subscription instanceof Watcher watcher && isReader(watcher) && watcher.options().kinds().contains(kind)) {
-                found.accept(watcher);
-            }
         });
+        meter.read(() -> queries.selectedChanges(none, FeedPosition.at(revision), 1, 0, Previous.WITHOUT));
+        return found;
     }
 
     /** The next delivery from what was read. It can be repeated if it throws. */
     Delivery next() {
         if (large != null) {
-            long revision = large.revision();
-            return large.next().orElseGet(() -> finish(revision));
+            for (SequencedSet<Watcher> unserved = large.unserved(); !unserved.isEmpty(); unserved.removeFirst()) {
+                if (isReader(unserved.getFirst()) && unserved.getFirst().next() <= large.revision()) {
+                    return readAlone(unserved.getFirst(), large.revision());
+                }
+            }
+            finish(large.revision());
+        } else if (batch != null) {
+            Delivery next = batch.next(_ -> {});
+            if (batch.isDone()) {
+                finish(batch.through());
+            }
+            return next;
         }
-        if (batch == null) {
-            return new Delivery.Again();
-        }
-        Optional<Delivery.Events> events = batch.peek();
-        if (events.isEmpty()) {
-            return finish(batch.through());
-        }
-        batch.sent(events.get());
-        if (batch.isDone()) {
-            finish(batch.through());
-        }
-        return events.get();
+        return Delivery.AGAIN;
     }
 
-    private Delivery finish(long through) {
+    /** Reads the next part of a revision in which the watcher has further changes. */
+    Delivery readAlone(Watcher watcher, long revision) {
+        FeedPage part = meter.read(() -> read(watcher, FeedPosition.at(revision), mode.partBytes));
+        if (part.through() < revision && watcher.options().large() == Watcher.Large.WHOLE) {
+            long bytes = WatchGroup.heapOf(part);
+            while (part.through() < revision && bytes <= meter.maxBytes()) {
+                FeedPosition rest = part.next();
+                part = meter.read(() -> read(watcher, rest, mode.partBytes));
+                bytes += WatchGroup.heapOf(part);
+            }
+            if (bytes > meter.maxBytes()) {
+                return new Delivery.Cancelled(watcher, new Delivery.TooLarge(revision, meter.maxBytes()));
+            }
+            meter.reserve(bytes);
+            part = read(watcher, FeedPosition.at(revision), bytes);
+        }
+        return new Delivery.Events(watcher, Event.allOf(part.revisions().getFirst()), revision, part.through() == revision);
+    }
+
+    private FeedPage read(Watcher watcher, FeedPosition position, long maxBytes) {
+        AtomicInteger found = new AtomicInteger();
+        FeedSelection unsent = select(position.revision(), (key, kind) ->
+                watcher.options().kinds().contains(kind) && watcher.filter().includes(key) && found.incrementAndGet() > watcher.sent());
+        return queries.selectedChanges(unsent, position, mode.partChanges, maxBytes, watcher.previous());
+    }
+
+    private void finish(long through) {
         readers.forEach(watcher -> watcher.skipTo(through + 1));
         discard();
-        return new Delivery.Again();
     }
 
     /** Forgets what was read. Watchers that have not got it read it again. */
@@ -192,6 +198,6 @@ final class CatchUp {
 
     /** The watchers that need a revision below this one. */
     List<Watcher> before(long revision) {
-        return behind.stream().filter(watcher -> watcher.next() < revision).toList();
+        return behind.stream().filter(watcher -> watcher.state() == Watcher.State.BEHIND && watcher.next() < revision).toList();
     }
 }

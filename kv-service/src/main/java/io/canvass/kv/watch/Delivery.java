@@ -1,11 +1,15 @@
 package io.canvass.kv.watch;
 
+import java.util.ArrayList;
 import java.util.List;
 
 import io.canvass.kv.store.KvQueries.Change;
+import io.canvass.kv.store.KvQueries.RevisionChanges;
 
 /** The next thing to tell the client of a {@link WatchGroup}. */
 public sealed interface Delivery {
+    Delivery AGAIN = new Again();
+
     /** There is nothing to send until the group signals. */
     record Idle() implements Delivery {}
 
@@ -13,7 +17,11 @@ public sealed interface Delivery {
     record Again() implements Delivery {}
 
     /** A change may have its previous value even if the watcher did not ask for it. */
-    record Event(long revision, Change change) {}
+    record Event(long revision, Change change) {
+        static List<Event> allOf(RevisionChanges revision) {
+            return revision.changes().stream().map(change -> new Event(revision.revision(), change)).toList();
+        }
+    }
 
     /**
      * Whole revisions, or a part of one for a watcher that allows parts.
@@ -22,7 +30,21 @@ public sealed interface Delivery {
      * @param through the watcher has got all changes up to this revision, once the last part is sent
      * @param complete false if the next delivery continues the revision
      */
-    record Events(Watcher watcher, List<Event> events, long through, boolean complete) implements Delivery {}
+    record Events(Watcher watcher, List<Event> events, long through, boolean complete) implements Delivery {
+        /** The events, grouped by revision. */
+        public List<RevisionChanges> revisions() {
+            List<RevisionChanges> revisions = new ArrayList<>();
+            List<Change> changes = new ArrayList<>();
+            for (int i = 0; i < events.size(); i++) {
+                changes.add(events.get(i).change());
+                if (i + 1 == events.size() || events.get(i + 1).revision() != events.get(i).revision()) {
+                    revisions.add(new RevisionChanges(events.get(i).revision(), changes, complete));
+                    changes.clear();
+                }
+            }
+            return revisions;
+        }
+    }
 
     /** All changes up to this revision were delivered to the watcher. */
     record Progress(Watcher watcher, long revision) implements Delivery {}
@@ -32,6 +54,17 @@ public sealed interface Delivery {
 
     /** The watcher was removed. The others continue. */
     record Cancelled(Watcher watcher, Cause cause) implements Delivery {}
+
+    /** No watcher of the group can continue. The client can resume them. */
+    enum End implements Delivery {
+        SHUTDOWN,
+        /** The node can no longer read its state. */
+        DAMAGED,
+        /** The client read too slowly. */
+        LAGGING,
+        /** A revision was compacted between its parts. */
+        COMPACTED
+    }
 
     /** Why a watcher cannot continue. */
     sealed interface Cause {}

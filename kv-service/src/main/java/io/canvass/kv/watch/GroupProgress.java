@@ -1,7 +1,6 @@
 package io.canvass.kv.watch;
 
 import java.util.ArrayDeque;
-import java.util.Collection;
 import java.util.Deque;
 import java.util.Optional;
 
@@ -10,14 +9,13 @@ final class GroupProgress {
     /** Further requests are ignored until one is answered. */
     static final int MAX_REQUESTS = 1000;
 
-    private final Collection<Watcher> watchers;
+    private final SubscriptionIndex<Watcher> watchers;
     /** For each request, the revision that the answer must reach. */
     private final Deque<Long> requests = new ArrayDeque<>(1);
     private final Deque<Watcher> idle = new ArrayDeque<>(1);
     private long idleRevision;
 
-    /** @param watchers a view of the group's watchers */
-    GroupProgress(Collection<Watcher> watchers) {
+    GroupProgress(SubscriptionIndex<Watcher> watchers) {
         this.watchers = watchers;
     }
 
@@ -32,16 +30,11 @@ final class GroupProgress {
         // Keep an earlier goal, which a group that is always a little behind could otherwise never reach.
         idleRevision = idle.isEmpty() ? revision : idleRevision;
         idle.clear();
-        for (Watcher watcher : watchers) {
+        for (Watcher watcher : watchers.all()) {
             if (watcher.endInterval() && watcher.options().idle() == Watcher.Idle.PROGRESS) {
                 idle.add(watcher);
             }
         }
-    }
-
-    void clear() {
-        requests.clear();
-        idle.clear();
     }
 
     boolean isOwed() {
@@ -69,7 +62,7 @@ final class GroupProgress {
         if (requests.isEmpty() || through < requests.getFirst()) {
             return Optional.empty();
         }
-        long least = watchers.stream().mapToLong(Watcher::leastProgress).max().orElse(Long.MAX_VALUE);
+        long least = watchers.all().stream().mapToLong(Watcher::leastProgress).max().orElse(Long.MAX_VALUE);
         if (through >= least) {
             requests.remove();
             return Optional.of(new Delivery.ProgressOfAll(through));

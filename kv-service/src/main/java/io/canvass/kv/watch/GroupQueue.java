@@ -4,9 +4,13 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicInteger;
 
+import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.store.KvQueries.Previous;
+import io.canvass.kv.store.KvQueries.RevisionChanges;
+import io.canvass.kv.watch.Delivery.End;
+import io.canvass.kv.watch.Delivery.Event;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,42 +18,58 @@ import org.jspecify.annotations.Nullable;
  * records the gap. It then stays empty until the group polls again, so a stalled client holds no memory here. Thread-safe.
  */
 final class GroupQueue {
-    /** A revision is counted once for all queues, but each of them needs a reference. */
-    private static final int REFERENCE_BYTES = 8;
+    /** A revision is counted once for all queues, but each of them needs an entry. */
+    private static final int ENTRY_BYTES = 32;
 
     private final WatchHub hub;
-    private final AtomicLong total;
-    private final long maxBytes;
+    private final WatchGroup.Mode mode;
     private final Runnable ready;
 
     // Guarded by this.
-    private ArrayDeque<SharedRevision> waiting = new ArrayDeque<>(1);
+    private ArrayDeque<Entry> waiting = new ArrayDeque<>(1);
+    /** The size of the changes that concern the group. */
     private long bytes;
     /** The batch that is being delivered. Its revisions stay queued, so that they are counted and can be dropped. */
     private @Nullable Batch batch;
     private int batched;
     private @Nullable Gap gap;
     private boolean accepting = true;
-    private long seen;
+    private boolean overflowEnds;
 
-    private volatile Optional<WatchEnd> end = Optional.empty();
+    private volatile Optional<End> end = Optional.empty();
+
+    /** What the group must deal with next. */
+    sealed interface Next permits Gap, Empty, Batch {}
 
     /** Revisions that the group must read from history. Both bounds are inclusive. */
     record Gap(long from, long through) implements Next {}
 
-    /** Nothing is queued up to this revision. */
-    record Empty(long through) implements Next {}
+    /** Nothing is queued up to the revision {@code through}. */
+    record Empty(long through, long hubPosition) implements Next {}
 
-    record Changes(Batch batch) implements Next {}
+    /** A revision, or the part of it on one page of the hub, and the number of queues that hold it. */
+    record Shared(long revision, List<Event> events, boolean complete, long bytes, AtomicInteger holders) {
+        Shared(RevisionChanges read) {
+            this(read.revision(), Event.allOf(read), read.complete(), Batch.heapOf(read), new AtomicInteger());
+        }
+    }
 
-    /** What the group must deal with next. */
-    sealed interface Next {}
+    /** The changes that concern the group lie between {@code first} and {@code last}. */
+    private static final class Entry {
+        private final Shared shared;
+        private final int first;
+        private int last = -1;
+        private int bytes;
 
-    /** @param total the shared counter of bytes held in all buffers */
-    GroupQueue(WatchHub hub, AtomicLong total, Runnable ready) {
+        Entry(Shared shared, int first) {
+            this.shared = shared;
+            this.first = first;
+        }
+    }
+
+    GroupQueue(WatchHub hub, WatchGroup.Mode mode, Runnable ready) {
         this.hub = hub;
-        this.total = total;
-        this.maxBytes = Math.max(hub.limits().bufferSize().toBytes(), hub.limits().maxBufferedSize().toBytes() / 2);
+        this.mode = mode;
         this.ready = ready;
     }
 
@@ -57,36 +77,73 @@ final class GroupQueue {
         ready.run();
     }
 
-    /** The hub offers a revision once for each change and watcher. */
-    @SuppressWarnings("ReferenceEquality") // The parts of a split revision have the same number.
-    synchronized void offer(SharedRevision revision) {
-        if (waiting.peekLast() == revision || (gap != null && revision.revision() <= gap.through())) {
+    /** The hub offers the changes in order, once for each watcher that they concern. */
+    @SuppressWarnings("ReferenceEquality") // The parts of a revision have the same number.
+    synchronized void offer(Shared shared, int change) {
+        if (end.isPresent() || (gap != null && shared.revision() <= gap.through())) {
             return;
         }
-        if (accepting && bytes < maxBytes) {
-            revision.hold();
-            total.addAndGet(REFERENCE_BYTES);
-            waiting.add(revision);
-            bytes += revision.bytes();
+        Entry entry = waiting.peekLast();
+        if (entry == null || entry.shared != shared) {
+            // One large revision does not show that the client is slow.
+            boolean continues = entry != null && entry.shared.revision() == shared.revision();
+            overflowEnds &= !continues;
+            if (!accepting || isFull(continues ? WatchGroup.Mode.MULTIPLEXED : mode)) {
+                overflow(shared.revision());
+                return;
+            }
+            entry = new Entry(shared, change);
+            waiting.add(entry);
+            hub.addBuffered(ENTRY_BYTES + (shared.holders().getAndIncrement() == 0 ? shared.bytes() : 0));
             hub.wakeOnAdvance(this);
-        } else {
-            dropThrough(revision.revision(), revision.revision());
+        }
+        if (entry.last < change) {
+            int more = Batch.heapOf(shared.events().get(change).change(), Previous.WITH);
+            entry.last = change;
+            entry.bytes += more;
+            bytes += more;
         }
     }
 
-    /** The hub has skipped the revisions from its position up to this one. */
-    synchronized void miss(long through) {
-        dropThrough(hub.through() + 1, through);
+    private boolean isFull(WatchGroup.Mode limitsOf) {
+        KvProperties.Watch limits = hub.limits();
+        return switch (limitsOf) {
+            case SINGLE -> bytes >= limits.bufferSize().toBytes() || waiting.size() >= limits.bufferRevisions();
+            case MULTIPLEXED -> bytes >= Math.max(limits.bufferSize().toBytes(), limits.maxBufferedSize().toBytes() / 2);
+        };
     }
 
-    synchronized void drop() {
+    /** Whether the queue is more than half way to ending its group. */
+    synchronized boolean isLagging() {
+        return overflowEnds && (bytes > hub.limits().bufferSize().toBytes() / 2 || waiting.size() > hub.limits().bufferRevisions() / 2);
+    }
+
+    /** Call it when no watcher is behind. Returns false if the queue waits for the hub to finish a revision. */
+    synchronized boolean markCaughtUp() {
+        boolean empty = gap == null && waiting.isEmpty();
+        overflowEnds |= empty && mode == WatchGroup.Mode.SINGLE;
+        return empty;
+    }
+
+    /** Frees the queue, because all queues together are too large. */
+    synchronized void evict() {
         if (!waiting.isEmpty()) {
-            dropThrough(waiting.getLast().revision(), waiting.getLast().revision());
+            overflow(waiting.getLast().shared.revision());
         }
     }
 
-    private void dropThrough(long from, long through) {
-        gap = new Gap(gap != null ? gap.from() : oldest().orElse(from), through);
+    private void overflow(long revision) {
+        if (overflowEnds) {
+            end(End.LAGGING);
+        } else {
+            drop(revision, revision);
+        }
+    }
+
+    /** Records that the queued revisions and the given ones must be read from history. */
+    synchronized void drop(long from, long through) {
+        gap = new Gap(gap != null ? gap.from() : Math.min(oldest(), from), through);
+        overflowEnds = false;
         if (accepting) {
             accepting = false;
             clear();
@@ -97,67 +154,66 @@ final class GroupQueue {
     /** Frees the queued revisions without recording a gap. */
     synchronized void clear() {
         release(waiting.size());
-        waiting = new ArrayDeque<>(1);
     }
 
     private void release(int count) {
+        long freed = 0;
         for (int i = 0; i < count; i++) {
-            SharedRevision revision = waiting.remove();
-            bytes -= revision.bytes();
-            revision.release();
+            Entry entry = waiting.remove();
+            bytes -= entry.bytes;
+            freed += ENTRY_BYTES + (entry.shared.holders().decrementAndGet() == 0 ? entry.shared.bytes() : 0);
         }
-        total.addAndGet(-(long) count * REFERENCE_BYTES);
+        hub.addBuffered(-freed);
         batch = null;
+        if (waiting.isEmpty() && count > 1) {
+            // A deque never shrinks.
+            waiting = new ArrayDeque<>(1);
+        }
     }
 
-    synchronized OptionalLong oldest() {
-        return waiting.isEmpty() ? OptionalLong.empty() : OptionalLong.of(waiting.getFirst().revision());
+    /** {@link Long#MAX_VALUE} if nothing is queued. */
+    synchronized long oldest() {
+        return waiting.isEmpty() ? Long.MAX_VALUE : waiting.getFirst().shared.revision();
     }
 
     /** Call it only if no batch is being delivered. */
     synchronized Next next() {
         // The hub advances only after it has offered a revision to every watcher.
         long through = hub.through();
-        seen = through;
+        if (end.isPresent()) {
+            // What was freed at the end is no progress.
+            return new Empty(0, through);
+        }
         Gap missed = gap;
-        if (missed != null) {
-            accepting = true;
-            if (through < missed.through()) {
-                return new Empty(Math.min(through, missed.from() - 1));
-            }
-            gap = null;
-            return missed;
+        if (missed == null) {
+            return oldest() > through ? new Empty(through, through) : take(through);
         }
-        List<SharedRevision> taken = take(through);
-        if (taken.isEmpty()) {
-            return new Empty(through);
+        accepting = true;
+        if (through < missed.through()) {
+            return new Empty(Math.min(through, missed.from() - 1), through);
         }
-        batched = taken.size();
-        batch = Batch.live(taken);
-        return new Changes(batch);
+        gap = null;
+        return missed;
     }
 
-    /** The hub's position at the last call of {@link #next}. */
-    synchronized long seen() {
-        return seen;
-    }
-
-    /** Returns whole revisions within the limits of a batch, or one larger revision alone. */
-    private List<SharedRevision> take(long through) {
-        List<SharedRevision> taken = new ArrayList<>();
+    /** Takes whole revisions within the limits of a batch, or one larger revision alone. */
+    private Batch take(long through) {
+        List<Event> events = new ArrayList<>();
         long size = 0;
-        int changes = 0;
-        for (SharedRevision revision : waiting) {
-            size += revision.bytes();
-            changes += revision.changes().size();
-            boolean ofFirst = taken.isEmpty() || taken.getFirst().revision() == revision.revision();
-            boolean fits = revision.isComplete() && size <= Batch.MAX_BYTES && changes <= Batch.MAX_CHANGES;
-            if (revision.revision() > through || !(ofFirst || fits)) {
+        long first = oldest();
+        batched = 0;
+        for (Entry entry : waiting) {
+            size += entry.bytes;
+            List<Event> more = entry.shared.events().subList(entry.first, entry.last + 1);
+            boolean fits = entry.shared.complete() && size <= mode.batchBytes && events.size() + more.size() <= mode.batchChanges;
+            if (entry.shared.revision() > (fits ? through : first)) {
                 break;
             }
-            taken.add(revision);
+            events.addAll(more);
+            batched++;
         }
-        return taken;
+        batch = new Batch(events, events.getLast().revision(), mode);
+        return batch;
     }
 
     /** Empty if there is none, or if it was dropped. */
@@ -169,27 +225,19 @@ final class GroupQueue {
     synchronized void delivered() {
         if (batch != null) {
             release(batched);
-            if (waiting.isEmpty() && batched > 1) {
-                // A deque never shrinks.
-                waiting = new ArrayDeque<>(1);
-            }
         }
     }
 
-    /** Whether the queue waits for the hub to finish a revision. */
-    synchronized boolean isPending() {
-        return gap != null || !waiting.isEmpty();
-    }
-
-    void end(WatchEnd why) {
+    synchronized void end(End why) {
         if (end.isEmpty()) {
             end = Optional.of(why);
-            drop();
+            hub.meters().ended(why);
+            clear();
             signal();
         }
     }
 
-    Optional<WatchEnd> end() {
+    Optional<End> end() {
         return end;
     }
 }

@@ -23,6 +23,6 @@ class WatchConfiguration {
 
     @Bean
     WatchMeters watchMeters(WatchHub hub) {
-        return new WatchMeters(hub);
+        return hub.meters();
     }
 }

@@ -1,24 +1,24 @@
 package io.canvass.kv.watch;
 
-import java.util.ArrayDeque;
-import java.util.Collection;
-import java.util.Collections;
-import java.util.Deque;
-import java.util.LinkedHashSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.Supplier;
 
 import io.canvass.kv.store.KvQueries;
+import io.canvass.kv.store.KvQueries.FeedPage;
+import io.canvass.kv.store.KvQueries.RevisionChanges;
 import io.canvass.kv.store.model.BusyStoreException;
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.RevisionCompactedException;
 import io.canvass.kv.store.model.StoreException;
+import io.canvass.kv.watch.Delivery.End;
 import io.canvass.raft.core.Bytes;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Many watchers that share one client. Each gets its matching revisions once and in order. The group never waits, and never
- * ends because its client is slow. Not thread-safe.
+ * The watchers of one stream. Each gets its matching revisions once and in order. The group never waits: it signals when to
+ * poll, so one thread can serve many groups. One thread at a time may use a group, but another may close it during a poll.
  *
  * <p>The hub puts each revision that concerns a watcher into the group's {@link GroupQueue}. The group has one position,
  * {@code through}, up to which it has emptied that queue. A watcher that needs earlier revisions, because of its start or
@@ -35,36 +35,80 @@ public final class WatchGroup implements AutoCloseable {
     /** A watcher counts once more for each this many bytes of its range's bounds. */
     private static final int KEY_BYTES_PER_WATCHER = 512;
 
-    private static final Delivery AGAIN = new Delivery.Again();
-
     private final WatchHub hub;
     private final KvQueries queries;
     private final GroupQueue queue;
-    private final Watch.Meter meter;
+    private final Meter meter;
 
-    private final Set<Watcher> watchers = new LinkedHashSet<>();
-    private final SubscriptionIndex index = new SubscriptionIndex();
+    private final SubscriptionIndex<Watcher> watchers = new SubscriptionIndex<>();
     private final CatchUp catchUp;
-    private final GroupProgress progress = new GroupProgress(watchers);
-    private final Deque<Delivery> cancellations = new ArrayDeque<>(1);
+    private final List<Delivery> cancellations = new ArrayList<>();
+    /** Null until progress is asked for. */
+    private @Nullable GroupProgress progress;
 
     private long through;
     private int weight;
     private boolean historysTurn;
-    private Optional<Unfinished> unfinished = Optional.empty();
+    /** The watcher that has got some parts of a revision, but not the last. */
+    private @Nullable Watcher unfinished;
 
-    /** A revision from the queue, of which a watcher has got some changes in parts. */
-    private record Unfinished(Watcher watcher, long revision, int sent) {}
+    /** The sizes of deliveries, and what happens to a slow client. */
+    public enum Mode {
+        /** One watcher, as in {@code /v1}. Once it has caught up, it ends as lagging if its queue overflows. */
+        SINGLE(16 << 10, 256, 64 << 10, 4 << 20, 10_000),
+        /** Any number, as in etcd's API. They continue from history. Many clients accept only 4 MiB in one message. */
+        MULTIPLEXED(1 << 20, 1000, 1 << 20, PART_BYTES, Integer.MAX_VALUE);
+
+        // Revisions are combined up to a batch, or a page of history. One revision is split if it exceeds a part.
+        final long batchBytes;
+        final int batchChanges;
+        final long pageBytes;
+        final long partBytes;
+        final int partChanges;
+
+        Mode(long batchBytes, int batchChanges, long pageBytes, long partBytes, int partChanges) {
+            this.batchBytes = batchBytes;
+            this.batchChanges = batchChanges;
+            this.pageBytes = pageBytes;
+            this.partBytes = partBytes;
+            this.partChanges = partChanges;
+        }
+    }
+
+    /** Admits the memory for deliveries. If a method throws, the poll can be repeated. */
+    public interface Meter {
+        /** Reads a page of history. */
+        default FeedPage read(Supplier<FeedPage> page) {
+            return page.get();
+        }
+
+        /** Called before changes of this size leave the queue. */
+        default void reserve(long bytes) {}
+
+        /** The size of the largest revision that a watcher can get in one piece. */
+        default long maxBytes() {
+            return Long.MAX_VALUE;
+        }
+    }
 
     /** A watcher, and the revision as of which it was added. */
     public record Added(Watcher watcher, long revision) {}
 
-    WatchGroup(WatchHub hub, KvQueries queries, GroupQueue queue, Watch.Meter meter, long maxEventBytes) {
+    WatchGroup(WatchHub hub, KvQueries queries, Mode mode, Meter meter, Runnable ready) {
         this.hub = hub;
         this.queries = queries;
-        this.queue = queue;
+        this.queue = new GroupQueue(hub, mode, ready);
         this.meter = meter;
-        this.catchUp = new CatchUp(queries, index, meter, maxEventBytes);
+        this.catchUp = new CatchUp(queries, watchers, meter, mode);
+    }
+
+    /** The estimated heap of a page. */
+    public static long heapOf(FeedPage page) {
+        return page.revisions().stream().mapToLong(Batch::heapOf).sum();
+    }
+
+    public static long heapOf(RevisionChanges revision) {
+        return Batch.heapOf(revision);
     }
 
     /**
@@ -81,7 +125,6 @@ public final class WatchGroup implements AutoCloseable {
         long compactRevision = queries.compactRevision();
         long revision = hub.attach(watcher, options.from().isEmpty() && askedAt >= compactRevision - 1 ? askedAt : Long.MAX_VALUE);
         watchers.add(watcher);
-        index.add(watcher);
         if (watcher.next() < compactRevision) {
             cancel(watcher, new Delivery.Compacted(compactRevision));
         } else if (watcher.next() < watcher.from()) {
@@ -105,16 +148,14 @@ public final class WatchGroup implements AutoCloseable {
         }
         watcher.become(Watcher.State.REMOVED);
         hub.leave(watcher);
-        index.remove(watcher);
-        catchUp.remove(watcher);
-        unfinished = unfinished.filter(rest -> !rest.watcher().equals(watcher));
+        unfinished = watcher.equals(unfinished) ? null : unfinished;
         int before = places(weight);
         weight -= weightOf(watcher.options().span());
         hub.vacate(before - places(weight));
         if (watchers.isEmpty()) {
             queue.clear();
             catchUp.discard();
-            progress.clear();
+            progress = null;
         }
     }
 
@@ -122,18 +163,18 @@ public final class WatchGroup implements AutoCloseable {
     public void cancel(Watcher watcher, Delivery.Cause cause) {
         remove(watcher);
         cancellations.add(new Delivery.Cancelled(watcher, cause));
-        if (cause instanceof Delivery.Compacted(long compactRevision)) {
-            hub.counts().ended(new WatchEnd.Compacted(compactRevision));
+        if (cause instanceof Delivery.Compacted) {
+            hub.meters().ended(End.COMPACTED);
         }
     }
 
-    /** A view, in the order in which they were added. */
-    public Collection<Watcher> watchers() {
-        return Collections.unmodifiableSet(watchers);
+    /** A copy, in the order in which they were added. */
+    public List<Watcher> watchers() {
+        return List.copyOf(watchers.all());
     }
 
     /** Why no watcher can continue on this node, if so. May be called from any thread. */
-    public Optional<WatchEnd> end() {
+    public Optional<End> end() {
         return queue.end();
     }
 
@@ -142,13 +183,15 @@ public final class WatchGroup implements AutoCloseable {
      *
      * @throws BusyStoreException if the history cannot be read now; poll again later
      */
-    public Delivery poll() {
+    public synchronized Delivery poll() {
         if (queue.end().isPresent()) {
-            return new Delivery.Idle();
+            return queue.end().get();
         }
         try {
             Delivery next = next();
             if (next instanceof Delivery.Events events) {
+                events.watcher().got(events);
+                unfinished = events.complete() ? null : events.watcher();
                 count(events);
             } else if (next instanceof Delivery.Cancelled cancelled) {
                 remove(cancelled.watcher());
@@ -159,26 +202,25 @@ public final class WatchGroup implements AutoCloseable {
         } catch (BusyStoreException e) {
             throw e;
         } catch (StoreException e) {
-            queue.end(new WatchEnd.Goodbye(WatchEnd.Reason.DAMAGED));
+            queue.end(End.DAMAGED);
         }
-        return AGAIN;
+        return Delivery.AGAIN;
     }
 
     private void count(Delivery.Events events) {
-        events.watcher().gotEvents();
         long last = 0;
         for (Delivery.Event event : events.events()) {
             if (event.revision() != last && events.complete()) {
-                hub.counts().event();
+                hub.meters().events.increment();
             }
             last = event.revision();
         }
     }
 
     private void compacted(long compactRevision) {
-        if (catchUp.isInRevision()) {
+        if (isInRevision()) {
             // A client would take any further message of the watcher for the revision's last part.
-            queue.end(new WatchEnd.Compacted(compactRevision));
+            queue.end(End.COMPACTED);
             return;
         }
         catchUp.discard();
@@ -187,12 +229,11 @@ public final class WatchGroup implements AutoCloseable {
 
     private Delivery next() {
         Optional<Batch> live = queue.batch();
-        if (live.isEmpty()) {
-            unfinished.ifPresent(rest -> catchUp.finishRevision(rest.watcher(), rest.revision(), rest.sent()));
-            unfinished = Optional.empty();
+        if (unfinished != null && live.isEmpty()) {
+            return catchUp.readAlone(unfinished, unfinished.next());
         }
-        if (!cancellations.isEmpty() && !isInRevision()) {
-            return cancellations.remove();
+        if (unfinished == null && !cancellations.isEmpty()) {
+            return cancellations.removeFirst();
         }
         if (catchUp.isDelivering()) {
             return catchUp.next();
@@ -206,8 +247,11 @@ public final class WatchGroup implements AutoCloseable {
 
     /** Call it only between batches, when every live watcher has got everything up to the position, and nothing after it. */
     private Optional<Delivery> owedProgress() {
-        return progress.ofIdleWatcher(through)
-                .or(() -> catchUp.isEmpty() ? progress.ofAll(through, queries.revision()) : Optional.empty());
+        if (progress == null) {
+            return Optional.empty();
+        }
+        Optional<Delivery> ofOne = progress.ofIdleWatcher(through);
+        return ofOne.isEmpty() && catchUp.isEmpty() ? progress.ofAll(through, queries.revision()) : ofOne;
     }
 
     private Delivery nextBatch() {
@@ -215,57 +259,55 @@ public final class WatchGroup implements AutoCloseable {
         if (historysTurn && catchUp.read(through)) {
             return catchUp.next();
         }
-        switch (queue.next()) {
-            case GroupQueue.Changes(Batch batch) -> batch.match(index, watcher -> watcher.state() == Watcher.State.LIVE);
+        return switch (queue.next()) {
+            case Batch batch -> deliver(batch.match(watchers, watcher -> watcher.state() == Watcher.State.LIVE));
             case GroupQueue.Gap gap -> fallBehind(gap);
-            case GroupQueue.Empty(long empty) -> {
-                through = Math.max(through, empty);
-                return catchUp.read(through) ? catchUp.next() : owedProgress().orElseGet(this::idle);
+            case GroupQueue.Empty empty -> {
+                through = Math.max(through, empty.through());
+                yield catchUp.read(through) ? catchUp.next() : owedProgress().orElseGet(() -> idle(empty.hubPosition()));
             }
-        }
-        return AGAIN;
+        };
     }
 
-    private Delivery idle() {
-        if (queue.isPending() || !catchUp.isEmpty() || progress.isOwed()) {
+    private Delivery idle(long hubPosition) {
+        if (!catchUp.isEmpty() || !queue.markCaughtUp() || (progress != null && progress.isOwed())) {
             hub.wakeOnAdvance(queue);
-            if (hub.through() > queue.seen()) {
-                return AGAIN;
+            if (hub.through() > hubPosition) {
+                return Delivery.AGAIN;
             }
         }
         return new Delivery.Idle();
     }
 
     private Delivery deliver(Batch batch) {
-        Optional<Delivery.Events> next = batch.peek();
-        if (next.isEmpty()) {
+        Delivery next = batch.next(meter::reserve);
+        if (batch.isDone()) {
             queue.delivered();
             through = Math.max(through, batch.through());
-            return AGAIN;
         }
-        Delivery.Events events = next.get();
-        Watcher watcher = events.watcher();
-        meter.reserve(events.events().stream().mapToLong(event -> SharedRevision.OVERHEAD_BYTES + watcher.bytesOf(event.change())).sum());
-        batch.sent(events);
-        int sent = events.events().size() + unfinished.map(Unfinished::sent).orElse(0);
-        unfinished = events.complete() ? Optional.empty() : Optional.of(new Unfinished(watcher, events.through(), sent));
-        return events;
+        return next;
     }
 
     /** A watcher that the gap does not concern stays live, so no compaction can cancel it. */
-    private void fallBehind(GroupQueue.Gap gap) {
-        for (Watcher watcher : watchers) {
-            if (watcher.state() == Watcher.State.LIVE && watcher.offered() >= gap.from()) {
-                watcher.skipTo(gap.from());
+    private Delivery fallBehind(GroupQueue.Gap gap) {
+        for (Watcher watcher : watchers.all()) {
+            if (watcher.state() == Watcher.State.LIVE && watcher.offered() >= Math.max(gap.from(), watcher.next())) {
+                watcher.skipTo(Math.max(gap.from(), through + 1));
                 catchUp.add(watcher);
             }
         }
         through = Math.max(through, gap.through());
+        return Delivery.AGAIN;
+    }
+
+    /** The revision up to which the watcher has got all its changes. It may be reported as progress once they are sent. */
+    public synchronized long through(Watcher watcher) {
+        return Math.max(watcher.next() - 1, watcher.state() == Watcher.State.LIVE ? through : 0);
     }
 
     /** Whether the last delivery was a part of a revision. Nothing may be sent before its other parts. */
     public boolean isInRevision() {
-        return unfinished.isPresent() || catchUp.isInRevision();
+        return unfinished != null;
     }
 
     /** The size of the page of history that is kept for further watchers. It is 0 between two pages. */
@@ -285,19 +327,23 @@ public final class WatchGroup implements AutoCloseable {
      * or one of them starts after the store's revision.
      */
     public void requestProgress(long revision) {
-        progress.request(revision);
+        progress().request(revision);
     }
 
     /** Asks for a {@link Delivery.Progress} for each watcher that wants it, and has had no event since the last call. */
     public void endProgressInterval() {
-        progress.endInterval(queries.revision());
+        progress().endInterval(queries.revision());
+    }
+
+    private GroupProgress progress() {
+        progress = progress != null ? progress : new GroupProgress(watchers);
+        return progress;
     }
 
     /** Removes all watchers. A second call does nothing. */
     @Override
-    public void close() {
-        List.copyOf(watchers).forEach(this::remove);
-        queue.end(new WatchEnd.Goodbye(WatchEnd.Reason.SHUTDOWN));
+    public synchronized void close() {
+        watchers().forEach(this::remove);
         hub.forget(queue);
     }
 }

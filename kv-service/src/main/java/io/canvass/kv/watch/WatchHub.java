@@ -1,11 +1,6 @@
 package io.canvass.kv.watch;
 
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashSet;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -15,12 +10,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.store.KvQueries;
-import io.canvass.kv.store.KvQueries.Change;
 import io.canvass.kv.store.KvQueries.FeedPage;
 import io.canvass.kv.store.KvQueries.FeedPosition;
+import io.canvass.kv.store.KvQueries.FeedSelection;
 import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.store.KvQueries.RevisionChanges;
 import io.canvass.kv.store.LeaseChange;
@@ -28,6 +24,7 @@ import io.canvass.kv.store.StoreObserver;
 import io.canvass.kv.store.model.RevisionCompactedException;
 import io.canvass.kv.store.model.StoreException;
 import io.canvass.kv.store.model.StoreState;
+import io.canvass.kv.watch.Delivery.End;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,9 +40,11 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
 
     private static final long PAGE_BYTES = 1L << 20;
 
+    /** Each page decodes all keys of its revisions, so the rest of a large revision is read in pages this many times as large. */
+    private static final int LARGE_PAGES = 4;
+
     private final KvQueries queries;
     private final KvProperties.Watch limits;
-    private final FeedReader feed;
     private final Thread reader = Thread.ofPlatform().name("kv-watch").daemon(true).unstarted(this::run);
 
     /** The store's last known revision. */
@@ -56,7 +55,7 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
     /** Guards the subscriptions and the feed position. */
     private final ReentrantLock lock = new ReentrantLock();
 
-    private final SubscriptionIndex index = new SubscriptionIndex();
+    private final SubscriptionIndex<Subscription> index = new SubscriptionIndex<>();
     private FeedPosition next = FeedPosition.at(1);
     private int withPrevious;
 
@@ -71,15 +70,41 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
 
     private final AtomicInteger open = new AtomicInteger();
     private final AtomicLong bufferedBytes = new AtomicLong();
-    private final WatchCounts counts = new WatchCounts();
+    private final WatchMeters meters = new WatchMeters(this);
 
     /** How often the feed was read, for tests. */
     private final LongAdder pages = new LongAdder();
 
+    /** A receiver of changes. The hub calls it while holding its lock. */
+    abstract static sealed class Subscription permits Watcher, ChangeSignal {
+        private final WatchFilter filter;
+        private final Previous previous;
+
+        Subscription(WatchFilter filter, Previous previous) {
+            this.filter = filter;
+            this.previous = previous;
+        }
+
+        WatchFilter filter() {
+            return filter;
+        }
+
+        Previous previous() {
+            return previous;
+        }
+
+        /** @param change the position of a change that matches the filter */
+        abstract void offer(GroupQueue.Shared revision, int change);
+
+        /** These revisions were compacted before the hub could read them. */
+        abstract void missed(long from, long through);
+
+        abstract void end(End end);
+    }
+
     public WatchHub(KvQueries queries, KvProperties.Watch limits) {
         this.queries = queries;
         this.limits = limits;
-        this.feed = new FeedReader(queries::retainedChanges, PAGE_CHANGES, PAGE_BYTES);
     }
 
     /** Call this once, after registering the hub as a store observer. */
@@ -113,31 +138,13 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
     }
 
     /**
-     * Opens a watch from a revision. If this node has not applied it yet, the watch waits.
+     * Checks that a watch could begin at this revision.
      *
-     * @param from the first revision to deliver; positive
-     * @throws RevisionCompactedException if that revision is compacted
-     * @throws WatchRefusedException if too many watches are open or the node is stopping
+     * @throws RevisionCompactedException if it is compacted
      * @throws StoreException if the state cannot be read
      */
-    public Watch watch(WatchFilter filter, Set<Watch.Kind> kinds, Previous previous, long from, Watch.Meter meter) {
-        Watch watch = watchLater(filter, kinds, previous, from, meter);
-        try {
-            watch.begin();
-            return watch;
-        } catch (RuntimeException e) {
-            watch.close();
-            throw e;
-        }
-    }
-
-    /**
-     * Like {@link #watch}, but reads and buffers nothing until first used, for callers that send other data first. The watch
-     * ends if its start revision is compacted meanwhile.
-     */
-    public Watch watchLater(WatchFilter filter, Set<Watch.Kind> kinds, Previous previous, long from, Watch.Meter meter) {
-        admit();
-        return new Watch(this, queries, new Buffer(filter, kinds, previous, limits), from, meter);
+    public void requireHistory(long from) {
+        queries.selectedChanges(new FeedSelection(from, _ -> false, _ -> false), FeedPosition.at(from), 1, 0, Previous.WITHOUT);
     }
 
     /**
@@ -146,18 +153,17 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
      * @throws WatchRefusedException if too many watches are open or the node is stopping
      */
     public void requireRoom() {
-        admit();
+        admit(1);
         open.decrementAndGet();
     }
 
     /**
      * Opens a group without watchers.
      *
-     * @param maxEventBytes the size of the largest revision that a watcher can get in one piece
      * @param ready runs when the group has something new to poll; it runs on the hub's thread and must not block
      */
-    public WatchGroup group(Watch.Meter meter, long maxEventBytes, Runnable ready) {
-        return new WatchGroup(this, queries, new GroupQueue(this, bufferedBytes, ready), meter, maxEventBytes);
+    public WatchGroup group(WatchGroup.Mode mode, WatchGroup.Meter meter, Runnable ready) {
+        return new WatchGroup(this, queries, mode, meter, ready);
     }
 
     /**
@@ -165,22 +171,17 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
      *
      * @throws WatchRefusedException if too many watches are open or the node is stopping
      */
-    public ChangeSignal changeSignal(WatchFilter filter) {
-        admit();
-        ChangeSignal changeSignal = new ChangeSignal(filter, this);
+    public ChangeSignal changeSignal(WatchFilter filter, Runnable ready) {
+        admit(1);
+        ChangeSignal changeSignal = new ChangeSignal(filter, this, ready);
         lock.lock();
         try {
-            join(changeSignal);
             // Earlier changes that are not dispatched yet also fire the signal. A spurious wakeup is harmless.
-            changeSignal.beginAt(0);
+            join(changeSignal);
         } finally {
             lock.unlock();
         }
         return changeSignal;
-    }
-
-    private void admit() {
-        admit(1);
     }
 
     /** Takes places among the open watches. */
@@ -190,7 +191,7 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
         }
         if (open.addAndGet(places) > limits.maxStreams() && places > 0) {
             vacate(places);
-            counts.refused();
+            meters.refused.increment();
             throw new WatchRefusedException(
                     WatchRefusedException.Why.TOO_MANY,
                     limits.maxStreams() + " watches and waits are open on this node.");
@@ -211,30 +212,8 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
         try {
             join(watcher);
             long revision = Math.min(queries.revision(), latest);
-            watcher.begin(watcher.options().from().orElse(revision + 1), firstUndispatched());
+            watcher.begin(watcher.options().from().orElse(revision + 1), next.skip() == 0 ? next.revision() : next.revision() + 1);
             return revision;
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    private long firstUndispatched() {
-        return next.skip() == 0 ? next.revision() : next.revision() + 1;
-    }
-
-    /**
-     * Subscribes a watch to the revisions that are not dispatched yet.
-     *
-     * @param from the watch's position in history
-     * @return the first revision that the hub will deliver; the watch reads earlier ones itself
-     */
-    long attach(Buffer buffer, FeedPosition from) {
-        lock.lock();
-        try {
-            join(buffer);
-            long own = from.skip() == 0 ? from.revision() : from.revision() + 1;
-            buffer.beginAt(Math.max(own, firstUndispatched()));
-            return buffer.from();
         } finally {
             lock.unlock();
         }
@@ -253,14 +232,8 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
             withPrevious++;
         }
         if (closed) {
-            subscription.end(new WatchEnd.Goodbye(WatchEnd.Reason.SHUTDOWN));
+            subscription.end(End.SHUTDOWN);
         }
-    }
-
-    /** Call this exactly once for each result of {@link #changeSignal} or {@link #watch}. */
-    void release(Subscription subscription) {
-        open.decrementAndGet();
-        leave(subscription);
     }
 
     void leave(Subscription subscription) {
@@ -286,7 +259,7 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
             } catch (RuntimeException | Error e) {
                 // End the watches on any error, so that clients do not wait forever.
                 LOG.error("Cannot read the change feed, ending all watches on this node", e);
-                endAll(new WatchEnd.Goodbye(WatchEnd.Reason.DAMAGED));
+                endAll(End.DAMAGED);
             }
         }
     }
@@ -308,7 +281,8 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
             }
             pages.increment();
             FeedPosition before = next;
-            FeedPage page = feed.read(next, withPrevious > 0 ? Previous.WITH : Previous.WITHOUT);
+            int size = next.skip() == 0 ? 1 : LARGE_PAGES;
+            FeedPage page = queries.retainedChanges(next, size * PAGE_CHANGES, size * PAGE_BYTES, withPrevious > 0 ? Previous.WITH : Previous.WITHOUT);
             page.revisions().forEach(this::dispatch);
             bound();
             advance(page.next(), page.through());
@@ -318,7 +292,7 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
             return true;
         } catch (StoreException e) {
             LOG.warn("Cannot read the change feed, ending all watches on this node: {}", e.getMessage());
-            endAll(new WatchEnd.Goodbye(WatchEnd.Reason.DAMAGED));
+            endAll(End.DAMAGED);
             return false;
         } finally {
             lock.unlock();
@@ -331,13 +305,14 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
     }
 
     private void advance(FeedPosition position, long covered) {
+        boolean inSameRevision = position.skip() > 0 && covered == through;
         next = position;
         through = covered;
         if (!index.isEmpty()) {
             needed = position.revision() - 1;
         }
         // Groups take only whole revisions.
-        if (position.skip() == 0) {
+        if (!inSameRevision) {
             for (Iterator<GroupQueue> queues = awaiting.iterator(); queues.hasNext(); ) {
                 GroupQueue queue = queues.next();
                 queues.remove();
@@ -356,85 +331,44 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
     }
 
     private void dispatch(RevisionChanges revision) {
-        Map<Subscription, List<Change>> concerned = new LinkedHashMap<>();
-        SharedRevision shared = new SharedRevision(revision, bufferedBytes);
-        for (Change change : revision.changes()) {
-            index.find(change, subscription -> {
-                if (revision.revision() < subscription.from() || !subscription.wants(change)) {
-                    return;
-                }
-                if (subscription instanceof Watcher watcher) {
-                    // Its group queues the whole revision once, and finds the watcher's changes when it sends them.
-                    watcher.offer(shared, revision.changes());
-                } else {
-                    concerned.computeIfAbsent(subscription, _ -> new ArrayList<>()).add(change);
-                }
-            });
+        GroupQueue.Shared shared = new GroupQueue.Shared(revision);
+        for (int i = 0; i < revision.changes().size(); i++) {
+            int change = i;
+            index.find(revision.changes().get(i), subscription -> subscription.offer(shared, change));
         }
-        if (revision.complete() && next.revision() == revision.revision() && next.skip() > 0) {
-            // The last part of a split revision goes to every subscriber that received an earlier part.
-            index.all().stream()
-                    .filter(Subscription::isInPart)
-                    .forEach(subscription -> concerned.computeIfAbsent(subscription, _ -> List.of()));
-        }
-        concerned.forEach((subscription, changes) -> {
-            if (!subscription.offer(shared, changes)) {
-                counts.overflowed();
-                leave(subscription);
-            }
-        });
     }
 
-    /** Enforces the total buffer limit by freeing the buffers of the slowest watches first. */
+    /** Enforces the total buffer limit by freeing the queues of the slowest groups first. */
     private void bound() {
-        if (!isOverLimit()) {
-            return;
-        }
-        List<Backlog> backlogs = new ArrayList<>();
-        Set<GroupQueue> queues = new HashSet<>();
-        for (Subscription subscription : index.all()) {
-            if (subscription instanceof Buffer buffer) {
-                buffer.oldest().ifPresent(oldest -> backlogs.add(new Backlog(oldest, () -> endLagging(buffer))));
-            } else if (subscription instanceof Watcher watcher && queues.add(watcher.queue())) {
-                watcher.queue().oldest().ifPresent(oldest -> backlogs.add(new Backlog(oldest, watcher.queue()::drop)));
-            }
-        }
-        backlogs.sort(Comparator.comparingLong(Backlog::oldest));
-        for (int i = 0; i < backlogs.size() && isOverLimit(); i++) {
-            backlogs.get(i).free().run();
+        if (isOverLimit()) {
+            queues().map(queue -> Map.entry(queue.oldest(), queue))
+                    .sorted(Map.Entry.comparingByKey())
+                    .takeWhile(_ -> isOverLimit())
+                    .forEachOrdered(slowest -> slowest.getValue().evict());
         }
     }
 
-    private record Backlog(long oldest, Runnable free) {}
+    private Stream<GroupQueue> queues() {
+        return index.all().stream().filter(Watcher.class::isInstance).map(watcher -> ((Watcher) watcher).queue()).distinct();
+    }
 
     private boolean isOverLimit() {
         return bufferedBytes.get() > limits.maxBufferedSize().toBytes();
     }
 
-    private void endLagging(Buffer buffer) {
-        buffer.end(new WatchEnd.Lagging());
-        counts.overflowed();
-        leave(buffer);
+    void addBuffered(long bytes) {
+        bufferedBytes.addAndGet(bytes);
     }
 
-    /** Skips compacted revisions, and notifies the subscriptions that needed them. */
     private void skipTo(long compactRevision) {
-        WatchEnd.Compacted gap = new WatchEnd.Compacted(compactRevision);
-        for (Subscription subscription : index.all()) {
-            if (subscription.from() < compactRevision) {
-                subscription.missed(gap);
-                if (subscription instanceof Buffer) {
-                    leave(subscription);
-                }
-            }
-        }
+        index.all().forEach(subscription -> subscription.missed(through + 1, compactRevision - 1));
         advance(FeedPosition.at(compactRevision), compactRevision - 1);
     }
 
-    void endAll(WatchEnd end) {
+    void endAll(End end) {
         lock.lock();
         try {
-            for (Subscription subscription : new LinkedHashSet<>(index.all())) {
+            for (Subscription subscription : List.copyOf(index.all())) {
                 subscription.end(end);
                 leave(subscription);
             }
@@ -448,13 +382,8 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        endAll(new WatchEnd.Goodbye(WatchEnd.Reason.SHUTDOWN));
+        endAll(End.SHUTDOWN);
         LockSupport.unpark(reader);
-    }
-
-    /** Whether the node is stopping. */
-    public boolean isClosed() {
-        return closed;
     }
 
     long through() {
@@ -465,8 +394,8 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
         return limits;
     }
 
-    WatchCounts counts() {
-        return counts;
+    WatchMeters meters() {
+        return meters;
     }
 
     /** The number of open watches and waits. */
@@ -478,13 +407,7 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
     public int laggingCount() {
         lock.lock();
         try {
-            int count = 0;
-            for (Subscription subscription : index.all()) {
-                if (subscription instanceof Buffer buffer && buffer.isLagging()) {
-                    count++;
-                }
-            }
-            return count;
+            return (int) queues().filter(GroupQueue::isLagging).count();
         } finally {
             lock.unlock();
         }

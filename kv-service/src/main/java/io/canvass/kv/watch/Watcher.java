@@ -1,26 +1,29 @@
 package io.canvass.kv.watch;
 
-import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 
 import io.canvass.kv.store.KvQueries.Change;
 import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.watch.Delivery.End;
 
 /** One of the watches of a {@link WatchGroup}. It has no buffer of its own. */
-public final class Watcher extends Subscription {
+public final class Watcher extends WatchHub.Subscription {
     private final long id;
     private final Options options;
     private final GroupQueue queue;
 
+    /** The first revision that comes from the hub. */
+    private long from;
     /** The last revision that the hub has found to concern this watcher. */
     private volatile long offered;
 
     // Used only by the group's thread.
     /** Earlier revisions are not delivered, or not again. It is not advanced over revisions that do not concern a live watcher. */
     private long next;
+    /** How many changes of that revision were delivered in parts. */
+    private int sent;
     private State state = State.LIVE;
     private boolean gotEvents;
 
@@ -32,7 +35,14 @@ public final class Watcher extends Subscription {
         REMOVED
     }
 
-    /** How a revision of more than 2 MiB is delivered. */
+    public enum Kind {
+        PUT,
+        DELETE;
+
+        public static final Set<Kind> ALL = Set.of(PUT, DELETE);
+    }
+
+    /** How a revision that exceeds a part is delivered. */
     public enum Large {
         WHOLE,
         IN_PARTS
@@ -45,14 +55,19 @@ public final class Watcher extends Subscription {
     }
 
     /** @param from the first revision; empty to start after the store's revision */
-    public record Options(KeySpan span, OptionalLong from, Set<Watch.Kind> kinds, Previous previous, Large large, Idle idle) {
+    public record Options(KeySpan span, OptionalLong from, Set<Kind> kinds, Previous previous, Large large, Idle idle) {
         public Options {
             kinds = Set.copyOf(kinds);
+        }
+
+        /** For a group of {@link WatchGroup.Mode#SINGLE}. */
+        public Options(KeySpan span, long from, Set<Kind> kinds, Previous previous) {
+            this(span, OptionalLong.of(from), kinds, previous, Large.IN_PARTS, Idle.SILENT);
         }
     }
 
     Watcher(long id, Options options, GroupQueue queue) {
-        super(WatchFilter.of(options.span()));
+        super(WatchFilter.of(options.span()), options.previous());
         this.id = id;
         this.options = options;
         this.queue = queue;
@@ -74,7 +89,11 @@ public final class Watcher extends Subscription {
     /** @param undispatched the first revision that the hub can deliver */
     void begin(long first, long undispatched) {
         next = first;
-        beginAt(Math.max(first, undispatched));
+        from = Math.max(first, undispatched);
+    }
+
+    long from() {
+        return from;
     }
 
     long next() {
@@ -93,7 +112,13 @@ public final class Watcher extends Subscription {
         state = other;
     }
 
-    void gotEvents() {
+    int sent() {
+        return sent;
+    }
+
+    void got(Delivery.Events events) {
+        skipTo(events.complete() ? events.through() + 1 : events.through());
+        sent = events.complete() ? 0 : sent + events.events().size();
         gotEvents = true;
     }
 
@@ -113,45 +138,29 @@ public final class Watcher extends Subscription {
         return Math.max(next - 1, options.from().orElse(1));
     }
 
-    /** The size of the keys and values that the watcher gets of this change. */
-    long bytesOf(Change change) {
-        return SharedRevision.bytesOf(previous() == Previous.WITH ? change : switch (change) {
-            case Change.Put put -> new Change.Put(put.entry(), Optional.empty());
-            case Change.Delete delete -> new Change.Delete(delete.key(), Optional.empty());
-            case Change.Lock lock -> lock;
-        });
-    }
-
-    @Override
-    Previous previous() {
-        return options.previous();
-    }
-
-    @Override
+    /** Whether to deliver a change that has already matched the filter. */
     boolean wants(Change change) {
-        return options.kinds().contains(Watch.Kind.of(change));
+        return options.kinds().contains(change instanceof Change.Put ? Kind.PUT : Kind.DELETE);
     }
 
     @Override
-    boolean offer(SharedRevision revision, List<Change> changes) {
-        offered = revision.revision();
-        queue.offer(revision);
-        return true;
+    void offer(GroupQueue.Shared shared, int change) {
+        if (shared.revision() >= from && wants(shared.events().get(change).change())) {
+            offered = shared.revision();
+            queue.offer(shared, change);
+        }
     }
 
     @Override
-    boolean isInPart() {
-        return false;
+    void missed(long first, long through) {
+        if (from <= through) {
+            offered = through;
+            queue.drop(first, through);
+        }
     }
 
     @Override
-    void missed(WatchEnd.Compacted gap) {
-        offered = gap.compactRevision() - 1;
-        queue.miss(gap.compactRevision() - 1);
-    }
-
-    @Override
-    void end(WatchEnd end) {
+    void end(End end) {
         queue.end(end);
     }
 }

@@ -12,6 +12,7 @@ import java.util.Optional;
 import io.canvass.kv.store.KvQueries.Change;
 import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.store.model.StoredValue;
+import io.canvass.kv.watch.Delivery.End;
 import io.canvass.raft.core.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -80,7 +81,7 @@ final class GroupModel {
     private static void expect(Watcher watcher, Expected expected, Written change) {
         if (change.revision() >= expected.first
                 && watcher.options().span().contains(Bytes.ofUtf8(change.key()))
-                && watcher.options().kinds().contains(change.value().isPresent() ? Watch.Kind.PUT : Watch.Kind.DELETE)) {
+                && watcher.options().kinds().contains(change.value().isPresent() ? Watcher.Kind.PUT : Watcher.Kind.DELETE)) {
             expected.unsent.add(change);
         }
     }
@@ -100,7 +101,7 @@ final class GroupModel {
                     .isInstanceOfSatisfying(Delivery.Events.class, events -> assertThat(events.watcher()).isSameAs(inParts));
         }
         switch (delivery) {
-            case Delivery.Idle _, Delivery.Again _ -> {}
+            case Delivery.Idle _, Delivery.Again _, End _ -> {}
             case Delivery.Events events -> check(events);
             case Delivery.Progress(Watcher watcher, long progress) -> {
                 assertThat(watcher.options().idle()).isEqualTo(Watcher.Idle.PROGRESS);

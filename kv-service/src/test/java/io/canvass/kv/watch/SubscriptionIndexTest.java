@@ -8,31 +8,31 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.KvQueries.Change;
-import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.proto.kv.v1.LockSpace;
 import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.mock;
 
 class SubscriptionIndexTest {
-    private static final KvProperties.Watch LIMITS = FeedStore.limits(10, 10, 10, 10);
+    private static final WatchHub HUB = new WatchHub(mock(KvQueries.class), FeedStore.limits(10, 10, 10, 10));
 
-    private final SubscriptionIndex index = new SubscriptionIndex();
+    private final SubscriptionIndex<ChangeSignal> index = new SubscriptionIndex<>();
 
-    private static Buffer buffer(WatchFilter filter) {
-        return new Buffer(filter, Watch.Kind.OF_KEYS, Previous.WITHOUT, LIMITS);
+    private static ChangeSignal signal(WatchFilter filter) {
+        return new ChangeSignal(filter, HUB, () -> {});
     }
 
     private static Change deletionOf(Bytes key) {
         return new Change.Delete(key, Optional.empty());
     }
 
-    private List<Subscription> found(Change change) {
-        List<Subscription> found = new ArrayList<>();
+    private List<ChangeSignal> found(Change change) {
+        List<ChangeSignal> found = new ArrayList<>();
         index.find(change, found::add);
         return found;
     }
@@ -61,23 +61,23 @@ class SubscriptionIndexTest {
     void findsExactlyTheMatchingSubscriptions() {
         for (long seed = 0; seed < 300; seed++) {
             Random random = new Random(seed);
-            SubscriptionIndex mixed = new SubscriptionIndex();
-            List<Buffer> there = new ArrayList<>();
+            SubscriptionIndex<ChangeSignal> mixed = new SubscriptionIndex<>();
+            List<ChangeSignal> there = new ArrayList<>();
             for (int step = 0; step < 60; step++) {
                 if (random.nextInt(3) == 0 && !there.isEmpty()) {
                     assertThat(mixed.remove(there.remove(random.nextInt(there.size())))).isTrue();
                 } else {
-                    Buffer added = buffer(randomInterest(random));
+                    ChangeSignal added = signal(randomInterest(random));
                     there.add(added);
                     mixed.add(added);
                 }
                 Change change = random.nextInt(4) == 0
                         ? new Change.Lock(LockSpace.LOCK, randomKey(random, 1))
                         : deletionOf(randomKey(random, 1));
-                List<Subscription> found = new ArrayList<>();
+                List<ChangeSignal> found = new ArrayList<>();
                 mixed.find(change, found::add);
-                Set<Buffer> expected = there.stream()
-                        .filter(buffer -> buffer.filter().includes(change))
+                Set<ChangeSignal> expected = there.stream()
+                        .filter(signal -> signal.filter().includes(change))
                         .collect(Collectors.toSet());
                 assertThat(found).as("seed %s, step %s", seed, step).doesNotHaveDuplicates();
                 assertThat(Set.copyOf(found)).as("seed %s, step %s", seed, step).isEqualTo(expected);
@@ -88,7 +88,7 @@ class SubscriptionIndexTest {
 
     @Test
     void aSubscriptionCanBeRemovedOnlyOnce() {
-        Buffer one = buffer(new WatchFilter.Prefix(Bytes.ofUtf8("a")));
+        ChangeSignal one = signal(new WatchFilter.Prefix(Bytes.ofUtf8("a")));
         index.add(one);
         assertThat(index.remove(one)).isTrue();
         assertThat(index.remove(one)).isFalse();
@@ -99,9 +99,9 @@ class SubscriptionIndexTest {
     void unrelatedSubscriptionsDoNotSlowALookup() {
         IntStream.range(0, 10_000).forEach(n -> {
             String tenant = String.format("tenant-%05d", n);
-            index.add(buffer(new WatchFilter.Key(Bytes.ofUtf8(tenant + "/one"))));
-            index.add(buffer(new WatchFilter.Prefix(Bytes.ofUtf8(tenant + "/"))));
-            index.add(buffer(new WatchFilter.Span(
+            index.add(signal(new WatchFilter.Key(Bytes.ofUtf8(tenant + "/one"))));
+            index.add(signal(new WatchFilter.Prefix(Bytes.ofUtf8(tenant + "/"))));
+            index.add(signal(new WatchFilter.Span(
                     KeySpan.between(Bytes.ofUtf8(tenant + "/a"), Bytes.ofUtf8(tenant + "/m")))));
         });
         found(deletionOf(Bytes.ofUtf8("the tree is built by the first search")));

@@ -15,6 +15,7 @@ import io.canvass.kv.store.KvQueries.FeedPosition;
 import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.store.KvQueries.RevisionChanges;
 import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.watch.Delivery.End;
 import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -93,7 +94,7 @@ class WatchConcurrencyTest {
         private final WatchHub hub;
         private final AtomicBoolean written;
         private final Random random;
-        private final WatchFilter filter;
+        private final KeySpan filter;
         private final List<String> seen = new ArrayList<>();
         /** The last revision that has been checked. */
         private long through;
@@ -106,13 +107,13 @@ class WatchConcurrencyTest {
             this.filter = filter(random);
         }
 
-        private static WatchFilter filter(Random random) {
+        private static KeySpan filter(Random random) {
             Bytes letter = Bytes.ofUtf8("" + (char) ('a' + random.nextInt(4)));
             return switch (random.nextInt(4)) {
-                case 0 -> new WatchFilter.Prefix(letter);
-                case 1 -> new WatchFilter.Span(KeySpan.between(letter, Bytes.ofUtf8("d/2")));
-                case 2 -> new WatchFilter.Key(Bytes.ofUtf8(key(random)));
-                default -> new WatchFilter.Prefix(Bytes.EMPTY);
+                case 0 -> KeySpan.prefix(letter);
+                case 1 -> KeySpan.between(letter, Bytes.ofUtf8("d/2"));
+                case 2 -> KeySpan.only(Bytes.ofUtf8(key(random)));
+                default -> KeySpan.prefix(Bytes.EMPTY);
             };
         }
 
@@ -130,21 +131,22 @@ class WatchConcurrencyTest {
         }
 
         private void follow() throws InterruptedException {
-            try (Watch watch = hub.watch(filter, Watch.Kind.OF_KEYS, Previous.WITHOUT, through + 1, Blocking.UNMETERED)) {
+            try (SingleWatch watch = new SingleWatch(hub, filter, Watcher.Kind.ALL, Previous.WITHOUT, through + 1, SingleWatch.UNMETERED)) {
                 int patience = 1 + random.nextInt(300);
                 for (int i = 0; i < patience; i++) {
                     if (random.nextInt(50) == 0) {
                         Thread.sleep(random.nextInt(20));
                     }
-                    switch (Blocking.next(watch, TimeUnit.MILLISECONDS.toNanos(5))) {
-                        case WatchResult.Changed(RevisionChanges revision) -> {
+                    switch (watch.next(TimeUnit.MILLISECONDS.toNanos(5))) {
+                        case Delivery.Events events -> {
+                            RevisionChanges revision = events.revisions().getFirst();
                             assertThat(revision.complete()).isTrue();
                             assertThat(revision.revision()).isGreaterThan(through);
                             seen.add(word(revision.revision(), revision.changes()));
                         }
-                        case WatchResult.Quiet quiet -> {}
-                        case WatchResult.Ended(WatchEnd end) -> {
-                            assertThat(end).isEqualTo(new WatchEnd.Lagging());
+                        case Delivery.Idle quiet -> {}
+                        case Delivery end -> {
+                            assertThat(end).isEqualTo(End.LAGGING);
                             return;
                         }
                     }
@@ -160,7 +162,7 @@ class WatchConcurrencyTest {
                     .queries()
                     .changes(FeedPosition.at(begin), Integer.MAX_VALUE, Long.MAX_VALUE, Previous.WITHOUT)
                     .revisions()) {
-                List<Change> own = revision.changes().stream().filter(filter::includes).toList();
+                List<Change> own = revision.changes().stream().filter(WatchFilter.of(filter)::includes).toList();
                 if (!own.isEmpty()) {
                     expected.add(word(revision.revision(), own));
                 }

@@ -45,7 +45,7 @@ class WatchGroupConcurrencyTest {
     private void run(long bufferBytes, int compactEvery) throws Exception {
         try (FeedStore feed = new FeedStore(directory);
                 WatchHub hub = new WatchHub(feed.store().queries(), FeedStore.limits(10, 1024, 64, bufferBytes));
-                WatchGroup group = hub.group(Blocking.UNMETERED, 1 << 20, ready::release)) {
+                WatchGroup group = hub.group(WatchGroup.Mode.MULTIPLEXED, SingleWatch.UNMETERED, ready::release)) {
             feed.store().observe(hub);
             hub.start();
             write(feed, 1, KEYS, compactEvery);
@@ -96,7 +96,7 @@ class WatchGroupConcurrencyTest {
     private void add(WatchGroup group) {
         int key = random.nextInt(KEYS);
         WatchGroup.Added added = group.add(key, new Watcher.Options(KeySpan.only(Bytes.ofUtf8("" + key)), OptionalLong.empty(),
-                Watch.Kind.OF_KEYS, Previous.WITH, Watcher.Large.WHOLE, Watcher.Idle.SILENT), Long.MAX_VALUE);
+                Watcher.Kind.ALL, Previous.WITH, Watcher.Large.WHOLE, Watcher.Idle.SILENT), Long.MAX_VALUE);
         expected.put(added.watcher(), added.revision() + 1 + Math.floorMod(key - added.revision() - 1, KEYS));
         if (expected.size() > 5) {
             Watcher oldest = expected.keySet().iterator().next();

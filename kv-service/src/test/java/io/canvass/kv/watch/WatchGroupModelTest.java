@@ -12,6 +12,7 @@ import java.util.TreeMap;
 
 import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.watch.Delivery.End;
 import io.canvass.kv.watch.GroupModel.Written;
 import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.Test;
@@ -26,8 +27,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 class WatchGroupModelTest {
     private static final int STEPS = 2500;
     private static final List<String> KEYS = List.of("a", "a/1", "a/2", "a/3", "b", "b/1", "b/2", "c");
-    private static final List<Set<Watch.Kind>> KINDS =
-            List.of(Watch.Kind.OF_KEYS, Watch.Kind.OF_KEYS, Set.of(Watch.Kind.PUT), Set.of(Watch.Kind.DELETE));
+    private static final List<Set<Watcher.Kind>> KINDS =
+            List.of(Watcher.Kind.ALL, Watcher.Kind.ALL, Set.of(Watcher.Kind.PUT), Set.of(Watcher.Kind.DELETE));
 
     private final Map<String, Integer> seen = new TreeMap<>();
 
@@ -58,7 +59,7 @@ class WatchGroupModelTest {
 
         Client(WatchHub hub, GroupModel model) {
             this.model = model;
-            this.group = hub.group(Blocking.UNMETERED, Long.MAX_VALUE, () -> signalled = true);
+            this.group = hub.group(WatchGroup.Mode.MULTIPLEXED, SingleWatch.UNMETERED, () -> signalled = true);
         }
     }
 
@@ -195,7 +196,7 @@ class WatchGroupModelTest {
                     client.group.dropPage();
                 }
                 if (client.group.end().isPresent()) {
-                    assertThat(inRevision && client.group.end().get() instanceof WatchEnd.Compacted).as("may end").isTrue();
+                    assertThat(inRevision && client.group.end().get() == End.COMPACTED).as("may end").isTrue();
                     client.group.close();
                     clients.set(which, new Client(hub, new GroupModel(log, roomy, seen)));
                     clients.get(which).model.compacted(feed.store().compactRevision());

@@ -11,9 +11,9 @@ import java.util.stream.IntStream;
 import io.canvass.kv.store.KvQueries.Change;
 import io.canvass.kv.store.KvQueries.FeedPage;
 import io.canvass.kv.store.KvQueries.Previous;
-import io.canvass.kv.store.KvQueries.RevisionChanges;
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.StoredValue;
+import io.canvass.kv.watch.Delivery.End;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.RaiseRevision;
 import io.canvass.raft.core.Bytes;
@@ -44,11 +44,11 @@ class WatchGroupTest {
         feed = new FeedStore(directory.resolve("store"));
         hub = new WatchHub(feed.store().queries(), FeedStore.limits(PLACES, MIB, 64, 2 * MIB));
         feed.store().observe(hub);
-        group = hub.group(new Watch.Meter() {
+        group = hub.group(WatchGroup.Mode.MULTIPLEXED, new WatchGroup.Meter() {
             @Override
             public FeedPage read(Supplier<FeedPage> read) {
                 FeedPage page = read.get();
-                reserve(Watch.bytesOf(page));
+                reserve(WatchGroup.heapOf(page));
                 return page;
             }
 
@@ -56,7 +56,12 @@ class WatchGroupTest {
             public void reserve(long bytes) {
                 mostMetered = Math.max(mostMetered, bytes);
             }
-        }, 8 * MIB, () -> {});
+
+            @Override
+            public long maxBytes() {
+                return 8 * MIB;
+            }
+        }, () -> {});
     }
 
     @AfterEach
@@ -71,7 +76,7 @@ class WatchGroupTest {
     }
 
     private Watcher add(long id, KeySpan span, OptionalLong from, Previous previous, Watcher.Large large) {
-        return group.add(id, new Watcher.Options(span, from, Watch.Kind.OF_KEYS, previous, large, Watcher.Idle.SILENT), Long.MAX_VALUE)
+        return group.add(id, new Watcher.Options(span, from, Watcher.Kind.ALL, previous, large, Watcher.Idle.SILENT), Long.MAX_VALUE)
                 .watcher();
     }
 
@@ -84,7 +89,7 @@ class WatchGroupTest {
     private List<Delivery> deliveries() {
         dispatch();
         List<Delivery> all = new ArrayList<>();
-        for (Delivery next = group.poll(); !(next instanceof Delivery.Idle); next = group.poll()) {
+        for (Delivery next = group.poll(); !(next instanceof Delivery.Idle || next instanceof End); next = group.poll()) {
             if (!(next instanceof Delivery.Again)) {
                 all.add(next);
             }
@@ -121,7 +126,7 @@ class WatchGroupTest {
     void aCompactionNeitherOvertakesTheHubNorTakesPreviousValues() {
         feed.put("a", "x");
         add(0, "a");
-        try (Watch single = hub.watch(new WatchFilter.Key(Bytes.ofUtf8("a")), Watch.Kind.OF_KEYS, Previous.WITH, 2, Blocking.UNMETERED)) {
+        try (SingleWatch single = new SingleWatch(hub, KeySpan.only(Bytes.ofUtf8("a")), Watcher.Kind.ALL, Previous.WITH, 2, SingleWatch.UNMETERED)) {
             feed.put("a", "y");
             feed.delete("a");
             feed.compact(feed.put("a", "z"));
@@ -129,8 +134,8 @@ class WatchGroupTest {
 
             assertThat(words()).containsExactly("0: 2=y<x 3-<y 4=z");
             assertThat(IntStream.range(0, 3).mapToObj(_ -> single.poll()))
-                    .map(result -> result instanceof WatchResult.Changed(RevisionChanges revision)
-                            ? word(revision.changes().getFirst())
+                    .map(result -> result instanceof Delivery.Events events
+                            ? word(events.events().getFirst().change())
                             : result.toString())
                     .containsExactly("=y<x", "-<y", "=z");
             awaitReclaimed(4);
@@ -201,11 +206,12 @@ class WatchGroupTest {
     void aRevisionThatIsDroppedBetweenItsPartsContinuesFromHistory() {
         hub = new WatchHub(feed.store().queries(), FeedStore.limits(PLACES, MIB, 64, 6 * MIB));
         feed.store().observe(hub);
-        group = hub.group(Blocking.UNMETERED, MIB, () -> {});
+        group = hub.group(WatchGroup.Mode.MULTIPLEXED, SingleWatch.UNMETERED, () -> {});
         add(0, KeySpan.from(Bytes.ofUtf8("b")), OptionalLong.empty(), Previous.WITHOUT, Watcher.Large.IN_PARTS);
         feed.putAll(List.of("a", "b", "c", "d", "e").stream(), "x".repeat(800_000));
         hub.step();
-        List<Delivery> got = new ArrayList<>(List.of(group.poll(), group.poll()));
+        hub.step();
+        List<Delivery> got = new ArrayList<>(List.of(group.poll()));
         assertThat(group.isInRevision()).isTrue();
         feed.put("f", "x");
         dispatch();
@@ -228,7 +234,7 @@ class WatchGroupTest {
         feed.compact(feed.put("a", "y"));
 
         assertThat(deliveries()).isEmpty();
-        assertThat(group.end()).contains(new WatchEnd.Compacted(2));
+        assertThat(group.end()).contains(End.COMPACTED);
     }
 
     @Test
@@ -309,7 +315,7 @@ class WatchGroupTest {
         feed.store().markDamaged("The test says so.");
 
         assertThat(words()).isEmpty();
-        assertThat(group.end()).contains(new WatchEnd.Goodbye(WatchEnd.Reason.DAMAGED));
+        assertThat(group.end()).contains(End.DAMAGED);
     }
 
     @Test

@@ -353,7 +353,7 @@ class WatchStreamsTest {
     @Test
     void stalledClientsReleaseTheirMemoryAndDoNotBlockOthers() throws IOException {
         String value = "v".repeat(32_000);
-        long lagging = SERVER.hub().counts().laggingEnds();
+        long lagging = SERVER.hub().meters().lagging.sum();
         for (int i = 0; i < 50; i++) {
             Socket socket = EventStream.request(http, url("prefix=slow/"));
             open.add(socket);
@@ -361,13 +361,13 @@ class WatchStreamsTest {
         await().until(() -> SERVER.hub().openCount() == 50);
         EventStream reading = events("prefix=fast/");
         // Write until the sockets and buffers are full.
-        for (int i = 0; i < 5000 && SERVER.hub().counts().laggingEnds() < lagging + 50; i++) {
+        for (int i = 0; i < 5000 && SERVER.hub().meters().lagging.sum() < lagging + 50; i++) {
             put("slow/a", value);
             assertThat(SERVER.hub().bufferedBytes())
                     .as("what waits for all")
                     .isLessThanOrEqualTo(TestServer.WATCHES.maxBufferedSize().toBytes() + (1 << 20));
         }
-        await().untilAsserted(() -> assertThat(SERVER.hub().counts().laggingEnds() - lagging).isEqualTo(50));
+        await().untilAsserted(() -> assertThat(SERVER.hub().meters().lagging.sum() - lagging).isEqualTo(50));
         assertThat(SERVER.hub().bufferedBytes()).isZero();
         long own = put("fast/a", "x");
         assertThat(reading.next().id()).contains(own);

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -16,7 +17,8 @@ import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.store.KvQueries.RevisionChanges;
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.RevisionCompactedException;
-import io.canvass.kv.watch.Watch.Kind;
+import io.canvass.kv.watch.Delivery.End;
+import io.canvass.kv.watch.Watcher.Kind;
 import io.canvass.proto.kv.v1.LockSpace;
 import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.AfterEach;
@@ -31,12 +33,13 @@ import static org.awaitility.Awaitility.await;
 
 @Timeout(120)
 class WatchTest {
-    private static final WatchFilter ALL = new WatchFilter.Prefix(Bytes.EMPTY);
+    private static final KeySpan ALL = KeySpan.prefix(Bytes.EMPTY);
     private static final long PATIENCE_NANOS = Duration.ofSeconds(60).toNanos();
 
     @TempDir
     Path directory;
 
+    private final AtomicInteger signals = new AtomicInteger();
     private FeedStore feed;
     private WatchHub hub;
 
@@ -59,30 +62,29 @@ class WatchTest {
         feed.close();
     }
 
-    private Watch watch(WatchFilter filter, long from) {
-        return hub.watch(filter, Kind.OF_KEYS, Previous.WITHOUT, from, Blocking.UNMETERED);
+    private SingleWatch watch(KeySpan filter, long from) {
+        return new SingleWatch(hub, filter, Kind.ALL, Previous.WITHOUT, from, SingleWatch.UNMETERED);
     }
 
-    private static WatchFilter prefix(String prefix) {
-        return new WatchFilter.Prefix(Bytes.ofUtf8(prefix));
+    private static KeySpan prefix(String prefix) {
+        return KeySpan.prefix(Bytes.ofUtf8(prefix));
     }
 
-    /** Returns the next result that is not {@code Quiet}. */
-    private static WatchResult next(Watch watch) throws InterruptedException {
-        WatchResult signal = Blocking.next(watch, PATIENCE_NANOS);
-        while (signal instanceof WatchResult.Quiet) {
-            signal = Blocking.next(watch, PATIENCE_NANOS);
-        }
-        return signal;
+    private static Delivery next(SingleWatch watch) throws InterruptedException {
+        return watch.next(PATIENCE_NANOS);
     }
 
-    private static String word(WatchResult signal) {
-        return switch (signal) {
-            case WatchResult.Changed(RevisionChanges revision) -> revision.revision()
-                    + revision.changes().stream().map(WatchTest::word).collect(Collectors.joining(",", " ", ""))
-                    + (revision.complete() ? "" : "...");
-            case WatchResult.Ended(WatchEnd end) -> end.toString();
-            case WatchResult.Quiet quiet -> "quiet";
+    private ChangeSignal signal(WatchFilter filter) {
+        return hub.changeSignal(filter, signals::incrementAndGet);
+    }
+
+    private static String word(Delivery delivery) {
+        return switch (delivery) {
+            case Delivery.Events events -> events.through()
+                    + events.events().stream().map(event -> word(event.change())).collect(Collectors.joining(",", " ", ""))
+                    + (events.complete() ? "" : "...");
+            case Delivery.Cancelled cancelled -> cancelled.cause().toString();
+            default -> delivery.toString();
         };
     }
 
@@ -96,7 +98,7 @@ class WatchTest {
         };
     }
 
-    private static List<String> words(Watch watch, int count) throws InterruptedException {
+    private static List<String> words(SingleWatch watch, int count) throws InterruptedException {
         List<String> words = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             words.add(word(next(watch)));
@@ -105,8 +107,8 @@ class WatchTest {
     }
 
     /** Waits for the watch's progress without consuming a change. */
-    private static void awaitThrough(Watch watch, long revision) {
-        await().until(() -> watch.poll() instanceof WatchResult.Quiet && watch.through() == revision);
+    private static void awaitThrough(SingleWatch watch, long revision) {
+        await().until(() -> watch.poll() instanceof Delivery.Idle && watch.through() == revision);
     }
 
     @Test
@@ -114,7 +116,7 @@ class WatchTest {
         feed.put("a", "1");
         feed.put("b", "1");
         feed.put("a", "2");
-        try (Watch watch = watch(ALL, 2)) {
+        try (SingleWatch watch = watch(ALL, 2)) {
             feed.delete("a");
             assertThat(words(watch, 3)).containsExactly("2 b=1", "3 a=2", "4 -a");
             feed.put("c", "1");
@@ -125,17 +127,16 @@ class WatchTest {
 
     @Test
     void eachFilterGetsItsChangesGroupedByRevision() throws Exception {
-        try (Watch key = watch(new WatchFilter.Key(Bytes.ofUtf8("b")), 1);
-                Watch prefix = watch(prefix("a/"), 1);
-                Watch span = watch(new WatchFilter.Span(KeySpan.between(Bytes.ofUtf8("a/2"), Bytes.ofUtf8("c"))), 1);
-                Watch queue = hub.watch(
-                        new WatchFilter.Queue(LockSpace.LOCK, Bytes.ofUtf8("b")), Set.of(Kind.QUEUE), Previous.WITHOUT, 1, Blocking.UNMETERED)) {
+        try (SingleWatch key = watch(KeySpan.only(Bytes.ofUtf8("b")), 1);
+                SingleWatch prefix = watch(prefix("a/"), 1);
+                SingleWatch span = watch(KeySpan.between(Bytes.ofUtf8("a/2"), Bytes.ofUtf8("c")), 1);
+                ChangeSignal queue = signal(new WatchFilter.Queue(LockSpace.LOCK, Bytes.ofUtf8("b")))) {
             feed.putAll(List.of("a/1", "a/2", "b", "c").stream(), "x");
             feed.acquire("b", "me");
             assertThat(words(key, 1)).containsExactly("1 b=x");
             assertThat(words(prefix, 1)).containsExactly("1 a/1=x,a/2=x");
             assertThat(words(span, 1)).containsExactly("1 a/2=x,b=x");
-            assertThat(words(queue, 1)).containsExactly("2 b");
+            await().until(queue::poll);
             awaitThrough(key, 2);
         }
     }
@@ -148,18 +149,18 @@ class WatchTest {
         feed.put("other", large);
         feed.delete("a/1");
         List<Long> pageBytes = new ArrayList<>();
-        Watch.Meter meter = new Watch.Meter() {
+        WatchGroup.Meter meter = new WatchGroup.Meter() {
             @Override
             public FeedPage read(Supplier<FeedPage> page) {
                 FeedPage read = page.get();
-                pageBytes.add(Watch.bytesOf(read));
+                pageBytes.add(WatchGroup.heapOf(read));
                 return read;
             }
 
             @Override
             public void reserve(long bytes) {}
         };
-        try (Watch watch = hub.watch(prefix("a/"), Kind.OF_KEYS, Previous.WITHOUT, 1, meter)) {
+        try (SingleWatch watch = new SingleWatch(hub, prefix("a/"), Kind.ALL, Previous.WITHOUT, 1, meter)) {
             assertThat(words(watch, 2)).hasSize(2).startsWith("2 a/1=x");
         }
         assertThat(pageBytes).isNotEmpty().allMatch(bytes -> bytes < large.length());
@@ -169,8 +170,8 @@ class WatchTest {
     void eventKindsAndPreviousValuesFollowTheOptions() throws Exception {
         feed.put("a", "1");
         feed.delete("a");
-        try (Watch puts = hub.watch(ALL, Set.of(Kind.PUT), Previous.WITHOUT, 1, Blocking.UNMETERED);
-                Watch deletions = hub.watch(ALL, Set.of(Kind.DELETE), Previous.WITH, 1, Blocking.UNMETERED)) {
+        try (SingleWatch puts = new SingleWatch(hub, ALL, Set.of(Kind.PUT), Previous.WITHOUT, 1, SingleWatch.UNMETERED);
+                SingleWatch deletions = new SingleWatch(hub, ALL, Set.of(Kind.DELETE), Previous.WITH, 1, SingleWatch.UNMETERED)) {
             feed.put("a", "2");
             feed.put("a", "3");
             feed.delete("a");
@@ -182,7 +183,7 @@ class WatchTest {
     @Test
     void aWatchFromAFutureRevisionWaitsAndSkipsEarlierChanges() throws Exception {
         feed.put("a", "1");
-        try (Watch watch = watch(ALL, 4)) {
+        try (SingleWatch watch = watch(ALL, 4)) {
             assertThat(watch.through()).isEqualTo(3);
             feed.put("a", "2");
             feed.put("a", "3");
@@ -201,7 +202,7 @@ class WatchTest {
                 .isInstanceOfSatisfying(RevisionCompactedException.class, e ->
                         assertThat(e.compactRevision()).isEqualTo(3));
         assertThat(hub.openCount()).as("open after the refusal").isZero();
-        try (Watch watch = watch(ALL, 3)) {
+        try (SingleWatch watch = watch(ALL, 3)) {
             assertThat(words(watch, 1)).containsExactly("3 a=3");
         }
     }
@@ -210,7 +211,7 @@ class WatchTest {
     @Test
     void compactionBelowAWaitingStreamNeitherEndsItNorMakesItSkip() throws Exception {
         feed.put("a", "1");
-        try (Watch watch = watch(prefix("a"), 1)) {
+        try (SingleWatch watch = watch(prefix("a"), 1)) {
             assertThat(words(watch, 1)).containsExactly("1 a=1");
             for (int i = 0; i < 50; i++) {
                 long newest = feed.put("b", "" + i);
@@ -228,17 +229,17 @@ class WatchTest {
         for (int i = 0; i < 1000; i++) {
             feed.put("a", value);
         }
-        try (Watch watch = watch(ALL, 1)) {
+        try (SingleWatch watch = watch(ALL, 1)) {
             feed.compact(1000);
-            WatchResult signal = next(watch);
+            Delivery signal = next(watch);
             long last = 0;
-            while (signal instanceof WatchResult.Changed(RevisionChanges revision)) {
-                assertThat(revision.revision()).isEqualTo(++last);
+            while (signal instanceof Delivery.Events events) {
+                assertThat(events.through()).isEqualTo(++last);
                 signal = next(watch);
             }
-            assertThat(signal).isEqualTo(new WatchResult.Ended(new WatchEnd.Compacted(1000)));
+            assertThat(word(signal)).isEqualTo(new Delivery.Compacted(1000).toString());
             assertThat(watch.through()).isLessThan(1000);
-            assertThat(hub.counts().compactedEnds()).isEqualTo(1);
+            assertThat(hub.meters().compacted.sum()).isEqualTo(1);
         }
     }
 
@@ -248,9 +249,9 @@ class WatchTest {
         feed.put("a", "1");
         try (FeedStore peer = new FeedStore(directory.resolve("peer"))) {
             peer.put("a", "1");
-            try (Watch watch = watch(ALL, 1);
-                    Watch later = watch(ALL, 6);
-                    ChangeSignal changeSignal = hub.changeSignal(new WatchFilter.Key(Bytes.ofUtf8("nothing")))) {
+            try (SingleWatch watch = watch(ALL, 1);
+                    SingleWatch later = watch(ALL, 6);
+                    ChangeSignal changeSignal = signal(new WatchFilter.Key(Bytes.ofUtf8("nothing")))) {
                 assertThat(words(watch, 1)).containsExactly("1 a=1");
                 peer.put("b", "2");
                 peer.put("b", "3");
@@ -262,10 +263,10 @@ class WatchTest {
                 peer.put("c", "6");
                 peer.compact(6);
                 install(peer, "with a gap");
-                assertThat(words(watch, 1)).containsExactly(new WatchEnd.Compacted(6).toString());
+                assertThat(words(watch, 1)).containsExactly(new Delivery.Compacted(6).toString());
                 assertThat(watch.through()).isEqualTo(3);
                 assertThat(words(later, 1)).as("it did not wait for what is gone").containsExactly("6 c=6");
-                assertThat(Blocking.next(changeSignal, PATIENCE_NANOS)).as("it may have").isEqualTo(ChangeSignal.Outcome.CHANGED);
+                assertThat(changeSignal.poll()).as("it may have").isTrue();
             }
         }
     }
@@ -278,34 +279,56 @@ class WatchTest {
 
     @Test
     void aSlowWatchEndsAsLaggingAndFreesItsMemory() throws Exception {
-        try (Watch slow = watch(ALL, 1); Watch other = watch(prefix("b"), 1)) {
+        try (SingleWatch slow = watch(ALL, 1); SingleWatch other = watch(prefix("b"), 1)) {
             for (int i = 1; i <= 64; i++) {
                 feed.put("a", "x");
             }
             await().until(() -> hub.through() == 64);
             assertThat(hub.bufferedBytes()).isPositive();
-            assertThat(words(slow, 1)).as("as many as may wait").containsExactly("1 a=x");
+            assertThat(slow.group.end()).as("at the limit").isEmpty();
+            assertThat(hub.laggingCount()).isEqualTo(1);
             feed.put("a", "x");
             feed.put("a", "x");
             await().untilAsserted(() -> assertThat(hub.bufferedBytes()).isZero());
-            assertThat(next(slow)).isEqualTo(new WatchResult.Ended(new WatchEnd.Lagging()));
-            assertThat(slow.through()).as("sent as progress").isEqualTo(1);
-            assertThat(hub.counts().laggingEnds()).isEqualTo(1);
+            assertThat(next(slow)).isEqualTo(End.LAGGING);
+            assertThat(slow.through()).as("sent as progress").isZero();
+            assertThat(hub.meters().lagging.sum()).isEqualTo(1);
             feed.put("b", "y");
             assertThat(words(other, 1)).as("others go on").containsExactly("67 b=y");
         }
     }
 
     @Test
+    void aWatchThatStillReadsHistoryDoesNotEndAsLagging() throws Exception {
+        IntStream.range(0, 3).forEach(_ -> feed.put("a", "x".repeat(60_000)));
+        try (SingleWatch slow = watch(ALL, 1)) {
+            IntStream.range(0, 100).forEach(_ -> feed.put("a", "y"));
+            await().until(() -> hub.through() == 103);
+            assertThat(hub.bufferedBytes()).isZero();
+            assertThat(words(slow, 103)).doesNotHaveDuplicates().endsWith("103 a=y");
+        }
+    }
+
+    @Test
+    void aRevisionLargerThanAllBuffersEndsNoWatch() throws Exception {
+        try (SingleWatch watch = watch(ALL, 1)) {
+            feed.putAll(IntStream.range(0, 6).mapToObj(n -> "k" + n), "v".repeat(1 << 20));
+            feed.put("b", "1");
+            await().until(() -> hub.through() == 2);
+            assertThat(words(watch, 3)).map(word -> word.replace("v", "")).containsExactly("1 k0=,k1=,k2=...", "1 k3=,k4=,k5=", "2 b=1");
+        }
+    }
+
+    @Test
     void anEmptyBufferAcceptsOneRevisionOfAnySize() throws Exception {
         hub = hub(FeedStore.limits(4, 100, 64, 4 << 20));
-        try (Watch slow = watch(ALL, 1)) {
+        try (SingleWatch slow = watch(ALL, 1)) {
             feed.put("a", "x".repeat(1000));
             assertThat(word(next(slow))).startsWith("1 a=x");
             feed.put("a", "x".repeat(1000));
             feed.put("a", "x");
             await().until(() -> hub.through() == 3);
-            assertThat(next(slow)).isEqualTo(new WatchResult.Ended(new WatchEnd.Lagging()));
+            assertThat(next(slow)).isEqualTo(End.LAGGING);
         }
     }
 
@@ -313,20 +336,20 @@ class WatchTest {
     void theTotalLimitCountsSharedRevisionsOnceAndEndsTheSlowestWatch() throws Exception {
         String value = "x".repeat(10_000);
         hub = hub(FeedStore.limits(10, 45_000, 64, 45_000));
-        try (Watch slowest = watch(prefix("a"), 1);
-                Watch slow = watch(prefix("b"), 1);
-                Watch same = watch(prefix("b"), 1)) {
+        try (SingleWatch slowest = watch(prefix("a"), 1);
+                SingleWatch slow = watch(prefix("b"), 1);
+                SingleWatch same = watch(prefix("b"), 1)) {
             feed.put("a", value);
             feed.put("b", value);
             feed.put("b", value);
             feed.put("b", value);
             await().until(() -> hub.through() == 4);
             assertThat(hub.bufferedBytes()).isBetween(40_000L, 45_000L);
-            assertThat(hub.counts().laggingEnds()).isZero();
+            assertThat(hub.meters().lagging.sum()).isZero();
             feed.put("b", value);
             await().untilAsserted(() -> assertThat(hub.through()).isEqualTo(5));
             assertThat(hub.bufferedBytes()).isBetween(40_000L, 45_000L);
-            assertThat(next(slowest)).isEqualTo(new WatchResult.Ended(new WatchEnd.Lagging()));
+            assertThat(next(slowest)).isEqualTo(End.LAGGING);
             assertThat(words(slow, 4)).map(word -> word.substring(0, 1)).containsExactly("2", "3", "4", "5");
             assertThat(words(same, 4)).map(word -> word.substring(0, 1)).containsExactly("2", "3", "4", "5");
         }
@@ -336,18 +359,17 @@ class WatchTest {
     /** In etcd#15220, progress was reported before the events that it covered. */
     @Test
     void progressNeverOvertakesBufferedChanges() throws Exception {
-        try (Watch watch = watch(prefix("a"), 1)) {
+        try (SingleWatch watch = watch(prefix("a"), 1)) {
             awaitThrough(watch, 0);
             for (int i = 0; i < 20; i++) {
-                feed.put("a", "x");
+                feed.put("a", "x".repeat(10_000));
                 feed.put("b", "x");
             }
             await().until(() -> hub.through() == 40);
             long last = 0;
             for (int i = 0; i < 20; i++) {
                 assertThat(watch.through()).as("before it is taken").isEqualTo(last);
-                WatchResult.Changed changed = (WatchResult.Changed) watch.poll();
-                last = changed.revision().revision();
+                last = ((Delivery.Events) watch.poll()).through();
                 assertThat(watch.through()).isEqualTo(last);
             }
             awaitThrough(watch, 40);
@@ -359,15 +381,15 @@ class WatchTest {
         String value = "v".repeat(1 << 20);
         hub = hub(FeedStore.limits(4, 16 << 20, 64, 64 << 20));
         List<List<String>> seen = new ArrayList<>();
-        try (Watch live = watch(ALL, 1); Watch first = watch(prefix("k0"), 1)) {
+        try (SingleWatch live = watch(ALL, 1); SingleWatch first = watch(prefix("k0"), 1)) {
             feed.put("a", "1");
             feed.putAll(IntStream.range(0, 6).mapToObj(n -> "k" + n), value);
             feed.put("b", "1");
-            for (Watch watch : List.of(live, watch(ALL, 1))) {
+            for (SingleWatch watch : List.of(live, watch(ALL, 1))) {
                 List<String> words = words(watch, 4);
                 seen.add(words.stream().map(word -> word.replace(value, "V")).toList());
             }
-            assertThat(words(first, 2)).map(word -> word.replace(value, "V")).containsExactly("2 k0=V...", "2 ");
+            assertThat(words(first, 1)).map(word -> word.replace(value, "V")).containsExactly("2 k0=V");
         }
         List<String> expected = List.of("1 a=1", "2 k0=V,k1=V,k2=V...", "2 k3=V,k4=V,k5=V", "3 b=1");
         assertThat(seen).containsExactly(expected, expected);
@@ -376,42 +398,42 @@ class WatchTest {
     @Test
     void aTransactionLargerThanAPageIsOneEvent() throws Exception {
         String value = "v".repeat(100 << 10);
-        try (Watch live = watch(ALL, 1)) {
+        try (SingleWatch live = watch(ALL, 1)) {
             feed.put("a", "1");
             long revision = feed.putAll(IntStream.range(10, 40).mapToObj(n -> "k" + n), value);
-            for (Watch watch : List.of(live, watch(ALL, 1))) {
+            for (SingleWatch watch : List.of(live, watch(ALL, 1))) {
                 next(watch);
-                WatchResult.Changed changed = (WatchResult.Changed) next(watch);
-                assertThat(changed.revision().revision()).isEqualTo(revision);
-                assertThat(changed.revision().changes()).hasSize(30);
-                assertThat(changed.revision().complete()).isTrue();
+                RevisionChanges changed = ((Delivery.Events) next(watch)).revisions().getFirst();
+                assertThat(changed.revision()).isEqualTo(revision);
+                assertThat(changed.changes()).hasSize(30);
+                assertThat(changed.complete()).isTrue();
             }
         }
     }
 
     @Test
     void theNumberOfWatchesIsLimited() {
-        List<AutoCloseable> open = new ArrayList<>(List.of(watch(ALL, 1), watch(ALL, 1), watch(ALL, 1), hub.changeSignal(ALL)));
+        List<AutoCloseable> open = new ArrayList<>(List.of(watch(ALL, 1), watch(ALL, 1), watch(ALL, 1), signal(WatchFilter.of(ALL))));
         assertThatThrownBy(() -> watch(ALL, 1)).isInstanceOfSatisfying(WatchRefusedException.class, e ->
                 assertThat(e.why()).isEqualTo(WatchRefusedException.Why.TOO_MANY));
-        assertThatThrownBy(() -> hub.changeSignal(ALL)).isInstanceOf(WatchRefusedException.class);
-        assertThat(hub.counts().refusals()).isEqualTo(2);
-        ((Watch) open.getFirst()).close();
-        ((Watch) open.getFirst()).close();
-        open.set(0, hub.changeSignal(ALL));
-        assertThatThrownBy(() -> hub.changeSignal(ALL)).as("closing twice frees one place").isInstanceOf(WatchRefusedException.class);
+        assertThatThrownBy(() -> signal(WatchFilter.of(ALL))).isInstanceOf(WatchRefusedException.class);
+        assertThat(hub.meters().refused.sum()).isEqualTo(2);
+        ((SingleWatch) open.getFirst()).close();
+        ((SingleWatch) open.getFirst()).close();
+        open.set(0, signal(WatchFilter.of(ALL)));
+        assertThatThrownBy(() -> signal(WatchFilter.of(ALL))).as("closing twice frees one place").isInstanceOf(WatchRefusedException.class);
         assertThat(hub.openCount()).isEqualTo(4);
     }
 
     @Test
     void shutdownEndsAllWatchesAndRejectsNewOnes() throws Exception {
-        try (Watch watch = watch(ALL, 1); ChangeSignal changeSignal = hub.changeSignal(ALL)) {
+        try (SingleWatch watch = watch(ALL, 1); ChangeSignal changeSignal = signal(WatchFilter.of(ALL))) {
             feed.put("a", "1");
             await().until(() -> hub.through() == 1);
             hub.close();
-            assertThat(next(watch)).isEqualTo(new WatchResult.Ended(new WatchEnd.Goodbye(WatchEnd.Reason.SHUTDOWN)));
+            assertThat(next(watch)).isEqualTo(End.SHUTDOWN);
             assertThat(watch.through()).as("what was not taken is no progress").isZero();
-            assertThat(Blocking.next(changeSignal, PATIENCE_NANOS)).isEqualTo(ChangeSignal.Outcome.ENDED);
+            assertThat(changeSignal.end()).contains(End.SHUTDOWN);
             assertThatThrownBy(() -> watch(ALL, 1)).isInstanceOfSatisfying(WatchRefusedException.class, e ->
                     assertThat(e.why()).isEqualTo(WatchRefusedException.Why.CLOSED));
         }
@@ -419,14 +441,15 @@ class WatchTest {
 
     @Test
     void aChangeSignalMissesNothingAndCoalescesChanges() throws Exception {
-        try (ChangeSignal changeSignal = hub.changeSignal(new WatchFilter.Key(Bytes.ofUtf8("a")))) {
+        try (ChangeSignal changeSignal = signal(new WatchFilter.Key(Bytes.ofUtf8("a")))) {
             feed.put("a", "1");
             feed.put("a", "2");
             await().until(() -> hub.through() == 2);
-            assertThat(Blocking.next(changeSignal, PATIENCE_NANOS)).isEqualTo(ChangeSignal.Outcome.CHANGED);
+            assertThat(changeSignal.poll()).isTrue();
             feed.put("b", "1");
             await().until(() -> hub.through() == 3);
-            assertThat(Blocking.next(changeSignal, 0)).isEqualTo(ChangeSignal.Outcome.QUIET);
+            assertThat(changeSignal.poll()).isFalse();
+            assertThat(signals).hasValue(2);
         }
     }
 
@@ -436,7 +459,7 @@ class WatchTest {
             feed.put("a", "x");
         }
         assertThat(hub.pagesRead()).isZero();
-        try (ChangeSignal changeSignal = hub.changeSignal(ALL)) {
+        try (ChangeSignal changeSignal = signal(WatchFilter.of(ALL))) {
             assertThat(changeSignal.end()).isEmpty();
             assertThat(hub.pagesRead()).as("nor what happened before").isZero();
         }
@@ -445,7 +468,7 @@ class WatchTest {
     @Test
     void aThousandUnrelatedWatchesDoNotSlowAChange() {
         hub = hub(FeedStore.limits(2000, 1 << 20, 64, 4 << 20));
-        List<Watch> streams = IntStream.range(0, 1000)
+        List<SingleWatch> streams = IntStream.range(0, 1000)
                 .mapToObj(n -> watch(prefix(String.format("tenant-%04d/", n)), 1))
                 .toList();
         long before = hub.visited();
@@ -454,6 +477,6 @@ class WatchTest {
         }
         await().until(() -> hub.through() == 100);
         assertThat(hub.visited() - before).as("rows, nodes and streams looked at for 100 changes").isLessThan(1000);
-        streams.forEach(Watch::close);
+        streams.forEach(SingleWatch::close);
     }
 }

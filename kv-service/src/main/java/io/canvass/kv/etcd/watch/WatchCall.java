@@ -9,7 +9,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import io.canvass.kv.etcd.call.Calls;
 import io.canvass.kv.etcd.call.EtcdError;
 import io.canvass.kv.etcd.call.Headers;
-import io.canvass.kv.service.streams.StreamEvents.Goodbye;
 import io.canvass.kv.service.streams.WatcherStream;
 import io.canvass.kv.service.streams.WatcherStreams;
 import io.canvass.kv.watch.Delivery;
@@ -97,7 +96,7 @@ final class WatchCall implements StreamObserver<WatchRequest> {
                 }
             }
             Delivery delivery = watchers.poll();
-            if (delivery instanceof Delivery.Idle) {
+            if (delivery instanceof Delivery.Idle || delivery instanceof Delivery.End) {
                 return;
             }
             protocol.responseTo(delivery, events).ifPresent(stream::send);
@@ -109,8 +108,8 @@ final class WatchCall implements StreamObserver<WatchRequest> {
     }
 
     /** Clients resume their watchers only after {@code UNAVAILABLE}. */
-    private static Status statusOf(Goodbye reason) {
-        return reason == Goodbye.SHUTDOWN
+    private static Status statusOf(Delivery.End reason) {
+        return reason == Delivery.End.SHUTDOWN
                 ? EtcdError.STOPPED.status()
                 : Status.UNAVAILABLE.withDescription("canvass: This node cannot continue the stream. Resume its watchers.");
     }

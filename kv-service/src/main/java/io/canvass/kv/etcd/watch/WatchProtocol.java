@@ -17,7 +17,6 @@ import io.canvass.kv.service.Refusal;
 import io.canvass.kv.service.streams.WatcherStream;
 import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.watch.Delivery;
-import io.canvass.kv.watch.Watch;
 import io.canvass.kv.watch.WatchGroup;
 import io.canvass.kv.watch.Watcher;
 import io.canvass.proto.etcd.WatchCreateRequest;
@@ -95,12 +94,12 @@ final class WatchProtocol {
     }
 
     private static Watcher.Options optionsOf(WatchCreateRequest request) {
-        Set<Watch.Kind> kinds = EnumSet.copyOf(Watch.Kind.OF_KEYS);
+        Set<Watcher.Kind> kinds = EnumSet.copyOf(Watcher.Kind.ALL);
         if (request.getFiltersList().contains(WatchCreateRequest.FilterType.NOPUT)) {
-            kinds.remove(Watch.Kind.PUT);
+            kinds.remove(Watcher.Kind.PUT);
         }
         if (request.getFiltersList().contains(WatchCreateRequest.FilterType.NODELETE)) {
-            kinds.remove(Watch.Kind.DELETE);
+            kinds.remove(Watcher.Kind.DELETE);
         }
         return new Watcher.Options(
                 EtcdKeys.span(request.getKey().isEmpty() ? EtcdKeys.ZERO : request.getKey(), request.getRangeEnd()),
@@ -144,7 +143,7 @@ final class WatchProtocol {
     /** Empty if there is nothing to send. */
     Optional<WatchResponse> responseTo(Delivery delivery, Events converter) {
         return switch (delivery) {
-            case Delivery.Idle _, Delivery.Again _ -> Optional.empty();
+            case Delivery.Idle _, Delivery.Again _, Delivery.End _ -> Optional.empty();
             case Delivery.Events events -> {
                 WatchResponse.Builder response = response(events.watcher().id(), events.through()).setFragment(!events.complete());
                 events.events().forEach(event -> response.addEvents(converter.of(event, events.watcher().options().previous())));

@@ -12,14 +12,13 @@ import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.KeyPath;
 import io.canvass.kv.http.request.QueryParameters;
-import io.canvass.kv.http.watch.EventFormat;
 import io.canvass.kv.http.watch.EventStreams;
 import io.canvass.kv.http.watch.EventWriter;
 import io.canvass.kv.service.Consistency;
 import io.canvass.kv.service.ReadBarrier;
 import io.canvass.kv.service.streams.StreamEvents;
-import io.canvass.kv.service.streams.StreamOptions;
 import io.canvass.kv.service.streams.Watches;
+import io.canvass.kv.service.streams.Watches.StreamOptions;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.model.Right;
 import io.canvass.kv.watch.WatchFilter;
@@ -55,21 +54,21 @@ final class QueueStreams implements Endpoints {
 
     private void watch(QueueKind kind, Bytes name, HttpServletRequest request, HttpServletResponse response)
             throws IOException {
-        EventFormat format = EventFormat.of(request);
+        Events out = new Events(request, response, kind, name);
         StreamOptions options = streams.options(QueryParameters.parse(request.getQueryString(), EventStreams.PARAMETERS));
 
         Watches.Opened<StreamEvents.OfQueue> opened = watches.open(new WatchFilter.Queue(kind.space(), name), options);
         Replies.stamp(request, response, reads.view());
         response.setHeader("Kv-Consistency", Consistency.LOCAL.word());
-        streams.send(opened, new Events(response, format, kind, name), OptionalLong.empty(), request);
+        streams.send(opened, out, OptionalLong.empty(), request);
     }
 
     private static final class Events extends EventWriter implements StreamEvents.OfQueue {
         private final QueueKind kind;
         private final Bytes name;
 
-        Events(HttpServletResponse response, EventFormat format, QueueKind kind, Bytes name) {
-            super(response, format);
+        Events(HttpServletRequest request, HttpServletResponse response, QueueKind kind, Bytes name) {
+            super(request, response);
             this.kind = kind;
             this.name = name;
         }

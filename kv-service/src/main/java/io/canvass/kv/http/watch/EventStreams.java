@@ -12,8 +12,8 @@ import io.canvass.kv.http.request.Parking;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.service.Admitted;
 import io.canvass.kv.service.ReadBarrier;
-import io.canvass.kv.service.streams.StreamOptions;
 import io.canvass.kv.service.streams.Watches;
+import io.canvass.kv.service.streams.Watches.StreamOptions;
 import jakarta.servlet.http.HttpServletRequest;
 import org.springframework.stereotype.Component;
 

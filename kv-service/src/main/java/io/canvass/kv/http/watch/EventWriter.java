@@ -2,14 +2,22 @@ package io.canvass.kv.http.watch;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 import io.canvass.kv.http.json.KvJson;
+import io.canvass.kv.http.problem.Excerpt;
+import io.canvass.kv.http.problem.Problem;
+import io.canvass.kv.http.problem.ProblemException;
+import io.canvass.kv.http.problem.ProblemType;
+import io.canvass.kv.http.request.RequestHeaders;
 import io.canvass.kv.replica.Replication.ClusterView;
 import io.canvass.kv.service.streams.StreamEvents;
 import io.canvass.kv.service.streams.StreamEvents.Goodbye;
+import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+import org.springframework.http.MediaType;
 import tools.jackson.core.JsonGenerator;
 
 /**
@@ -21,16 +29,31 @@ public abstract class EventWriter implements StreamEvents {
     private static final int RETRY_MILLIS = 2000;
 
     private final HttpServletResponse response;
-    private final EventFormat format;
+    /** Server-sent events, for a browser's {@code EventSource}. Otherwise one JSON object per line, which begins with its type. */
+    private final boolean sse;
 
-    protected EventWriter(HttpServletResponse response, EventFormat format) {
+    /** @throws ProblemException 406 if {@code Accept} excludes both formats, 400 if it is malformed */
+    protected EventWriter(HttpServletRequest request, HttpServletResponse response) {
         this.response = response;
-        this.format = format;
+        this.sse = prefersSse(String.join(",", Collections.list(request.getHeaders("Accept"))));
+    }
+
+    private static boolean prefersSse(String accept) {
+        if (accept.replace(",", "").isBlank()) {
+            return true;
+        }
+        double events = RequestHeaders.quality(accept, MediaType.TEXT_EVENT_STREAM);
+        double lines = RequestHeaders.quality(accept, MediaType.APPLICATION_NDJSON);
+        if (events == 0 && lines == 0) {
+            throw Problem.of(ProblemType.NOT_ACCEPTABLE, "This URL serves text/event-stream and application/x-ndjson, which 'Accept: "
+                    + Excerpt.of(accept) + "' excludes. Nothing was sent. Accept one of them or */*.").asException();
+        }
+        return events >= lines;
     }
 
     /** Sets the stream's headers, but sends nothing. */
     void describe() {
-        response.setContentType(format.mediaType());
+        response.setContentType(sse ? MediaType.TEXT_EVENT_STREAM_VALUE : MediaType.APPLICATION_NDJSON_VALUE);
         response.setHeader("Cache-Control", "no-store");
         response.setHeader("X-Content-Type-Options", "nosniff");
         // Keeps nginx and similar proxies from buffering the stream.
@@ -41,15 +64,11 @@ public abstract class EventWriter implements StreamEvents {
     void connected(ClusterView view, OptionalLong id) throws IOException {
         // After a stream has ended, its client should choose a node again.
         response.setHeader("Connection", "close");
-        switch (format) {
-            case SSE -> {
-                text(": connected " + view.nodeId() + " epoch " + view.epoch() + "\nretry: " + RETRY_MILLIS + "\n");
-                if (id.isPresent()) {
-                    text("id: " + id.getAsLong() + "\n");
-                }
-                text("\n");
-            }
-            case NDJSON -> event("connected", OptionalLong.empty(), json -> {
+        if (sse) {
+            text(": connected " + view.nodeId() + " epoch " + view.epoch() + "\nretry: " + RETRY_MILLIS + "\n"
+                    + (id.isPresent() ? "id: " + id.getAsLong() + "\n\n" : "\n"));
+        } else {
+            event("connected", OptionalLong.empty(), json -> {
                 json.writeStringProperty("node", view.nodeId());
                 json.writeNumberProperty("epoch", view.epoch());
                 id.ifPresent(revision -> json.writeNumberProperty("revision", revision));
@@ -61,16 +80,16 @@ public abstract class EventWriter implements StreamEvents {
 
     /** @param id where the client resumes after this event; empty to keep the previous position */
     protected void event(String name, OptionalLong id, Consumer<JsonGenerator> members) throws IOException {
-        if (format == EventFormat.SSE) {
+        if (sse) {
             text("event: " + name + "\n" + (id.isPresent() ? "id: " + id.getAsLong() + "\n" : "") + "data: ");
         }
         KvJson.write(response.getOutputStream(), json -> {
-            if (format == EventFormat.NDJSON) {
+            if (!sse) {
                 json.writeStringProperty("event", name);
             }
             members.accept(json);
         });
-        if (format == EventFormat.SSE) {
+        if (sse) {
             text("\n");
         }
     }

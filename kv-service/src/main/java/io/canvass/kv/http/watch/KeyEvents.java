@@ -9,6 +9,7 @@ import io.canvass.kv.store.KvQueries.Change;
 import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.store.KvQueries.RevisionChanges;
 import io.canvass.kv.store.model.StoredValue;
+import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import tools.jackson.core.JsonGenerator;
 
@@ -16,8 +17,8 @@ import tools.jackson.core.JsonGenerator;
 final class KeyEvents extends EventWriter implements StreamEvents.OfKeys {
     private final Previous previous;
 
-    KeyEvents(HttpServletResponse response, EventFormat format, Previous previous) {
-        super(response, format);
+    KeyEvents(HttpServletRequest request, HttpServletResponse response, Previous previous) {
+        super(request, response);
         this.previous = previous;
     }
 

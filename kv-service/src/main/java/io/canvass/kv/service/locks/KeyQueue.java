@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 import io.canvass.kv.service.Timers;
 import io.canvass.kv.service.locks.OldestKeys.Place;
@@ -17,11 +16,11 @@ import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.KvQueries.Change;
 import io.canvass.kv.store.KvQueries.RevisionChanges;
 import io.canvass.kv.store.model.BusyStoreException;
-import io.canvass.kv.store.model.RevisionCompactedException;
-import io.canvass.kv.watch.Watch;
-import io.canvass.kv.watch.WatchFilter;
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.watch.Delivery;
+import io.canvass.kv.watch.WatchGroup;
 import io.canvass.kv.watch.WatchHub;
-import io.canvass.kv.watch.WatchResult;
+import io.canvass.kv.watch.Watcher;
 import io.canvass.raft.core.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -36,15 +35,7 @@ final class KeyQueue {
     private static final long BUSY_PAUSE_NANOS = Duration.ofMillis(50).toNanos();
 
     /** The queue reads one small page at a time, and returns none of it. */
-    private static final Watch.Meter UNMETERED = new Watch.Meter() {
-        @Override
-        public KvQueries.FeedPage read(Supplier<KvQueries.FeedPage> page) {
-            return page.get();
-        }
-
-        @Override
-        public void reserve(long bytes) {}
-    };
+    private static final WatchGroup.Meter UNMETERED = new WatchGroup.Meter() {};
 
     private final Bytes prefix;
     private final KvQueries queries;
@@ -70,7 +61,7 @@ final class KeyQueue {
     /** At this revision, the key became the first or was written while it was the first. */
     record Lead(Bytes key, long revision) {}
 
-    private record Followed(OldestKeys keys, Watch watch) {}
+    private record Followed(OldestKeys keys, WatchGroup watch) {}
 
     KeyQueue(Bytes prefix, KvQueries queries, WatchHub hub, Timers timers) {
         this.prefix = prefix;
@@ -163,13 +154,14 @@ final class KeyQueue {
                 continue;
             }
             switch (now.watch().poll()) {
-                case WatchResult.Changed(RevisionChanges revision) -> apply(now.keys(), revision);
+                case Delivery.Events events -> events.revisions().stream()
+                        .takeWhile(_ -> followed != null)
+                        .forEachOrdered(revision -> apply(now.keys(), revision));
                 // If the node is stopping or damaged, loading again reports it.
-                case WatchResult.Ended _ -> forget();
-                case WatchResult.Quiet _ -> {
-                    if (!now.watch().hasNext()) {
-                        return;
-                    }
+                case Delivery.End _, Delivery.Cancelled _ -> forget();
+                case Delivery.Again _, Delivery.Progress _, Delivery.ProgressOfAll _ -> {}
+                case Delivery.Idle _ -> {
+                    return;
                 }
             }
         }
@@ -178,14 +170,8 @@ final class KeyQueue {
 
     private void load() {
         OldestKeys keys = OldestKeys.read(queries, prefix);
-        Watch watch;
-        try {
-            watch = hub.watch(
-                    new WatchFilter.Prefix(prefix), Watch.Kind.OF_KEYS, KvQueries.Previous.WITHOUT, keys.readRevision() + 1, UNMETERED);
-        } catch (RevisionCompactedException _) {
-            return;
-        }
-        watch.onReady(this::wake);
+        WatchGroup watch = hub.group(WatchGroup.Mode.SINGLE, UNMETERED, this::wake);
+        watch.add(0, new Watcher.Options(KeySpan.prefix(prefix), keys.readRevision() + 1, Watcher.Kind.ALL, KvQueries.Previous.WITHOUT), 0);
         followed = new Followed(keys, watch);
         firstWasWritten = true;
         publish(keys, keys.readRevision());

@@ -7,6 +7,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
 
 import io.canvass.kv.service.GuardedQueries;
+import io.canvass.kv.service.Refusal;
 import io.canvass.kv.service.Wait;
 import io.canvass.kv.service.Waiting;
 import io.canvass.kv.store.model.StoredValue;
@@ -43,23 +44,16 @@ public final class KeyPoll implements Waiting {
     /** @throws Refusal if too many watches are open, the caller has lost its right, or the node has left the cluster */
     @Override
     public Optional<CompletableFuture<?>> advance() {
-        if (subscribed != null) {
-            return advance(subscribed, subscribed.signal().poll());
+        // The key may change before the subscription begins.
+        boolean signalled = subscribed == null || subscribed.signal().poll();
+        if (subscribed == null) {
+            if (hasChanged()) {
+                return Optional.empty();
+            }
+            subscribed = watches.subscribe(key).orElse(null);
         }
-        if (hasChanged()) {
-            return Optional.empty();
-        }
-        Optional<Subscribed> opened = watches.subscribe(key);
-        if (opened.isEmpty()) {
-            return stop();
-        }
-        subscribed = opened.get();
-        // The key may have changed before the subscription began.
-        return advance(subscribed, ChangeSignal.Outcome.CHANGED);
-    }
-
-    private Optional<CompletableFuture<?>> advance(Subscribed to, ChangeSignal.Outcome outcome) {
-        if (outcome == ChangeSignal.Outcome.ENDED) {
+        Subscribed to = subscribed;
+        if (to == null || to.signal().end().isPresent()) {
             return stop();
         }
         Optional<Wait.End> end = to.sleeper().end();
@@ -71,7 +65,7 @@ public final class KeyPoll implements Waiting {
             };
         }
         long left = deadlineNanos - System.nanoTime();
-        if (left <= 0 || (outcome == ChangeSignal.Outcome.CHANGED && hasChanged())) {
+        if (left <= 0 || (signalled && hasChanged())) {
             // Free the place before the response, because the client polls again at once.
             to.signal().close();
             return Optional.empty();

@@ -12,17 +12,17 @@ import io.canvass.kv.store.model.BusyStoreException;
 import io.canvass.kv.store.model.RangeQuery;
 import io.canvass.kv.store.model.RevisionCompactedException;
 import io.canvass.kv.store.model.StoredValue;
-import io.canvass.kv.watch.Watch;
-import io.canvass.kv.watch.WatchEnd;
-import io.canvass.kv.watch.WatchResult;
+import io.canvass.kv.watch.Delivery;
+import io.canvass.kv.watch.WatchGroup;
+import io.canvass.kv.watch.Watcher;
 
 /** Sends the existing keys of a range if the client asked for them, and then its changes. Not thread-safe. */
 final class KeyStream implements Waiting {
-    /** After this many polls or bytes, a stream lets other streams take their turn. */
-    private static final int STEP_POLLS = 256;
+    /** After this many bytes, a stream lets other streams take their turn. */
     private static final long STEP_BYTES = 64L << 10;
 
-    private final Watch watch;
+    private final WatchGroup group;
+    private final Watcher watcher;
     private final GuardedQueries queries;
     private final StreamEvents.OfKeys out;
     private final StreamMonitor monitor;
@@ -31,17 +31,15 @@ final class KeyStream implements Waiting {
     private Optional<KvQueries.RangePage> first;
     /** The query for the next page of existing keys. Empty once all are sent. */
     private Optional<RangeQuery> unsent;
-    /** All changes up to this revision have been sent. */
-    private long sent;
 
     /** The existing keys: the query for them, and its first page. */
     record Existing(RangeQuery query, KvQueries.RangePage first) {}
 
     KeyStream(
-            Watch watch, long from, Optional<Existing> existing, GuardedQueries queries, StreamEvents.OfKeys out,
+            WatchGroup group, Watcher watcher, Optional<Existing> existing, GuardedQueries queries, StreamEvents.OfKeys out,
             StreamMonitor monitor) {
-        this.watch = watch;
-        this.sent = from - 1;
+        this.group = group;
+        this.watcher = watcher;
         this.first = existing.map(Existing::first);
         this.unsent = existing.map(keys -> keys.query().at(keys.first().revision()));
         this.queries = queries;
@@ -54,7 +52,9 @@ final class KeyStream implements Waiting {
         try {
             return unsent.isPresent() ? sendExisting() : follow();
         } catch (RevisionCompactedException e) {
-            return end(new WatchEnd.Compacted(e.compactRevision()));
+            out.compacted(e.compactRevision());
+            out.flush();
+            return Optional.empty();
         } catch (Refusal | BusyStoreException e) {
             return monitor.retry(e);
         }
@@ -78,40 +78,37 @@ final class KeyStream implements Waiting {
     }
 
     private Optional<CompletableFuture<?>> follow() throws IOException {
-        long bytes = 0;
-        // A page of history is counted as this step's memory, so the step sends all of it.
-        for (int polls = 0; (polls < STEP_POLLS && bytes < STEP_BYTES) || watch.hasReadAhead(); polls++) {
-            WatchResult result = watch.poll();
+        for (long bytes = 0; bytes < STEP_BYTES; ) {
+            Delivery next = group.poll();
             if (monitor.isRevoked()) {
                 return Optional.empty();
             }
-            switch (result) {
-                case WatchResult.Changed(KvQueries.RevisionChanges revision) -> {
+            if (next instanceof Delivery.Events events) {
+                for (KvQueries.RevisionChanges revision : events.revisions()) {
                     out.change(revision);
-                    bytes += Watch.bytesOf(revision);
-                    sent = revision.complete() ? revision.revision() : sent;
+                    bytes += WatchGroup.heapOf(revision);
                 }
-                case WatchResult.Ended(WatchEnd end) -> {
-                    return end(end);
-                }
-                case WatchResult.Quiet _ -> sent = Math.max(sent, watch.through());
+            } else if (next instanceof Delivery.Cancelled(Watcher _, Delivery.Compacted(long compactRevision))) {
+                throw new RevisionCompactedException(group.through(watcher) + 1, compactRevision);
+            } else if (next instanceof Delivery.End end) {
+                return end(end);
             }
             if (monitor.mustEnd()) {
                 return Optional.empty();
             }
-            monitor.sendProgressIfDue(sent);
-            if (result instanceof WatchResult.Quiet) {
-                return watch.hasNext() ? monitor.pause() : monitor.sleep();
+            monitor.sendProgressIfDue(group.through(watcher));
+            if (!(next instanceof Delivery.Events)) {
+                return next instanceof Delivery.Idle ? monitor.sleep() : monitor.pause();
             }
         }
         return monitor.pause();
     }
 
-    private Optional<CompletableFuture<?>> end(WatchEnd end) throws IOException {
+    private Optional<CompletableFuture<?>> end(Delivery.End end) throws IOException {
         switch (end) {
-            case WatchEnd.Compacted(long compactRevision) -> out.compacted(compactRevision);
-            case WatchEnd.Lagging _ -> out.lagging(sent);
-            case WatchEnd.Goodbye(WatchEnd.Reason reason) -> monitor.goodbye(reason);
+            case COMPACTED -> out.compacted(queries.compactRevision());
+            case LAGGING -> out.lagging(group.through(watcher));
+            case SHUTDOWN, DAMAGED -> monitor.goodbye(end);
         }
         out.flush();
         return Optional.empty();

@@ -13,7 +13,6 @@ import io.canvass.kv.service.Waiting;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.model.BusyStoreException;
 import io.canvass.kv.watch.ChangeSignal;
-import io.canvass.kv.watch.WatchEnd;
 import io.canvass.kv.watch.WatchFilter;
 
 /**
@@ -46,17 +45,14 @@ final class QueueStream implements Waiting {
 
     @Override
     public Optional<CompletableFuture<?>> advance() throws IOException {
-        ChangeSignal.Outcome outcome = signal.poll();
+        changed |= signal.poll();
         if (monitor.isRevoked()) {
             return Optional.empty();
         }
-        if (outcome == ChangeSignal.Outcome.ENDED) {
-            monitor.goodbye(signal.end().orElseThrow() instanceof WatchEnd.Goodbye(WatchEnd.Reason reason)
-                    ? reason
-                    : WatchEnd.Reason.SHUTDOWN);
+        if (signal.end().isPresent()) {
+            monitor.goodbye(signal.end().get());
             return Optional.empty();
         }
-        changed |= outcome == ChangeSignal.Outcome.CHANGED;
         if (changed) {
             try {
                 show(queries.lock(queue.space(), queue.name(), SHOWN));

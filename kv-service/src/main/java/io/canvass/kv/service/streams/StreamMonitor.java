@@ -9,7 +9,7 @@ import io.canvass.kv.service.ReadBarrier;
 import io.canvass.kv.service.Refusal;
 import io.canvass.kv.service.Wait;
 import io.canvass.kv.service.streams.StreamEvents.Goodbye;
-import io.canvass.kv.watch.WatchEnd;
+import io.canvass.kv.watch.Delivery;
 
 /** Sends a stream's progress events, and decides when it sleeps and when it ends. Not thread-safe. */
 final class StreamMonitor {
@@ -18,7 +18,7 @@ final class StreamMonitor {
     private static final Optional<CompletableFuture<?>> AT_ONCE = Optional.of(CompletableFuture.completedFuture(true));
 
     private final StreamEvents out;
-    private final StreamOptions options;
+    private final Watches.StreamOptions options;
     private final Wait wait;
     private final ReadBarrier reads;
     private final long leaderlessNanos;
@@ -26,7 +26,7 @@ final class StreamMonitor {
     private long leaderSeenNanos = System.nanoTime();
 
     /** @param leaderless how long a stream that requires a leader continues without one */
-    StreamMonitor(StreamEvents out, StreamOptions options, Wait wait, ReadBarrier reads, Duration leaderless) {
+    StreamMonitor(StreamEvents out, Watches.StreamOptions options, Wait wait, ReadBarrier reads, Duration leaderless) {
         this.out = out;
         this.options = options;
         this.wait = wait;
@@ -98,11 +98,8 @@ final class StreamMonitor {
         return mustEnd() ? Optional.empty() : Optional.of(wait.sleep(LOOK_NANOS));
     }
 
-    void goodbye(WatchEnd.Reason reason) throws IOException {
-        goodbye(switch (reason) {
-            case SHUTDOWN -> Goodbye.SHUTDOWN;
-            case DAMAGED -> Goodbye.DAMAGED;
-        });
+    void goodbye(Delivery.End end) throws IOException {
+        goodbye(end == Delivery.End.DAMAGED ? Goodbye.DAMAGED : Goodbye.SHUTDOWN);
     }
 
     private void goodbye(Goodbye reason) throws IOException {

@@ -10,13 +10,11 @@ import io.canvass.kv.security.Security;
 import io.canvass.kv.service.Admitted;
 import io.canvass.kv.service.Refusal;
 import io.canvass.kv.service.Waits;
-import io.canvass.kv.service.streams.StreamEvents.Goodbye;
 import io.canvass.kv.store.model.AuthState;
 import io.canvass.kv.store.model.BusyStoreException;
 import io.canvass.kv.store.model.RequiredPermission;
 import io.canvass.kv.store.model.Right;
 import io.canvass.kv.watch.Delivery;
-import io.canvass.kv.watch.WatchEnd;
 import io.canvass.kv.watch.WatchGroup;
 import io.canvass.kv.watch.WatchRefusedException;
 import io.canvass.kv.watch.Watcher;
@@ -185,11 +183,8 @@ public final class WatcherStream {
     }
 
     /** Why the stream must end, if it must. The client can resume its watchers on another node. */
-    public Optional<Goodbye> end() {
-        if (waits.isStopping()) {
-            return Optional.of(Goodbye.SHUTDOWN);
-        }
-        return group.end().map(end -> end.equals(new WatchEnd.Goodbye(WatchEnd.Reason.SHUTDOWN)) ? Goodbye.SHUTDOWN : Goodbye.DAMAGED);
+    public Optional<Delivery.End> end() {
+        return waits.isStopping() ? Optional.of(Delivery.End.SHUTDOWN) : group.end();
     }
 
     /** Frees the page of a stalled stream, and wakes it if its rights may have changed or progress is due. Runs on the timer's thread. */

@@ -11,7 +11,6 @@ import io.canvass.kv.service.Admitted;
 import io.canvass.kv.service.Budgets;
 import io.canvass.kv.service.Waits;
 import io.canvass.kv.store.KvQueries.FeedPage;
-import io.canvass.kv.watch.Watch;
 import io.canvass.kv.watch.WatchGroup;
 import io.canvass.kv.watch.WatchHub;
 import org.springframework.stereotype.Component;
@@ -48,7 +47,8 @@ public final class WatcherStreams {
      */
     public WatcherStream open(Runnable ready) {
         Admitted request = Admitted.current().orElseThrow();
-        WatcherStream stream = new WatcherStream(hub.group(new Meter(request), maxEventBytes, ready), request, waits, watches, ready);
+        WatchGroup group = hub.group(WatchGroup.Mode.MULTIPLEXED, new Meter(request, maxEventBytes), ready);
+        WatcherStream stream = new WatcherStream(group, request, waits, watches, ready);
         open.add(stream);
         request.onClose(() -> {
             open.remove(stream);
@@ -79,7 +79,7 @@ public final class WatcherStreams {
      * Only a large revision waits for the budget for results, so that large reads cannot starve the watchers. Other deliveries
      * are in memory for one turn, of which there are few, unless the stream keeps them.
      */
-    private record Meter(Admitted request) implements Watch.Meter {
+    private record Meter(Admitted request, long maxBytes) implements WatchGroup.Meter {
         @Override
         public FeedPage read(Supplier<FeedPage> page) {
             return request.scan(page, _ -> 0);

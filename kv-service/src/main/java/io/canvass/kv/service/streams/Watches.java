@@ -3,6 +3,7 @@ package io.canvass.kv.service.streams;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -18,16 +19,18 @@ import io.canvass.kv.service.Wait;
 import io.canvass.kv.service.Waiting;
 import io.canvass.kv.service.Waits;
 import io.canvass.kv.store.KvQueries;
+import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.RangeQuery;
 import io.canvass.kv.store.model.RequiredPermission;
 import io.canvass.kv.store.model.RevisionCompactedException;
 import io.canvass.kv.store.model.Right;
 import io.canvass.kv.store.model.StoredValue;
 import io.canvass.kv.watch.ChangeSignal;
-import io.canvass.kv.watch.Watch;
 import io.canvass.kv.watch.WatchFilter;
+import io.canvass.kv.watch.WatchGroup;
 import io.canvass.kv.watch.WatchHub;
 import io.canvass.kv.watch.WatchRefusedException;
+import io.canvass.kv.watch.Watcher;
 import io.canvass.raft.core.Bytes;
 import org.springframework.stereotype.Component;
 
@@ -68,6 +71,23 @@ public final class Watches {
      */
     public record Opened<E extends StreamEvents>(long from, Function<E, Waiting> start) {}
 
+    /**
+     * The options that all streams have.
+     *
+     * @param progressInterval the time between progress events
+     * @param requireLeader whether the stream ends after three election timeouts without a leader
+     */
+    public record StreamOptions(Duration progressInterval, boolean requireLeader) {}
+
+    /**
+     * A request for a stream of keys.
+     *
+     * @param from the first revision; empty to start now
+     * @param initial whether to send the existing keys first; if so, {@code from} is empty
+     */
+    public record KeyWatch(
+            KeySpan span, OptionalLong from, boolean initial, KvQueries.Previous previous, Set<Watcher.Kind> kinds, StreamOptions options) {}
+
     /** Requires the right on the whole range, even an unbounded one. Forbidden keys are never silently filtered out. */
     public void requireAllowed(KeyWatch wanted) {
         security.requireCurrent(RequiredPermission.on(Right.READ, wanted.span()));
@@ -85,13 +105,15 @@ public final class Watches {
             Optional<KeyStream.Existing> existing =
                     wanted.initial() ? Optional.of(new KeyStream.Existing(all, queries.range(all))) : Optional.empty();
             long from = wanted.from().orElse(existing.map(keys -> keys.first().revision()).orElseGet(queries::revision) + 1);
-            Watch watch = wanted.initial()
-                    ? hub.watchLater(wanted.filter(), wanted.kinds(), wanted.previous(), from, new Meter(request))
-                    : hub.watch(wanted.filter(), wanted.kinds(), wanted.previous(), from, new Meter(request));
-            request.onClose(watch::close);
+            if (!wanted.initial()) {
+                hub.requireHistory(from);
+            }
             Wait wait = waits.begin(RequiredPermission.on(Right.READ, wanted.span()));
-            watch.onReady(wait::wake);
-            return new Opened<>(from, out -> new KeyStream(watch, from, existing, queries, out, monitor(out, wanted.options(), wait)));
+            WatchGroup group = hub.group(WatchGroup.Mode.SINGLE, new Meter(request), wait::wake);
+            Watcher watcher = group.add(0, new Watcher.Options(wanted.span(), from, wanted.kinds(), wanted.previous()), 0).watcher();
+            // Closing waits for the hub and for a poll, which may be reading the disk.
+            request.onClose(() -> Thread.startVirtualThread(group::close));
+            return new Opened<>(from, out -> new KeyStream(group, watcher, existing, queries, out, monitor(out, wanted.options(), wait)));
         } catch (RevisionCompactedException e) {
             throw Refusal.of(Refusal.Kind.REVISION_COMPACTED, "Revision " + e.revision() + " has been compacted; the history"
                             + " begins at revision " + e.compactRevision() + ". Nothing was sent. Start again with initial=true.")
@@ -138,10 +160,9 @@ public final class Watches {
     }
 
     private KeyPoll.Subscribed subscribe(WatchFilter filter, RequiredPermission need) {
-        ChangeSignal signal = hub.changeSignal(filter);
-        Admitted.current().orElseThrow().onClose(signal::close);
         Wait wait = waits.begin(need);
-        signal.onReady(wait::wake);
+        ChangeSignal signal = hub.changeSignal(filter, wait::wake);
+        Admitted.current().orElseThrow().onClose(signal::close);
         return new KeyPoll.Subscribed(signal, wait);
     }
 
@@ -182,10 +203,10 @@ public final class Watches {
     }
 
     /** Counts what a watch is sending as its request's result. */
-    private record Meter(Admitted request) implements Watch.Meter {
+    private record Meter(Admitted request) implements WatchGroup.Meter {
         @Override
         public KvQueries.FeedPage read(Supplier<KvQueries.FeedPage> page) {
-            return request.scan(page, Watch::bytesOf);
+            return request.scan(page, WatchGroup::heapOf);
         }
 
         @Override

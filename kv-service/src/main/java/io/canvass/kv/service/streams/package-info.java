@@ -1,6 +1,11 @@
 /**
- * Turns the changes of the store into streams and long polls for both APIs. Start at {@code Watches} for HTTP, and at
- * {@code WatcherStreams} for etcd.
+ * Applies a request's rights and budgets to the watch engine. Reading order:
+ *
+ * <ul>
+ *   <li>{@code /v1}: {@code Watches} opens a stream, {@code KeyStream} sends it to {@code StreamEvents}, and {@code StreamMonitor}
+ *       decides when it sleeps or ends. {@code QueueStream} streams a lock, and {@code KeyPoll} is a long poll.
+ *   <li>etcd's API: {@code WatcherStreams} opens a {@code WatcherStream}.
+ * </ul>
  */
 @NullMarked
 package io.canvass.kv.service.streams;
