@@ -36,8 +36,6 @@ import io.canvass.proto.kv.v1.Written;
 import io.canvass.raft.core.Bytes;
 import tools.jackson.core.JsonGenerator;
 
-import static org.awaitility.Awaitility.await;
-
 /**
  * Runs one batch. Lines are pipelined, and their results are returned in order. A line waits for earlier lines with the same
  * key, and a range delete waits for all earlier lines. The results are therefore the same as if the lines ran one by one.
