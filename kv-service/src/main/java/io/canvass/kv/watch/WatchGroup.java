@@ -77,6 +77,11 @@ public final class WatchGroup implements AutoCloseable {
 
     /** Admits the memory for deliveries. If a method throws, the poll can be repeated. */
     public interface Meter {
+        /** False if another limit than that on open watches covers the group. */
+        default boolean takesPlaces() {
+            return true;
+        }
+
         /** Reads a page of history. */
         default FeedPage read(Supplier<FeedPage> page) {
             return page.get();
@@ -137,8 +142,8 @@ public final class WatchGroup implements AutoCloseable {
         return 1 + (span.start().size() + span.end().map(Bytes::size).orElse(0)) / KEY_BYTES_PER_WATCHER;
     }
 
-    private static int places(int weight) {
-        return Math.ceilDiv(weight, WATCHERS_PER_PLACE);
+    private int places(int weight) {
+        return meter.takesPlaces() ? Math.ceilDiv(weight, WATCHERS_PER_PLACE) : 0;
     }
 
     /** Nothing more is delivered for the watcher, except a cancellation that is already due. A second call does nothing. */

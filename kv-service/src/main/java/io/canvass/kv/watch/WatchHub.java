@@ -132,7 +132,7 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
     private void reach(long revision) {
         reached.set(revision);
         // A watch that opens after this check finds the revision in the store.
-        if (open.get() > 0) {
+        if (open.get() > 0 || hasSubscribers()) {
             LockSupport.unpark(reader);
         }
     }
@@ -396,6 +396,11 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
 
     WatchMeters meters() {
         return meters;
+    }
+
+    /** Also true for a group that takes no place. */
+    public boolean hasSubscribers() {
+        return needed != Long.MAX_VALUE;
     }
 
     /** The number of open watches and waits. */

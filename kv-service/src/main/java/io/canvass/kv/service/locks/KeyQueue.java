@@ -34,8 +34,13 @@ import org.jspecify.annotations.Nullable;
 final class KeyQueue {
     private static final long BUSY_PAUSE_NANOS = Duration.ofMillis(50).toNanos();
 
-    /** The queue reads one small page at a time, and returns none of it. */
-    private static final WatchGroup.Meter UNMETERED = new WatchGroup.Meter() {};
+    /** The queue reads one small page at a time, and returns none of it. The limit on waiters also limits the queues. */
+    private static final WatchGroup.Meter UNMETERED = new WatchGroup.Meter() {
+        @Override
+        public boolean takesPlaces() {
+            return false;
+        }
+    };
 
     private final Bytes prefix;
     private final KvQueries queries;

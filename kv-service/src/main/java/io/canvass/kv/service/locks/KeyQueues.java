@@ -16,7 +16,7 @@ import io.canvass.raft.core.Bytes;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.stereotype.Component;
 
-/** Keeps one {@link KeyQueue} for each prefix that a request on this node waits for. Each counts as one watch. Thread-safe. */
+/** Keeps one {@link KeyQueue} for each prefix that a request on this node waits for. Thread-safe. */
 @Lazy
 @Component
 final class KeyQueues {

@@ -93,7 +93,7 @@ class KeyWaitTest extends ServiceTest {
     void aFreeLockTakesOneEntryAndNoWatch() {
         assertThat(lock(1).step()).isEmpty();
         assertThat(store.commands()).hasSize(1);
-        assertThat(SERVER.hub().openCount()).isZero();
+        assertThat(SERVER.hub().hasSubscribers()).isFalse();
     }
 
     @ParameterizedTest
