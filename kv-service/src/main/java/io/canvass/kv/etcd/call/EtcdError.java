@@ -44,6 +44,11 @@ public enum EtcdError {
         return status;
     }
 
+    /** The same status for the client. The node counts and logs the limit. */
+    public Status ofLimit(String limit) {
+        return status.withCause(new LimitReached(limit));
+    }
+
     public StatusRuntimeException exception() {
         return status.asRuntimeException();
     }

@@ -191,6 +191,9 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
 
     private void endWith(Status status, Metadata trailers) {
         if (end.compareAndSet(null, status)) {
+            if (status.getCause() instanceof LimitReached reached) {
+                node.meters.refused(reached.limit());
+            }
             outbox.close(status.getCode() == Status.Code.UNAUTHENTICATED ? denial : status, trailers);
             tellEnd();
         }
@@ -251,7 +254,7 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
         if (outbox.waitedNanos(now) > patience) {
             abort(Backlog.LIMIT);
         } else if (inbox.awaitedNanos(now) > patience) {
-            onLoop(() -> failIfAwaiting(EtcdError.TOO_MANY_REQUESTS.status(), BODIES));
+            onLoop(() -> failIfAwaiting(EtcdError.TOO_MANY_REQUESTS.ofLimit(BODIES)));
         }
     }
 
@@ -269,7 +272,7 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
             endWith(EXPIRED, new Metadata());
         }
         if (inbox.awaitedNanos(now) > node.bodyNanos) {
-            onLoop(() -> failIfAwaiting(TOO_SLOW, BODY_TIMEOUT));
+            onLoop(() -> failIfAwaiting(TOO_SLOW.withCause(new LimitReached(BODY_TIMEOUT))));
         }
         if (outbox.blocksSender() && outbox.waitedNanos(now) > node.bodyNanos) {
             abort(BODY_TIMEOUT);
@@ -284,9 +287,8 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
     }
 
     /** On the loop, because a request that has just arrived may already be running. */
-    private void failIfAwaiting(Status status, String limit) {
-        if (inbox.awaitedNanos(System.nanoTime()) > 0 && !hasEnded()) {
-            node.meters.refused(limit);
+    private void failIfAwaiting(Status status) {
+        if (inbox.awaitedNanos(System.nanoTime()) > 0) {
             fail(status);
         }
     }

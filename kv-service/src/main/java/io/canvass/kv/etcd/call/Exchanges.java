@@ -216,7 +216,7 @@ public final class Exchanges implements AutoCloseable {
                 exchange.cutIfStalled(backlog.patience());
             }
             if (fewPlaces) {
-                exchange.endIfAnonymousStream(EtcdError.TOO_MANY_REQUESTS.status());
+                exchange.endIfAnonymousStream(EtcdError.TOO_MANY_REQUESTS.ofLimit(LIMIT));
             }
         }
         backlog.resumeIfFree();

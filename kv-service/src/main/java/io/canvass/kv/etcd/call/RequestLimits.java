@@ -26,6 +26,6 @@ public record RequestLimits(int grpcBytes, int jsonBytes, int elements) {
 
     /** The error for too many elements or levels. Only a transaction can have many. */
     public static Status tooComplex() {
-        return EtcdError.TOO_MANY_OPERATIONS.status();
+        return EtcdError.TOO_MANY_OPERATIONS.ofLimit("kv.txn.max-ops");
     }
 }

@@ -27,11 +27,16 @@ public final class StoreRefusals {
             case REVISION_IN_FUTURE -> EtcdError.FUTURE_REVISION.exception();
             case FORBIDDEN -> EtcdError.PERMISSION_DENIED.exception();
             case INVALID -> own(Status.INVALID_ARGUMENT, refused.getDetail());
-            case TOO_MANY_KEYS, RESULT_TOO_LARGE, SCAN_TOO_LARGE ->
-                own(Status.INVALID_ARGUMENT, refused.getDetail() + " The limit is " + refused.getLimit() + ".");
-            case TOO_MANY_LEASES -> own(Status.RESOURCE_EXHAUSTED, refused.getDetail());
+            case TOO_MANY_KEYS -> tooLarge("deleted keys", refused);
+            case RESULT_TOO_LARGE -> tooLarge("transaction result", refused);
+            case SCAN_TOO_LARGE -> tooLarge("transaction reads", refused);
+            case TOO_MANY_LEASES -> own(Status.RESOURCE_EXHAUSTED.withCause(new LimitReached("leases")), refused.getDetail());
             default -> own(Status.FAILED_PRECONDITION, refused.getDetail());
         };
+    }
+
+    private static StatusRuntimeException tooLarge(String limit, Refused refused) {
+        return own(Status.INVALID_ARGUMENT.withCause(new LimitReached(limit)), refused.getDetail() + " The limit is " + refused.getLimit() + ".");
     }
 
     private static StatusRuntimeException own(Status code, String detail) {

@@ -61,7 +61,7 @@ final class HealthService extends HealthGrpc.HealthImplBase implements AutoClose
     @Override
     public synchronized void watch(HealthCheckRequest request, StreamObserver<HealthCheckResponse> responses) {
         if (watchers.size() >= maxWatchers) {
-            responses.onError(EtcdError.TOO_MANY_REQUESTS.exception());
+            responses.onError(EtcdError.TOO_MANY_REQUESTS.ofLimit("health watches").asRuntimeException());
             return;
         }
         ServerCallStreamObserver<HealthCheckResponse> out = (ServerCallStreamObserver<HealthCheckResponse>) responses;

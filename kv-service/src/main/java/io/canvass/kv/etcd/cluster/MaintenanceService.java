@@ -136,7 +136,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         Status status = switch (reply.getRefusal()) {
             case NONE, NOTHING_TO_DO -> Status.OK;
             case NOT_A_MEMBER, NOT_A_VOTER -> EtcdError.BAD_TRANSFEREE.status();
-            case OVERLOADED -> EtcdError.TOO_MANY_REQUESTS.status();
+            case OVERLOADED -> EtcdError.TOO_MANY_REQUESTS.ofLimit("admin requests");
             case NOT_LEADER, STOPPING, NOT_READY, SUPERSEDED -> EtcdError.LEADER_CHANGED.status();
             default -> Status.FAILED_PRECONDITION.withDescription("canvass: " + reply.getDetail() + ". Retry, or choose another voter.");
         };

@@ -68,7 +68,7 @@ final class EtcdServer implements SmartLifecycle {
         this.exchanges = exchanges;
         this.shedding = shedding;
         connections = new Connections(capacity.connections(), settings.request().headTimeout(), backlog, meters);
-        shared = new Http2Session.Shared(new GrpcMethods(services, exchanges, RequestLimits.of(settings), unimplemented), gateway, backlog, meters);
+        shared = new Http2Session.Shared(new GrpcMethods(services, exchanges, RequestLimits.of(settings), unimplemented), gateway, backlog);
         tls = ServerTls.of(Optional.ofNullable(http.getSsl()), bundles);
     }
 

@@ -6,6 +6,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 import io.canvass.kv.etcd.call.Backlog;
+import io.canvass.kv.etcd.call.EtcdError;
 import io.canvass.kv.etcd.gateway.HttpPeer;
 import io.canvass.kv.etcd.gateway.HttpStream;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
@@ -25,16 +26,23 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Error;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Headers;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Stream;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.HttpConversionUtil;
+import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One stream of an HTTP/2 connection. The client may send more only when the receiver has asked for more, so a request that
  * waits holds one window of input.
+ *
+ * <p>A proxy cannot pass that on. The data of waiting requests would fill its own connection's window, and stop the requests that
+ * they wait for. So a proxy's requests wait in the backlog with their whole body, or are refused.
  */
 final class Http2Request implements HttpStream {
     /** Waiting input up to this size is part of a call's fixed cost. */
     private static final int FREE_BYTES = 4 << 10;
+
+    private static final int MAX_READ_AHEAD_BYTES = 4 << 20;
+    private static final AsciiString FORWARDED_FOR = AsciiString.cached("x-forwarded-for");
 
     /** How long a client may take to read a probe's answer. */
     private static final long ANSWER_SECONDS = 10;
@@ -46,6 +54,7 @@ final class Http2Request implements HttpStream {
     private final Http2Stream stream;
     private final Backlog backlog;
     private final boolean withoutContent;
+    private final boolean fromProxy;
 
     private @Nullable Receiver receiver;
     private Runnable onClose = () -> {};
@@ -53,8 +62,11 @@ final class Http2Request implements HttpStream {
     /** Input that the receiver has not asked for. */
     private @Nullable ByteBuf held;
 
-    /** The size of the part that the receiver has. */
+    /** The memory of the part that the receiver has. */
     private int passedBytes;
+
+    /** Input for which the client has not got its window back. */
+    private int unconsumedBytes;
 
     private int chargedBytes;
     private boolean continueDue;
@@ -68,6 +80,7 @@ final class Http2Request implements HttpStream {
         this.stream = stream;
         this.backlog = backlog;
         withoutContent = HttpMethod.HEAD.asciiName().contentEquals(headers.method());
+        fromProxy = headers.contains(FORWARDED_FOR);
         continueDue = headers.contains(HttpHeaderNames.EXPECT, HttpHeaderValues.CONTINUE, true);
     }
 
@@ -95,12 +108,21 @@ final class Http2Request implements HttpStream {
         if (to == null || !data.isReadable()) {
             return;
         }
+        unconsumedBytes += data.readableBytes();
         // A slice would keep the whole buffer that was read from the socket.
         held = (held == null ? allocator().directBuffer(data.readableBytes()) : held).writeBytes(data);
         pass();
         if (chargedBytes > FREE_BYTES && backlog.isOverrun()) {
-            to.bodyRefused(session.overrun());
+            to.bodyRefused(EtcdError.TOO_MANY_REQUESTS.ofLimit(Backlog.LIMIT));
+        } else if (fromProxy && chargedBytes < MAX_READ_AHEAD_BYTES) {
+            consumeAllBut(0);
         }
+    }
+
+    private void consumeAllBut(int bytes) {
+        int consumed = Math.max(0, unconsumedBytes - bytes);
+        unconsumedBytes -= consumed;
+        session.consume(stream, consumed);
     }
 
     void requestEnded() {
@@ -113,7 +135,7 @@ final class Http2Request implements HttpStream {
         if (continueDue) {
             beginWith(new DefaultHttp2Headers().status(HttpResponseStatus.CONTINUE.codeAsText()));
         }
-        session.consume(stream, passedBytes);
+        consumeAllBut(held == null ? 0 : held.readableBytes());
         passedBytes = 0;
         wanted = true;
         pass();
@@ -124,7 +146,7 @@ final class Http2Request implements HttpStream {
         if (receiver != null && wanted && part != null) {
             held = null;
             wanted = false;
-            passedBytes = part.readableBytes();
+            passedBytes = part.capacity();
             receiver.body(part);
         }
         if (receiver != null && endDue && held == null) {
@@ -135,7 +157,7 @@ final class Http2Request implements HttpStream {
     }
 
     private void charge() {
-        int bytes = closed ? 0 : passedBytes + (held == null ? 0 : held.readableBytes());
+        int bytes = closed ? 0 : passedBytes + (held == null ? 0 : held.capacity());
         backlog.addInput(bytes - chargedBytes);
         chargedBytes = bytes;
     }

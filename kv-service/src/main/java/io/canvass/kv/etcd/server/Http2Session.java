@@ -6,11 +6,8 @@ import java.util.Objects;
 import java.util.Set;
 
 import io.canvass.kv.etcd.call.Backlog;
-import io.canvass.kv.etcd.call.CallMeters;
-import io.canvass.kv.etcd.call.EtcdError;
 import io.canvass.kv.etcd.gateway.Gateway;
 import io.canvass.kv.service.Admitted;
-import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
@@ -76,7 +73,7 @@ final class Http2Session extends Http2ConnectionHandler {
     private boolean flushDue;
 
     /** What all connections of the port use. */
-    record Shared(GrpcMethods grpc, Gateway gateway, Backlog backlog, CallMeters meters) {}
+    record Shared(GrpcMethods grpc, Gateway gateway, Backlog backlog) {}
 
     private Http2Session(Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder, Http2Settings settings, Connection peer, Shared port) {
         super(decoder, encoder, settings);
@@ -105,12 +102,6 @@ final class Http2Session extends Http2ConnectionHandler {
 
     Connection peer() {
         return peer;
-    }
-
-    /** Counts a call whose waiting input does not fit, and returns its status. */
-    Status overrun() {
-        port.meters().refused(Backlog.LIMIT);
-        return EtcdError.TOO_MANY_REQUESTS.status();
     }
 
     /** Lets the client send as much again. */

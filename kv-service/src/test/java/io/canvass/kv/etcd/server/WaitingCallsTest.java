@@ -1,6 +1,7 @@
 package io.canvass.kv.etcd.server;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
@@ -22,6 +23,8 @@ import io.canvass.proto.etcd.LeaseGrantRequest;
 import io.canvass.proto.etcd.LeaseGrpc;
 import io.canvass.proto.etcd.LeaseKeepAliveRequest;
 import io.canvass.proto.etcd.RangeRequest;
+import io.canvass.proto.etcd.RequestOp;
+import io.canvass.proto.etcd.TxnRequest;
 import io.grpc.netty.shaded.io.netty.buffer.PooledByteBufAllocator;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -31,9 +34,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static io.canvass.kv.etcd.server.Clients.put;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** Calls that find a budget used up. The test itself holds the budget, so no result depends on speed. */
@@ -101,7 +108,9 @@ class WaitingCallsTest {
 
         var writes = IntStream.range(0, 400).mapToObj(_ -> kv.put(put("body", 100_000))).toList();
 
-        awaitGauge("kv.etcd.backlog.bytes", 400 * Admitted.SMALL_BYTES);
+        await().atMost(Duration.ofMinutes(1)).until(() -> Clients.gauge(node, "kv.etcd.backlog.bytes") >= 400 * Admitted.SMALL_BYTES);
+        smallCallsAndRenewalsPass();
+        assertThat(Clients.gauge(node, "kv.etcd.backlog.bytes")).isLessThan(2 * 400 * Admitted.SMALL_BYTES);
         allWaitAndThenSucceed(writes);
     }
 
@@ -132,6 +141,24 @@ class WaitingCallsTest {
 
         assertThat(refusals.count()).isEqualTo(before + 1);
         assertThat(kv.range(under("late")).get().getCount()).isZero();
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void aLimitThatEtcdLacksIsCountedAndLoggedAtMostOnceAMinute(CapturedOutput log) throws Exception {
+        kv.put(put("returned", 1_000_000)).get();
+        TxnRequest txn = TxnRequest.newBuilder()
+                .addSuccess(RequestOp.newBuilder().setRequestPut(put("unwritten", 1)))
+                .addAllSuccess(Collections.nCopies(10, RequestOp.newBuilder().setRequestRange(under("returned")).build()))
+                .build();
+
+        for (int i = 0; i < 4; i++) {
+            assertThatThrownBy(kv.txn(txn)::get).hasMessageContaining("INVALID_ARGUMENT: canvass: ");
+        }
+
+        assertThat(node.bean(MeterRegistry.class).counter("kv.limit.refusals", "limit", "transaction result").count()).isEqualTo(4);
+        await().atMost(Duration.ofMinutes(1)).untilAsserted(() ->
+                assertThat(log.getAll().lines()).filteredOn(line -> line.contains("limit transaction result")).hasSizeBetween(1, 2));
     }
 
     @Test
