@@ -253,6 +253,8 @@ final class SimulatedReplica {
     }
 
     private void startNode() {
+        // Threads that a repair has woken run first. The checks of their steps would ask for the new node's core too early.
+        simulation.settle();
         life++;
         clock.boot(random, simulation.options().planted().startedAgoNanos());
         List<Entry> log = afterCrash();
