@@ -31,6 +31,7 @@
     <module>tests/chart</module>
     <module>tests/lint</module>
     <module>benchmarks</module>
+    <module>tests/verdict</module>
   </modules>
 
   <properties>
@@ -63,6 +64,11 @@
 
     <!-- The tags of the second and third tier (docs/design/testing.md). -Dexcluded.tags=none runs all three tiers. -->
     <excluded.tags>promise,long</excluded.tags>
+    <!-- Only failures reach the console. Each class's output is in target/*-reports/CLASS-output.txt. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+    <surefire.printSummary>false</surefire.printSummary>
+    <failsafe.printSummary>false</failsafe.printSummary>
+    <built.message>Built: ${project.name}</built.message>
     <!-- Time limit for one unit test. Raise it for long runs. -->
     <hang.timeout>10m</hang.timeout>
     <!-- Test JVMs run in parallel, each with its own port range (see the test class Ports). The fork number is
@@ -161,6 +167,11 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.siom79.japicmp</groupId>
+        <artifactId>japicmp</artifactId>
+        <version>0.24.2</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -330,6 +341,23 @@
     </pluginManagement>
     <plugins>
       <plugin>
+        <!-- One line for each module, because .mvn/jvm.config turns Maven's own progress off. -->
+        <groupId>com.github.ekryd.echo-maven-plugin</groupId>
+        <artifactId>echo-maven-plugin</artifactId>
+        <version>2.1.0</version>
+        <executions>
+          <execution>
+            <phase>package</phase>
+            <goals>
+              <goal>echo</goal>
+            </goals>
+            <configuration>
+              <message>${built.message}</message>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <!-- Finds JDK 25 or later even if `java` is older, and fails with a clear message if there is none. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-toolchains-plugin</artifactId>
@@ -387,7 +415,7 @@
 
   <profiles>
     <profile>
-      <!-- A test that is selected by name runs even if it is in the second tier. -->
+      <!-- A test that is selected by name runs even if it is in the second tier, and prints its output. -->
       <id>named-unit-tests</id>
       <activation>
         <property>
@@ -396,6 +424,7 @@
       </activation>
       <properties>
         <excluded.tags>long</excluded.tags>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
       </properties>
     </profile>
     <profile>
@@ -407,6 +436,7 @@
       </activation>
       <properties>
         <excluded.tags>long</excluded.tags>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
       </properties>
     </profile>
     <profile>

@@ -110,6 +110,7 @@
               <!-- A test of the service checks that /v3/api-docs matches this file. -->
               <inputSpec>${project.basedir}/../../kv-service/src/main/resources/openapi.yaml</inputSpec>
               <generatorName>java</generatorName>
+              <quiet>true</quiet>
               <cleanupOutput>true</cleanupOutput>
               <generateApiTests>false</generateApiTests>
               <generateModelTests>false</generateModelTests>
