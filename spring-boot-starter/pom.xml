@@ -111,7 +111,6 @@
     <dependency>
       <groupId>com.github.siom79.japicmp</groupId>
       <artifactId>japicmp</artifactId>
-      <version>0.24.2</version>
       <scope>test</scope>
     </dependency>
     <dependency>
