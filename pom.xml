@@ -68,6 +68,7 @@
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <surefire.printSummary>false</surefire.printSummary>
     <failsafe.printSummary>false</failsafe.printSummary>
+    <built.phase>verify</built.phase>
     <built.message>Built: ${project.name}</built.message>
     <!-- Time limit for one unit test. Raise it for long runs. -->
     <hang.timeout>10m</hang.timeout>
@@ -347,7 +348,7 @@
         <version>2.1.0</version>
         <executions>
           <execution>
-            <phase>package</phase>
+            <phase>${built.phase}</phase>
             <goals>
               <goal>echo</goal>
             </goals>
@@ -425,6 +426,7 @@
       <properties>
         <excluded.tags>long</excluded.tags>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
+        <surefire.printSummary>true</surefire.printSummary>
       </properties>
     </profile>
     <profile>
@@ -437,6 +439,7 @@
       <properties>
         <excluded.tags>long</excluded.tags>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
+        <failsafe.printSummary>true</failsafe.printSummary>
       </properties>
     </profile>
     <profile>

@@ -17,7 +17,8 @@
     <!-- This module is not published. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
-    <built.message>BUILD SUCCESS</built.message>
+    <built.phase>test</built.phase>
+    <built.message>BUILD SUCCESS. Tests run: ${tests.run}, Failures: ${tests.failed}, Skipped: ${tests.skipped}</built.message>
   </properties>
 
   <!-- Each module that no other one needs, so that this one runs last. -->
@@ -71,4 +72,48 @@
       <type>pom</type>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>count-tests</id>
+            <phase>process-test-classes</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <exportAntProperties>true</exportAntProperties>
+              <target>
+                <macrodef name="count">
+                  <attribute name="element"/>
+                  <attribute name="property"/>
+                  <sequential>
+                    <resourcecount property="@{property}">
+                      <tokens>
+                        <concat>
+                          <fileset dir="../.." includes="**/target/*-reports/TEST-*.xml" excludes=".*/**,**/node_modules/**">
+                            <date datetime="${maven.build.timestamp}" pattern="yyyy-MM-dd'T'HH:mm:ssX" when="after"/>
+                          </fileset>
+                          <filterchain>
+                            <linecontainsregexp regexp="^ *&lt;(@{element})\b"/>
+                          </filterchain>
+                        </concat>
+                      </tokens>
+                    </resourcecount>
+                  </sequential>
+                </macrodef>
+                <count element="testcase" property="tests.run"/>
+                <count element="failure|error" property="tests.failed"/>
+                <count element="skipped" property="tests.skipped"/>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>
