@@ -32,6 +32,20 @@ test('folders are browsed, searched and paged, and every page follows changes', 
     await expectTexts(page.locator(ROWS), ['added', 'color', 'eu/', 'many/']);
 });
 
+test('keys that are too long for a URL are browsed, paged and shown', async ({ cluster, open, prefix }) => {
+    const folder = `${prefix}${'f'.repeat(32_768 - prefix.length - 5)}/`;
+    const many = Array.from({ length: 102 }, (_, index) => `n${String(index).padStart(3, '0')}`);
+    await importKeys(cluster, [...many, 'z/a', 'z/b'].map((key) => folder + key));
+    const page = await open(`#/keys/${folder}`);
+    await expectTexts(page.locator(ROWS), many.slice(0, 100));
+    await press(page, 'Next');
+    await expectTexts(page.locator(ROWS), [...many.slice(100), 'z/']);
+
+    await page.getByRole('link', { name: 'n101' }).click();
+    await expectTexts(page.locator(CONTENT), ['x']);
+    await assertFitsWidth(page);
+});
+
 test('a flood of changed bytes is not read in full, and the page ends up current', async ({ cluster, open, prefix }) => {
     const page = await open(`#/keys/${prefix}`);
     await page.getByText('Live', { exact: true }).waitFor();

@@ -2,7 +2,9 @@ package io.canvass.kv.config;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 
 import io.canvass.raft.transport.PeerIdentity;
@@ -91,6 +93,12 @@ public record KvProperties(
 
     public KvProperties {
         requirePreconditionPrefixes = List.copyOf(requirePreconditionPrefixes);
+        if (etcd.isOn() && etcd.maxRequestSize().compareTo(Value.DEFAULT) > 0) {
+            DataSize write = Collections.min(List.of(etcd.maxRequestSize(), raft.maxUncommittedSize(), forward.maxInFlightSize(),
+                    SettingConstraints.largestIn(peer.maxMessageSize())));
+            value = value.raisedTo(write);
+            request = request.raisedTo(write);
+        }
         value = value.within(raft.maxUncommittedSize()).within(forward.maxInFlightSize());
         SettingConstraints.requireAtMost(
                 "kv.request.max-size", request.maxSize(), "kv.raft.max-uncommitted-size", raft.maxUncommittedSize());
@@ -104,6 +112,16 @@ public record KvProperties(
         SettingConstraints.requireFitsMessage("kv.raft.max-append-size", raft.maxAppendSize(), peer.maxMessageSize());
         SettingConstraints.requireAtMost(
                 "kv.value.max-size", value.maxSize(), "kv.forward.max-in-flight-size", forward.maxInFlightSize());
+    }
+
+    /** The most entries in each list of a transaction on the etcd port. */
+    public int etcdTxnListEntries() {
+        return Objects.requireNonNullElse(etcd.maxTxnOps(), txn.maxOps() == Txn.DEFAULT_OPS ? Etcd.DEFAULT_TXN_OPS : txn.maxOps());
+    }
+
+    /** The most entries in all lists together: three full ones, and as many as one more in nested transactions. */
+    public int etcdTxnEntries() {
+        return Math.max(txn.maxOps(), 4 * etcdTxnListEntries());
     }
 
     /** Holds the log, the epoch and the vote. */
@@ -336,10 +354,16 @@ public record KvProperties(
     /** @param maxSize Maximum size of a value */
     public record Value(@DataSizeBetween(min = "1B", max = "8MB") @DefaultValue("1536KB") DataSize maxSize) {
         private static final DataSize DEFAULT = DataSize.ofKilobytes(1536);
+        private static final DataSize LARGEST = DataSize.ofMegabytes(8);
         private static final DataSize EARLIER_DEFAULT = DataSize.ofMegabytes(1);
 
         public int maxBytes() {
             return Math.toIntExact(maxSize.toBytes());
+        }
+
+        /** Changes only the default. */
+        private Value raisedTo(DataSize size) {
+            return maxSize.equals(DEFAULT) && size.compareTo(DEFAULT) > 0 ? new Value(Collections.min(List.of(size, LARGEST))) : this;
         }
 
         /** Keeps settings valid that leave space only for the default of earlier releases. */
@@ -374,6 +398,14 @@ public record KvProperties(
         private static final String HEAD_RANGE = "must be from 100ms to 10m";
         private static final String BODY_RANGE = "must be from 100ms to 1h";
         private static final String RATE_RANGE = "must be from 0 to 1000000";
+        private static final DataSize DEFAULT_SIZE = DataSize.ofMegabytes(2);
+
+        /** Changes only the default. */
+        private Request raisedTo(DataSize size) {
+            return maxSize.equals(DEFAULT_SIZE) && size.compareTo(maxSize) > 0
+                    ? new Request(timeout, maxInFlight, size, maxRate, headTimeout, bodyTimeout)
+                    : this;
+        }
     }
 
     /**
@@ -387,7 +419,10 @@ public record KvProperties(
      * @param port Port for etcd's v3 API, usually 2379. It uses the address and TLS settings of the HTTP port. The API is
      *     off until this is set
      * @param url URL of this node's etcd port in etcd's member list. By default, the host of its HTTP URL with the etcd port
-     * @param maxRequestSize Maximum size of one write on the etcd port
+     * @param maxRequestSize Maximum size of one write on the etcd port. A larger size also raises kv.value.max-size and
+     *     kv.request.max-size, if they have their defaults
+     * @param maxTxnOps Maximum number of entries in each list of a transaction on the etcd port. If unset, 128, or
+     *     kv.txn.max-ops if that is not its default
      * @param maxConnections Maximum number of open connections on the etcd port
      */
     public record Etcd(
@@ -395,9 +430,13 @@ public record KvProperties(
                     @Nullable Integer port,
             @DefaultValue("") String url,
             @DataSizeBetween(min = "1KB", max = "64MB") @DefaultValue("1536KB") DataSize maxRequestSize,
+            @Min(value = 1, message = "must be from 1 to 10000") @Max(value = 10_000, message = "must be from 1 to 10000")
+                    @Nullable Integer maxTxnOps,
             @Min(value = 1, message = "must be from 1 to 1000000") @Max(value = 1_000_000, message = "must be from 1 to 1000000")
                     @DefaultValue("10000")
                     int maxConnections) {
+        private static final int DEFAULT_TXN_OPS = 128;
+
         public Etcd {
             url = url.isEmpty() ? url : SettingConstraints.etcdUrl(url);
         }
@@ -411,7 +450,9 @@ public record KvProperties(
     public record Txn(
             @Min(value = 1, message = "must be from 1 to 10000") @Max(value = 10_000, message = "must be from 1 to 10000")
                     @DefaultValue("512")
-                    int maxOps) {}
+                    int maxOps) {
+        private static final int DEFAULT_OPS = 512;
+    }
 
     /** @param maxOpen Maximum number of concurrent streamed range reads and exports on this node */
     public record Stream(

@@ -82,9 +82,13 @@ final class SettingConstraints {
                 "raise it, or lower " + boundProperty);
     }
 
+    static DataSize largestIn(DataSize message) {
+        return DataSize.ofBytes(message.toBytes() - ENVELOPE.toBytes());
+    }
+
     /** An oversized entry would enter the leader's log but could never be replicated. */
     static void requireFitsMessage(String property, DataSize value, DataSize message) {
-        if (value.toBytes() > message.toBytes() - ENVELOPE.toBytes()) {
+        if (value.compareTo(largestIn(message)) > 0) {
             throw new InvalidSettingException(
                     property,
                     text(value),

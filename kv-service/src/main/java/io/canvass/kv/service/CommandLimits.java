@@ -4,6 +4,7 @@ import java.util.List;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.kv.store.model.Branches;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Compare;
@@ -16,7 +17,6 @@ import io.canvass.proto.kv.v1.Txn;
 
 /** The limits on the size of a command. Parsers call the same checks, so that they can stop early. Thread-safe. */
 public final class CommandLimits {
-    public static final int MAX_KEY_BYTES = 1024;
     public static final String VALUE_PROPERTY = "kv.value.max-size";
 
     private static final String OPERATIONS_PROPERTY = "kv.txn.max-ops";
@@ -28,9 +28,10 @@ public final class CommandLimits {
 
     CommandLimits(KvProperties settings) {
         maxValueBytes = settings.value().maxBytes();
-        maxOperations = settings.txn().maxOps();
+        // Each API also checks its own limit.
+        maxOperations = Math.max(settings.txn().maxOps(), settings.etcd().isOn() ? settings.etcdTxnEntries() : 0);
         // A transaction with one write of the largest key and value is always allowed, because imports need it.
-        maxBytes = Math.max(settings.request().maxSize().toBytes(), maxValueBytes + (long) MAX_KEY_BYTES);
+        maxBytes = Math.max(settings.request().maxSize().toBytes(), maxValueBytes + (long) ApplyLimits.MAX_KEY_BYTES);
     }
 
     /** @throws Refusal if the command exceeds a limit */
@@ -46,7 +47,7 @@ public final class CommandLimits {
 
     /** Leaves room for the metadata of the largest key and value. */
     int maxStepBytes() {
-        return Math.toIntExact(maxBytes + MAX_KEY_BYTES);
+        return Math.toIntExact(maxBytes + ApplyLimits.MAX_KEY_BYTES);
     }
 
     private void migration(MigrationStep step) {
@@ -98,9 +99,9 @@ public final class CommandLimits {
     }
 
     private static void writtenKey(ByteString key) {
-        if (key.size() > MAX_KEY_BYTES) {
+        if (key.size() > ApplyLimits.MAX_KEY_BYTES) {
             throw Refusal.of(Refusal.Kind.KEY_TOO_LARGE, "The key is " + key.size() + " bytes long, but at most "
-                    + MAX_KEY_BYTES + " are allowed. Nothing was written.");
+                    + ApplyLimits.MAX_KEY_BYTES + " are allowed. Nothing was written.").ofLimit("key-size", ApplyLimits.MAX_KEY_BYTES);
         }
     }
 

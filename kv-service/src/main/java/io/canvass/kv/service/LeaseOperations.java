@@ -145,7 +145,7 @@ public final class LeaseOperations {
             keys.addAll(page);
             bytes += ResultBytes.ofKeys(page);
             hold(bytes);
-        } while (page.size() == PAGE_ITEMS);
+        } while (KvQueries.isFull(page, PAGE_ITEMS));
         return keys;
     }
 

@@ -4,6 +4,7 @@ import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.disk.FreeSpace;
 import io.canvass.kv.replica.Replication;
 import io.canvass.kv.store.KvQueries;
+import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.kv.store.model.Commands;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.MigrationPage;
@@ -51,7 +52,7 @@ public final class Migrations {
                 .min()
                 .ifPresent(target::setFreeBytes);
         return page
-                .setMaxKeyBytes(CommandLimits.MAX_KEY_BYTES)
+                .setMaxKeyBytes(replication.supports(Commands.ETCD_USERS_VERSION) ? ApplyLimits.MAX_KEY_BYTES : ApplyLimits.MAX_SHORT_KEY_BYTES)
                 .setMaxValueBytes(maxValueBytes)
                 .setMaxStepBytes(maxStepBytes)
                 .build();
@@ -59,7 +60,7 @@ public final class Migrations {
 
     /** Replicates the step. It is safe to repeat. */
     public Result apply(MigrationStep step) {
-        Command command = Command.newBuilder().setMigration(step).build();
+        Command command = Command.newBuilder().setMigration(step.toBuilder().setLongKeys(Commands.hasLongKeys(step))).build();
         try {
             // A field from a newer kvctl would halt every replica.
             Commands.parse(Bytes.wrap(command.toByteArray()));

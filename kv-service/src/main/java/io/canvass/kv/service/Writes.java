@@ -125,6 +125,11 @@ public final class Writes {
                 .build();
     }
 
+    /** Whether all members support this protocol version. */
+    public boolean supports(int version) {
+        return replication.supports(version);
+    }
+
     private boolean guaranteesResults() {
         return replication.supports(Commands.AT_MOST_ONCE_VERSION);
     }

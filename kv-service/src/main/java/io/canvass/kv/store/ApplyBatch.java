@@ -242,7 +242,7 @@ final class ApplyBatch implements AutoCloseable {
 
     /** Deletes all keys, history and leases. The batch's reads do not show that, so it must take no further entry. */
     void discardData() throws RocksDBException {
-        byte[] beyond = new byte[ApplyLimits.MAX_MIGRATED_KEY_BYTES + 1];
+        byte[] beyond = new byte[ApplyLimits.MAX_KEY_BYTES + 1];
         Arrays.fill(beyond, (byte) 0xff);
         for (ColumnFamilyHandle family : List.of(database.index(), database.versions(), database.changes())) {
             writes.deleteRange(family, new byte[0], beyond);
@@ -321,18 +321,21 @@ final class ApplyBatch implements AutoCloseable {
         return changedTickets;
     }
 
-    /** The first {@code limit} existing keys in the span, in ascending order, including pending changes. */
-    List<byte[]> keysIn(KeySpan span, int limit) {
-        return merged(() -> database.keys(database.latest(), indexBefore, span), keys, PendingKey::exists, span, limit);
+    /**
+     * The first {@code limit} existing keys in the span, in ascending order, including pending changes. The list ends early with the
+     * key that exceeds {@code maxBytes}.
+     */
+    List<byte[]> keysIn(KeySpan span, int limit, long maxBytes) {
+        return merged(() -> database.keys(database.latest(), indexBefore, span), keys, PendingKey::exists, span, limit, maxBytes);
     }
 
     /** Like {@link #keysIn}, for system rows. */
     List<byte[]> rowsIn(KeySpan span, int limit) {
-        return merged(() -> database.rows(database.latest(), indexBefore, span), rows, Optional::isPresent, span, limit);
+        return merged(() -> database.rows(database.latest(), indexBefore, span), rows, Optional::isPresent, span, limit, Long.MAX_VALUE);
     }
 
     private <T> List<byte[]> merged(
-            Supplier<Cursor> cursor, NavigableMap<byte[], T> pendingRows, Predicate<T> present, KeySpan span, int limit) {
+            Supplier<Cursor> cursor, NavigableMap<byte[], T> pendingRows, Predicate<T> present, KeySpan span, int limit, long maxBytes) {
         if (span.isEmpty() || limit == 0) {
             return List.of();
         }
@@ -340,11 +343,13 @@ final class ApplyBatch implements AutoCloseable {
         Map.Entry<byte[], T> pending = pendingRows.ceilingEntry(span.start().array());
         try (Cursor stored = cursor.get()) {
             stored.first();
-            while (found.size() < limit) {
+            long bytes = 0;
+            while (found.size() < limit && bytes <= maxBytes) {
                 if (pending != null && span.endsAfter(pending.getKey())
                         && (!stored.isValid() || Arrays.compareUnsigned(pending.getKey(), stored.key()) <= 0)) {
                     if (present.test(pending.getValue())) {
                         found.add(pending.getKey());
+                        bytes += found.getLast().length;
                     } else {
                         skippedDeletions++;
                     }
@@ -352,6 +357,7 @@ final class ApplyBatch implements AutoCloseable {
                 } else if (stored.isValid()) {
                     if (!pendingRows.containsKey(stored.key())) {
                         found.add(stored.key());
+                        bytes += found.getLast().length;
                     }
                     // The search for a row that is not needed could step over many tombstones.
                     if (found.size() < limit) {

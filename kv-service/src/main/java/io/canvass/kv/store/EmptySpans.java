@@ -21,6 +21,8 @@ import io.canvass.raft.core.Bytes;
 final class EmptySpans {
     /** A new finding beyond this number clears the older ones. Cuts may add as many again. */
     private static final int MAX_SPANS = 128;
+    /** A span with a longer bound is forgotten, so that long keys cannot fill the heap. */
+    private static final int MAX_BOUND_BYTES = 4096;
     /** Stands in for a missing upper bound. The few keys beyond it are always searched. */
     private static final byte[] LAST = {-1, -1, -1, -1};
 
@@ -88,6 +90,12 @@ final class EmptySpans {
             if (spans.size() >= MAX_SPANS) {
                 spans.clear();
             }
+            keep(spans, span);
+        }
+    }
+
+    private static void keep(NavigableMap<byte[], Span> spans, Span span) {
+        if (Math.max(span.start().length, span.end().length) <= MAX_BOUND_BYTES) {
             spans.put(span.start(), span);
         }
     }
@@ -97,10 +105,10 @@ final class EmptySpans {
         for (Span span : overlapping(spans, start, end)) {
             spans.remove(span.start());
             if (isBefore(span.start(), start)) {
-                spans.put(span.start(), new Span(span.start(), start, span.since()));
+                keep(spans, new Span(span.start(), start, span.since()));
             }
             if (isBefore(end, span.end()) && spans.size() < 2 * MAX_SPANS) {
-                spans.put(end, new Span(end, span.end(), span.since()));
+                keep(spans, new Span(end, span.end(), span.since()));
             }
         }
     }

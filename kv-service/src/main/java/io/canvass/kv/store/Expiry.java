@@ -1,9 +1,11 @@
 package io.canvass.kv.store;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 import io.canvass.kv.store.model.ApplyLimits;
+import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.StoreException;
 import io.canvass.proto.kv.v1.DueLease;
 import io.canvass.proto.kv.v1.LeaseEnded;
@@ -17,9 +19,13 @@ import org.rocksdb.RocksDBException;
  * leader deletes the rest in later entries.
  */
 final class Expiry {
+    private static final int ROWS_PER_READ = 256;
+
     private final ApplyBatch batch;
     private final Leases leases;
     private final Locks locks;
+    /** The size of the keys that the current command has deleted. */
+    private long keyBytes;
 
     Expiry(ApplyBatch batch, Leases leases, Locks locks) {
         this.batch = batch;
@@ -32,6 +38,7 @@ final class Expiry {
         if (lease.isEmpty()) {
             return Result.newBuilder().setRefused(Leases.notFound(id));
         }
+        keyBytes = 0;
         int removed = end(id, lease.get(), ApplyLimits.MAX_DELETED_KEYS);
         return Result.newBuilder()
                 .setLeaseEnded(LeaseEnded.newBuilder()
@@ -49,6 +56,7 @@ final class Expiry {
         if (expire.getEpoch() != entryEpoch) {
             return Result.newBuilder().setLeasesExpired(expired);
         }
+        keyBytes = 0;
         int left = ApplyLimits.MAX_DELETED_KEYS;
         for (DueLease due : expire.getDueList()) {
             Optional<LeaseRecord> lease =
@@ -56,7 +64,7 @@ final class Expiry {
             if (lease.isEmpty()) {
                 continue;
             }
-            if (left == 0) {
+            if (left == 0 || keyBytes >= ApplyLimits.MAX_TOUCHED_KEY_BYTES) {
                 expired.setMore(true);
                 break;
             }
@@ -74,11 +82,7 @@ final class Expiry {
     private int end(long id, LeaseRecord lease, int limit) throws RocksDBException {
         leases.beginToEnd(id, lease);
         // Asking only for rows that exist saves the search for a further one, which would step over deleted attachments.
-        int expected = (int) Math.min(limit, lease.attached());
-        List<byte[]> attached = batch.rowsIn(Leases.attachments(id), expected);
-        if (attached.size() < expected) {
-            throw StoreException.damaged("a lease has fewer attachments than its count: " + Long.toHexString(id));
-        }
+        List<byte[]> attached = attachments(id, (int) Math.min(limit, lease.attached()));
         for (byte[] row : attached) {
             byte kind = SystemLayout.attachmentKind(row);
             byte[] what = SystemLayout.attached(row);
@@ -93,5 +97,26 @@ final class Expiry {
             leases.end(id);
         }
         return attached.size();
+    }
+
+    /** Returns fewer than expected once the command has enough bytes of keys. */
+    private List<byte[]> attachments(long id, int expected) {
+        List<byte[]> found = new ArrayList<>();
+        KeySpan rest = Leases.attachments(id);
+        while (found.size() < expected) {
+            List<byte[]> rows = batch.rowsIn(rest, Math.min(ROWS_PER_READ, expected - found.size()));
+            if (rows.isEmpty()) {
+                throw StoreException.damaged("a lease has fewer attachments than its count: " + Long.toHexString(id));
+            }
+            for (byte[] row : rows) {
+                found.add(row);
+                keyBytes += SystemLayout.attachmentKind(row) == SystemLayout.ATTACHED_KEY ? SystemLayout.attached(row).length : 0;
+                if (keyBytes >= ApplyLimits.MAX_TOUCHED_KEY_BYTES) {
+                    return found;
+                }
+            }
+            rest = rest.startingAt(KeySpan.after(rows.getLast()));
+        }
+        return found;
     }
 }

@@ -52,8 +52,10 @@ final class SystemReads {
                 Bytes.wrap(SystemLayout.attachment(id, SystemLayout.ATTACHED_KEY, new byte[0])));
         List<Bytes> keys = new ArrayList<>();
         try (Cursor rows = view.rows(all.startingAt(SystemLayout.attachment(id, SystemLayout.ATTACHED_KEY, first)))) {
-            for (rows.first(); keys.size() < limit && rows.isValid(); rows.next()) {
+            long bytes = 0;
+            for (rows.first(); keys.size() < limit && bytes < KvQueries.LEASE_KEYS_BYTES && rows.isValid(); rows.next()) {
                 keys.add(Bytes.wrap(SystemLayout.attached(rows.key())));
+                bytes += keys.getLast().size();
             }
         }
         return keys;

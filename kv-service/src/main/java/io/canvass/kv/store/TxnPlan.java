@@ -61,12 +61,17 @@ final class TxnPlan {
     /** The keys that the operations so far write. Their leases are not known yet. */
     private final NavigableMap<byte[], Planned> written = new TreeMap<>(Arrays::compareUnsigned);
 
+    private final int maxDeleted;
+
     private long deleted;
+    private long deletedBytes;
+    private long scannedKeyBytes;
     private long resultBytes;
     private long scannedKeys;
     private long scannedBytes;
 
-    TxnPlan(ApplyBatch batch, Keys keys) {
+    TxnPlan(ApplyBatch batch, Keys keys, int maxDeleted) {
+        this.maxDeleted = maxDeleted;
         this.batch = batch;
         this.keys = keys;
     }
@@ -135,13 +140,15 @@ final class TxnPlan {
         // No put lies inside a deleted range, so earlier deletes have written these keys.
         int again = span.within(written).size();
         scannedKeys(again);
-        List<byte[]> found = batch.keysIn(span, (int) (ApplyLimits.MAX_DELETED_KEYS - deleted) + 1 + again).stream()
+        long bytes = ApplyLimits.MAX_TOUCHED_KEY_BYTES - deletedBytes + Txns.bytesOf(span.within(written).keySet());
+        List<byte[]> found = batch.keysIn(span, (int) (maxDeleted - deleted) + 1 + again, bytes).stream()
                 .filter(key -> !written.containsKey(key))
                 .toList();
         deleted += found.size();
-        if (deleted > ApplyLimits.MAX_DELETED_KEYS) {
-            throw new RefusedException(Txns.tooManyKeys(deleted));
-        }
+        deletedBytes += Txns.bytesOf(found);
+        Txns.tooManyKeys(deleted, maxDeleted, deletedBytes).ifPresent(refused -> {
+            throw new RefusedException(refused);
+        });
         for (byte[] key : found) {
             if (returnsEntries) {
                 get(key);
@@ -176,6 +183,7 @@ final class TxnPlan {
         PastKeys.visit(batch, Validity.span(range.getRange()), revision, entry -> {
             scannedKeys(1);
             entry.ifPresent(found -> {
+                scannedKeyBytes(found.key().size());
                 scannedBytes(found.value().size());
                 selection.offer(found);
             });
@@ -201,8 +209,9 @@ final class TxnPlan {
     private List<byte[]> scan(KeySpan span, int wanted) {
         NavigableMap<byte[], Planned> changed = span.within(written);
         long allowed = ApplyLimits.MAX_SCANNED_KEYS - scannedKeys;
-        List<byte[]> stored = batch.keysIn(span, (int) Math.min((long) wanted + changed.size(), allowed + 1));
+        List<byte[]> stored = batch.keysIn(span, (int) Math.min((long) wanted + changed.size(), allowed + 1), ApplyLimits.MAX_TOUCHED_KEY_BYTES);
         scannedKeys(Math.max(stored.size(), changed.size()));
+        scannedKeyBytes(Txns.bytesOf(stored));
         if (changed.isEmpty()) {
             return stored;
         }
@@ -245,6 +254,15 @@ final class TxnPlan {
             throw new RefusedException(CommandRefusals.bound(
                     Refused.Reason.SCAN_TOO_LARGE, ApplyLimits.MAX_SCANNED_KEYS, scannedKeys,
                     "The transaction's ranges hold more keys than a write may read. Use smaller ranges."));
+        }
+    }
+
+    private void scannedKeyBytes(long bytes) {
+        scannedKeyBytes += bytes;
+        if (scannedKeyBytes > ApplyLimits.MAX_TOUCHED_KEY_BYTES) {
+            throw new RefusedException(CommandRefusals.bound(
+                    Refused.Reason.SCAN_TOO_LARGE, ApplyLimits.MAX_TOUCHED_KEY_BYTES, scannedKeyBytes,
+                    "The keys in the transaction's ranges have more bytes than a write may read. Use smaller ranges."));
         }
     }
 

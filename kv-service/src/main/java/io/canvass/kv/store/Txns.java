@@ -1,7 +1,9 @@
 package io.canvass.kv.store;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -42,7 +44,7 @@ final class Txns {
 
     /** @param txn a transaction that passed {@link Validity} */
     Result.Builder apply(Txn txn) throws RocksDBException {
-        TxnPlan plan = new TxnPlan(batch, keys);
+        TxnPlan plan = new TxnPlan(batch, keys, txn.getLargeDeletes() ? ApplyLimits.MAX_LARGE_DELETE_KEYS : ApplyLimits.MAX_DELETED_KEYS);
         Branches branches;
         List<Operation> operations;
         List<TxnPlan.Step> steps = new ArrayList<>();
@@ -109,11 +111,12 @@ final class Txns {
 
     Result.Builder deleteRange(DeleteRange delete) throws RocksDBException {
         int limit = ApplyLimits.MAX_DELETED_KEYS;
-        List<byte[]> found = batch.keysIn(Validity.span(delete.getRange()), limit + 1);
-        if (found.size() > limit && !delete.getPartial()) {
-            return Result.newBuilder().setRefused(tooManyKeys(found.size()));
+        List<byte[]> found = batch.keysIn(Validity.span(delete.getRange()), limit + 1, ApplyLimits.MAX_TOUCHED_KEY_BYTES);
+        Optional<Refused> tooMany = tooManyKeys(found.size(), limit, bytesOf(found));
+        if (tooMany.isPresent() && !delete.getPartial()) {
+            return Result.newBuilder().setRefused(tooMany.get());
         }
-        List<byte[]> part = found.subList(0, Math.min(found.size(), limit));
+        List<byte[]> part = tooMany.isPresent() ? found.subList(0, found.size() - 1) : found;
         long bytes = 0;
         for (byte[] key : delete.getReturnPrevious() ? part : List.<byte[]>of()) {
             bytes += (long) key.length + keys.value(key, batch.key(key)).size();
@@ -160,10 +163,18 @@ final class Txns {
                 "What the transaction reads has more bytes than one result may.");
     }
 
-    /** @param found a lower bound on the number of keys */
-    static Refused tooManyKeys(long found) {
-        return CommandRefusals.bound(
-                Refused.Reason.TOO_MANY_KEYS, ApplyLimits.MAX_DELETED_KEYS, found,
-                "More keys would be deleted at once than may. Delete smaller ranges, or in parts.");
+    static long bytesOf(Collection<byte[]> keys) {
+        return keys.stream().mapToLong(key -> key.length).sum();
+    }
+
+    /** Empty if so many keys, with so many bytes, may be deleted. */
+    static Optional<Refused> tooManyKeys(long found, int limit, long bytes) {
+        if (found > limit) {
+            return Optional.of(CommandRefusals.bound(Refused.Reason.TOO_MANY_KEYS, limit, found,
+                    "More keys would be deleted at once than may. Delete smaller ranges, or in parts."));
+        }
+        return bytes <= ApplyLimits.MAX_TOUCHED_KEY_BYTES ? Optional.empty() : Optional.of(CommandRefusals.bound(
+                Refused.Reason.TOO_MANY_KEYS, found - 1, found,
+                "One write can delete 10 MiB of keys, so fewer of these long ones. Delete smaller ranges, or in parts."));
     }
 }

@@ -11,6 +11,7 @@ import io.canvass.kv.api.LocalStore;
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
 import io.canvass.kv.replica.ReplicationException;
+import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.proto.kv.v1.Add;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Delete;
@@ -70,7 +71,7 @@ class WriteRulesTest {
 
     static Stream<Arguments> brokenRules() {
         int maxValue = TestServer.SMALL.value().maxBytes();
-        ByteString longKey = ByteString.copyFrom(new byte[CommandLimits.MAX_KEY_BYTES + 1]);
+        ByteString longKey = ByteString.copyFrom(new byte[ApplyLimits.MAX_KEY_BYTES + 1]);
         Delete.Builder delete = Delete.newBuilder().setKey(PROTECTED);
         KeyRange.Builder range = KeyRange.newBuilder().setStart(ByteString.copyFromUtf8("c")).setPrefix(true);
         return Stream.of(

@@ -72,7 +72,7 @@ class CursorTest {
                 batch.put(KeyLayout.number(key), KeyState.ABSENT, KeyState.ABSENT.written(batch.revisionOfChange(), 0),
                         StoreTest.string(""));
             }
-            assertThat(batch.keysIn(KeySpan.ALL, 5)).map(KeyLayout::number).isEqualTo(keys.stream().limit(5).toList());
+            assertThat(batch.keysIn(KeySpan.ALL, 5, Long.MAX_VALUE)).map(KeyLayout::number).isEqualTo(keys.stream().limit(5).toList());
             batch.seal();
             batch.commit(round + 1L, 1);
         }

@@ -150,6 +150,16 @@ class KvStoreLeaseTest extends StoreTest {
     }
 
     @Test
+    void theSlicesOfLongKeysAreLimitedBySize() {
+        long id = granted();
+        applyAll(store, IntStream.range(100, 425).mapToObj(i -> putWithLease("k".repeat(ApplyLimits.MAX_KEY_BYTES - 3) + i, "", id)).toList());
+
+        assertThat(apply(revoke(id)).getLeaseEnded().getRemoved()).isEqualTo(320);
+        assertThat(apply(expire(EPOCH, id, 0)).getLeasesExpired().getLeaseList()).containsExactly(id);
+        assertThat(store.keyCount()).isZero();
+    }
+
+    @Test
     void aLargeLeaseIsDeletedInSlicesAndCannotBeRenewed() {
         long id = granted();
         int keys = ApplyLimits.MAX_DELETED_KEYS + 5;

@@ -19,8 +19,8 @@ import io.canvass.kv.logging.RequestScope;
 import io.canvass.kv.security.Call;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.service.Admission;
-import io.canvass.kv.service.CommandLimits;
 import io.canvass.kv.service.ReadBarrier;
+import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.kv.tasks.GuardedScheduler;
 import io.canvass.kv.tracing.Spans;
 import io.grpc.Metadata;
@@ -130,7 +130,7 @@ public final class Exchanges implements AutoCloseable {
         if (field == null || !(message.getField(field) instanceof ByteString key)) {
             return call;
         }
-        String bytes = key.substring(0, Math.min(key.size(), CommandLimits.MAX_KEY_BYTES)).toString(StandardCharsets.ISO_8859_1);
+        String bytes = key.substring(0, Math.min(key.size(), ApplyLimits.MAX_SHORT_KEY_BYTES)).toString(StandardCharsets.ISO_8859_1);
         String path = call.path() + "?key=" + URLEncoder.encode(bytes, StandardCharsets.ISO_8859_1).replace("%2F", "/");
         return new Call(call.caller(), call.method(), path, call.remote(), call.id());
     }

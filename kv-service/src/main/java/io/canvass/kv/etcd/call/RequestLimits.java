@@ -21,7 +21,7 @@ public record RequestLimits(int grpcBytes, int jsonBytes, int elements) {
     public static RequestLimits of(KvProperties settings) {
         int grpcBytes = Math.toIntExact(settings.etcd().maxRequestSize().toBytes()) + GRPC_EXTRA_BYTES;
         // An operation has two messages. With twice as many, the exact check decides near the limit.
-        return new RequestLimits(grpcBytes, grpcBytes / 2 * 3, 4 * settings.txn().maxOps() + MAX_DEPTH);
+        return new RequestLimits(grpcBytes, grpcBytes / 2 * 3, 4 * settings.etcdTxnEntries() + MAX_DEPTH);
     }
 
     /** The error for too many elements or levels. Only a transaction can have many. */

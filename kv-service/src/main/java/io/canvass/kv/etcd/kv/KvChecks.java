@@ -18,13 +18,10 @@ import org.springframework.stereotype.Component;
 /** Checks the form of requests, in etcd's order and with its errors. Thread-safe. */
 @Component
 public final class KvChecks {
-    /** With the default settings, a list may have 128 entries, as in etcd. */
-    private static final int LISTS_PER_TXN = 4;
-
     private final int maxListed;
 
     KvChecks(KvProperties settings) {
-        maxListed = Math.ceilDiv(settings.txn().maxOps(), LISTS_PER_TXN);
+        maxListed = settings.etcdTxnListEntries();
     }
 
     public void check(RangeRequest request) {

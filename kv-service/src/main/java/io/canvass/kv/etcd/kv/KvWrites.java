@@ -12,6 +12,8 @@ import io.canvass.kv.service.Pending;
 import io.canvass.kv.service.ReadBarrier;
 import io.canvass.kv.service.Repeat;
 import io.canvass.kv.service.Writes;
+import io.canvass.kv.store.model.Branches;
+import io.canvass.kv.store.model.Commands;
 import io.canvass.proto.etcd.CompactionRequest;
 import io.canvass.proto.etcd.CompactionResponse;
 import io.canvass.proto.etcd.DeleteRangeRequest;
@@ -24,6 +26,7 @@ import io.canvass.proto.etcd.TxnResponse;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Compact;
 import io.canvass.proto.kv.v1.Result;
+import io.canvass.proto.kv.v1.Txn;
 import org.springframework.stereotype.Component;
 
 /** The calls of the KV service that go through the log. Call them inside a request. Thread-safe. */
@@ -54,8 +57,11 @@ public final class KvWrites {
     /** Blocks while it reads the sizes of the values that the transaction returns. */
     public Pending<TxnResponse> txn(TxnRequest request) {
         checks.check(request);
+        Txn txn = TxnTranslation.command(request);
+        boolean large = Branches.everyOperation(txn).stream().anyMatch(operation -> operation.hasDeleteRange() || operation.hasTakeRange())
+                && writes.supports(Commands.ETCD_USERS_VERSION);
         return begin(
-                Command.newBuilder().setTxn(TxnTranslation.command(request)),
+                Command.newBuilder().setTxn(large ? txn.toBuilder().setLargeDeletes(true).build() : txn),
                 result -> TxnTranslation.response(result.getTxn(), headerOf(result)));
     }
 

@@ -10,11 +10,11 @@ import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.problem.Refusals;
-import io.canvass.kv.http.request.KeyPath;
 import io.canvass.kv.http.request.RequestBody;
 import io.canvass.kv.http.request.UploadChecks;
 import io.canvass.kv.service.Admitted;
 import io.canvass.kv.service.Refusal;
+import io.canvass.kv.store.model.ApplyLimits;
 import jakarta.servlet.http.HttpServletRequest;
 import org.springframework.http.MediaType;
 
@@ -53,7 +53,7 @@ public final class NdjsonLines {
         // Earlier lines up to the size of a transaction, and the next line.
         this.maxKeptBytes = settings.request().maxSize().toBytes() + settings.value().maxBytes();
         this.length = request.getContentLengthLong();
-        this.maxLineBytes = RAW_PER_BYTE * ((long) settings.value().maxBytes() + KeyPath.MAX_KEY_BYTES) + RAW_OVERHEAD_BYTES;
+        this.maxLineBytes = RAW_PER_BYTE * ((long) settings.value().maxBytes() + ApplyLimits.MAX_KEY_BYTES) + RAW_OVERHEAD_BYTES;
     }
 
     /** The number of the last line read, starting at 1 and including blank lines. */

@@ -2,9 +2,12 @@ package io.canvass.kv.http.keys;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.calls.ReadParameters;
@@ -14,6 +17,7 @@ import io.canvass.kv.http.json.NdjsonFormats;
 import io.canvass.kv.http.request.Access;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
+import io.canvass.kv.http.request.KeyMarks;
 import io.canvass.kv.http.request.KeyPath;
 import io.canvass.kv.http.request.KeySpans;
 import io.canvass.kv.http.request.Pages;
@@ -28,6 +32,7 @@ import io.canvass.kv.service.ReadOptions;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.model.RangeQuery;
 import io.canvass.kv.store.model.Right;
+import io.canvass.kv.store.model.StoredValue;
 import io.canvass.raft.core.Bytes;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -107,16 +112,28 @@ final class KvPages implements Endpoints {
         // If this node is behind the one that issued the cursor, it catches up first.
         Parking.after(request, reads.fresh(cursor.map(given -> options.atLeast(given.revision())).orElse(options)), freshness -> {
             KvQueries.RangePage page = reader.range(cursor
-                    .map(given -> range.query(limit, maxBytes, OptionalLong.of(given.revision())).after(given.last()))
+                    .map(given -> range.query(limit, maxBytes, OptionalLong.of(given.revision())).after(lastOf(given, range)))
                     .orElseGet(() -> after.map(first::after).orElse(first)));
 
             Optional<String> next = page.more()
-                    ? page.last().map(last -> new PageCursor(page.revision(), last).encode(range))
+                    ? page.last().map(last -> new PageCursor(page.revision(), KeyMarks.of(last)).encode(range))
                     : Optional.empty();
             next.ifPresent(following -> response.setHeader(
                     "Link", "<" + PATH + "?" + query.with(PageCursor.PARAMETER, following) + ">; rel=\"next\""));
             label(freshness, page.revision(), request, response);
             Replies.sendJson(response, json -> write(json, range, page, next));
+        });
+    }
+
+    private Bytes lastOf(PageCursor cursor, RangeRequest range) {
+        return KeyMarks.keyOf(cursor.last(), position -> {
+            KvQueries.RangePage page = reader.range(range.query(Pages.DEFAULT_ITEMS, Pages.MAX_BYTES, OptionalLong.of(cursor.revision()))
+                    .ordered(RangeQuery.Order.ASCENDING)
+                    .only(RangeQuery.Content.KEYS)
+                    .after(position));
+            return Stream.concat(page.items().stream().map(StoredValue::key), page.folders().stream())
+                    .sorted(Comparator.comparing(Bytes::array, Arrays::compareUnsigned))
+                    .toList();
         });
     }
 

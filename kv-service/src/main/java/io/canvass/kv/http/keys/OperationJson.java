@@ -13,7 +13,6 @@ import io.canvass.kv.http.json.JsonReader;
 import io.canvass.kv.http.lease.LeaseIds;
 import io.canvass.kv.http.problem.Excerpt;
 import io.canvass.kv.http.request.Durations;
-import io.canvass.kv.http.request.KeyPath;
 import io.canvass.kv.service.CommandLimits;
 import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.proto.kv.v1.Delete;
@@ -73,7 +72,7 @@ final class OperationJson {
 
     /** The maximum length of a valid key or value in base64. */
     static int maxTextChars(KvProperties settings) {
-        return Math.max(settings.value().maxBytes(), KeyPath.MAX_KEY_BYTES) / 3 * 4 + 8;
+        return Math.max(settings.value().maxBytes(), ApplyLimits.MAX_KEY_BYTES) / 3 * 4 + 8;
     }
 
     /** Reads the next operation, an object with one member. */
@@ -264,12 +263,17 @@ final class OperationJson {
             if (read.size() == 0) {
                 throw json.invalid("is empty; it must be at least one byte long");
             }
-            return bound(before, read);
+            return atMost(ApplyLimits.MAX_KEY_BYTES, before, read);
         }
 
+        /** A bound can lie just after the longest key. */
         private Bytes bound(@Nullable Bytes before, Bytes read) {
-            if (read.size() > KeyPath.MAX_KEY_BYTES) {
-                throw json.invalid("is " + read.size() + " bytes long; the maximum key length is " + KeyPath.MAX_KEY_BYTES);
+            return atMost(ApplyLimits.MAX_KEY_BYTES + 1, before, read);
+        }
+
+        private Bytes atMost(int bytes, @Nullable Bytes before, Bytes read) {
+            if (read.size() > bytes) {
+                throw json.invalid("is " + read.size() + " bytes long; the maximum key length is " + ApplyLimits.MAX_KEY_BYTES);
             }
             return single(before, read);
         }

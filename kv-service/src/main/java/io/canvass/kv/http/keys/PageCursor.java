@@ -13,7 +13,7 @@ import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.raft.core.Bytes;
 
 /**
- * Marks where the next page starts. It holds the revision at which all pages are read, and the last key or folder returned.
+ * Marks where the next page starts. It holds the revision at which all pages are read, and a mark of the last key or folder.
  * Clients receive it as base64url and can send it to any node. A checksum over the cursor and its range catches mistakes. It
  * does not prevent forgery, which would gain a client nothing.
  */

@@ -1,8 +1,8 @@
 package io.canvass.kv.http.keys;
 
 import io.canvass.kv.config.KvProperties;
-import io.canvass.kv.http.request.KeyPath;
 import io.canvass.kv.service.CommandLimits;
+import io.canvass.kv.store.model.ApplyLimits;
 
 /** Counts a request's operations and bytes while it is parsed, so that parsing stops at a limit. Not thread-safe. */
 final class RequestBudget {
@@ -22,7 +22,7 @@ final class RequestBudget {
 
     /** A line of a batch or import has one operation, with at most one value and two keys. */
     static RequestBudget ofLine(KvProperties settings) {
-        return new RequestBudget(1, settings.value().maxBytes() + 2L * KeyPath.MAX_KEY_BYTES);
+        return new RequestBudget(1, settings.value().maxBytes() + 2L * ApplyLimits.MAX_KEY_BYTES);
     }
 
     /** @throws Refusal if there are too many */

@@ -18,6 +18,7 @@ import io.canvass.kv.http.request.Access;
 import io.canvass.kv.http.request.Durations;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
+import io.canvass.kv.http.request.KeyMarks;
 import io.canvass.kv.http.request.Pages;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RawPath;
@@ -173,24 +174,28 @@ final class LeaseRequests implements Endpoints {
         Consistency had = reads.awaitFreshness(consistency);
         LeaseInfo lease = reader.lease(id)
                 .orElseThrow(() -> LeaseProblems.notFound(id).asException());
-        List<Bytes> keys = withKeys ? reader.leaseKeys(id, after, limit + 1) : List.of();
-        boolean more = keys.size() > limit;
-        List<Bytes> page = more ? keys.subList(0, limit) : keys;
+        List<Bytes> keys = withKeys ? reader.leaseKeys(id, after.map(mark -> keyOf(id, mark)), limit + 1) : List.of();
+        boolean more = KvQueries.isFull(keys, limit + 1);
+        List<Bytes> page = more ? keys.subList(0, keys.size() - 1) : keys;
         Map<Long, Long> left = remaining(List.of(id), consistency);
 
         Replies.stamp(request, response, reads.view());
         response.setHeader("Kv-Consistency", had.word());
         if (more) {
             PageCursors.link(response, ROOT + "/" + KvJson.lease(id) + "?keys=true&limit=" + limit,
-                    PageCursors.of(page.getLast()));
+                    PageCursors.of(KeyMarks.of(page.getLast())));
         }
         response.setHeader("Cache-Control", "no-store");
         Replies.sendJson(response, json -> {
             LeaseJson.lease(json, lease, left);
             if (withKeys) {
-                LeaseJson.keys(json, page, more ? Optional.of(PageCursors.of(page.getLast())) : Optional.empty());
+                LeaseJson.keys(json, page, more ? Optional.of(PageCursors.of(KeyMarks.of(page.getLast()))) : Optional.empty());
             }
         });
+    }
+
+    private Bytes keyOf(long lease, Bytes mark) {
+        return KeyMarks.keyOf(mark, position -> reader.leaseKeys(lease, Optional.of(position), Pages.DEFAULT_ITEMS));
     }
 
     private void list(HttpServletRequest request, HttpServletResponse response) throws IOException {

@@ -9,7 +9,6 @@ import io.canvass.kv.http.problem.Excerpt;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
-import io.canvass.kv.service.CommandLimits;
 import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.raft.core.Bytes;
 
@@ -25,13 +24,13 @@ import io.canvass.raft.core.Bytes;
  * <p>Counters, locks and elections have the same two forms.
  */
 public enum KeyPath {
-    KEYS("kv", "key", CommandLimits.MAX_KEY_BYTES),
-    COUNTERS("counters", "name", CommandLimits.MAX_KEY_BYTES),
+    KEYS("kv", "key", ApplyLimits.MAX_SHORT_KEY_BYTES),
+    COUNTERS("counters", "name", ApplyLimits.MAX_SHORT_KEY_BYTES),
     LOCKS("locks", "name", ApplyLimits.MAX_NAME_BYTES),
     ELECTIONS("elections", "name", ApplyLimits.MAX_NAME_BYTES);
 
     /** The maximum length of a key after decoding. */
-    public static final int MAX_KEY_BYTES = CommandLimits.MAX_KEY_BYTES;
+    public static final int MAX_KEY_BYTES = ApplyLimits.MAX_SHORT_KEY_BYTES;
 
     public static final String TEXT_ROOT = "/v1/kv/";
     /** Follows the name of a lock or election in the path of its stream. */

@@ -14,6 +14,7 @@ import io.canvass.kv.service.Repeat;
 import io.canvass.kv.service.Waits;
 import io.canvass.kv.service.Writes;
 import io.canvass.kv.store.KvReader;
+import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.kv.store.model.RevisionCompactedException;
 import io.canvass.kv.store.model.StoredValue;
 import io.canvass.proto.kv.v1.Command;
@@ -77,12 +78,12 @@ public final class KeyLocks {
      * @param lease 0 for a new lease of 60 seconds
      */
     public KeyWait lock(ByteString name, long lease) {
-        return new KeyWait(this, KeyWait.Kind.LOCK, prefix(name), lease, ByteString.EMPTY);
+        return new KeyWait(this, KeyWait.Kind.LOCK, shortPrefix(name), lease, ByteString.EMPTY);
     }
 
     /** Like {@link #lock}, but also gives the key a value, even if it exists. */
     public KeyWait campaign(ByteString name, long lease, ByteString value) {
-        return new KeyWait(this, KeyWait.Kind.CAMPAIGN, prefix(name), lease, value);
+        return new KeyWait(this, KeyWait.Kind.CAMPAIGN, shortPrefix(name), lease, value);
     }
 
     /** Deletes the key if it exists. */
@@ -157,6 +158,15 @@ public final class KeyLocks {
 
     private Result write(Compare condition, Operation.Builder operation, Repeat repeat) {
         return writes.write(Command.newBuilder().setTxn(Txn.newBuilder().addCompare(condition).addThen(operation)).build(), repeat);
+    }
+
+    /** A waiting call holds no budget for its key. */
+    private static Bytes shortPrefix(ByteString name) {
+        if (name.size() > ApplyLimits.MAX_NAME_BYTES) {
+            throw Refusal.of(Refusal.Kind.KEY_TOO_LARGE, "The name is " + name.size() + " bytes long, but at most "
+                    + ApplyLimits.MAX_NAME_BYTES + " are allowed. Nothing was written.").ofLimit("name-size", ApplyLimits.MAX_NAME_BYTES);
+        }
+        return prefix(name);
     }
 
     private static Bytes prefix(ByteString name) {

@@ -7,6 +7,14 @@ package io.canvass.kv.store.model;
 public final class ApplyLimits {
     /** Maximum number of keys and lock tickets that one entry may delete. */
     public static final int MAX_DELETED_KEYS = 10_000;
+    /** The same for a transaction with {@code large_deletes}. */
+    public static final int MAX_LARGE_DELETE_KEYS = 100_000;
+    /** Maximum total size of the keys that one entry deletes, and of those that it reads. 10,000 short keys never reach it. */
+    public static final int MAX_TOUCHED_KEY_BYTES = 10 << 20;
+    /** Maximum length of a key. */
+    public static final int MAX_KEY_BYTES = 32 << 10;
+    /** Maximum length of a key in a URL, and of any key before protocol 11. */
+    public static final int MAX_SHORT_KEY_BYTES = 1024;
     /** Maximum total size, in bytes, of the keys and values that one transaction returns. */
     public static final long MAX_RESULT_BYTES = 8L << 20;
 
@@ -65,8 +73,6 @@ public final class ApplyLimits {
 
     /** Maximum number of keys, events or leases in one step of a migration. */
     public static final int MAX_MIGRATED_ITEMS = 10_000;
-
-    public static final int MAX_MIGRATED_KEY_BYTES = 1024;
 
     private ApplyLimits() {}
 }

@@ -2,7 +2,9 @@ package io.canvass.kv.store.model;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.Stream;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
@@ -13,10 +15,12 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Compare;
 import io.canvass.proto.kv.v1.Idempotency;
+import io.canvass.proto.kv.v1.MigrationStep;
 import io.canvass.proto.kv.v1.Operation;
 import io.canvass.proto.kv.v1.Precondition;
 import io.canvass.proto.kv.v1.Put;
 import io.canvass.proto.kv.v1.RaiseRevision;
+import io.canvass.proto.kv.v1.Txn;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.RaftConfig;
 
@@ -154,9 +158,26 @@ public final class Commands {
     /** Whether a command of an older kind needs {@link #ETCD_USERS_VERSION}. */
     private static boolean hasEtcdUsersOptions(Command command) {
         return switch (command.getKindCase()) {
+            case PUT -> isLong(command.getPut().getKey());
+            case TXN -> deletesMoreOrPutsLongKeys(command.getTxn());
+            case MIGRATION -> command.getMigration().getLongKeys();
             case PRINCIPAL_PUT -> command.getPrincipalPut().getCertificate().startsWith(AuthValidity.COMMON_NAME);
             default -> false;
         };
+    }
+
+    private static boolean deletesMoreOrPutsLongKeys(Txn txn) {
+        return txn.getLargeDeletes() || Stream.concat(txn.getThenList().stream(), txn.getOtherwiseList().stream()).anyMatch(
+                operation -> operation.hasTxn() ? deletesMoreOrPutsLongKeys(operation.getTxn()) : isLong(operation.getPut().getKey()));
+    }
+
+    /** Whether the step must have {@code long_keys}. */
+    public static boolean hasLongKeys(MigrationStep step) {
+        return (step.hasLoad() ? step.getLoad().getKeyList() : step.getFollow().getEventList()).stream().anyMatch(key -> isLong(key.getKey()));
+    }
+
+    private static boolean isLong(ByteString key) {
+        return key.size() > ApplyLimits.MAX_SHORT_KEY_BYTES;
     }
 
     /** Whether a command of an older kind uses a field of {@link #ETCD_VERSION}. */

@@ -27,7 +27,8 @@ public final class MigrationValidity {
             case KIND_NOT_SET -> Optional.of(CommandRefusals.invalid("The step has no kind."));
         };
         return unless(step.getSession() != 0 && step.getSequence() > 0, "A step needs a session and a sequence number.")
-                .or(() -> ofKind);
+                .or(() -> ofKind)
+                .or(() -> unless(step.getLongKeys() || !Commands.hasLongKeys(step), "A step with long keys must say so."));
     }
 
     private static Optional<Refused> ofRevision(long revision) {
@@ -82,7 +83,7 @@ public final class MigrationValidity {
     /** Revision 1 is the empty store, which readers may have seen before the migration. */
     private static boolean hasKeyAndRevision(MigratedKey key) {
         return !key.getKey().isEmpty()
-                && key.getKey().size() <= ApplyLimits.MAX_MIGRATED_KEY_BYTES
+                && key.getKey().size() <= ApplyLimits.MAX_KEY_BYTES
                 && key.getModRevision() > 1
                 && key.getModRevision() <= MAX_REVISION;
     }

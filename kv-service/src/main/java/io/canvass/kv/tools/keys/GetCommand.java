@@ -1,11 +1,14 @@
 package io.canvass.kv.tools.keys;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
 import io.canvass.client.CanvassClient;
+import io.canvass.client.Entry;
+import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.kv.tools.cli.Arguments;
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.tools.cli.Output;
@@ -35,7 +38,7 @@ public final class GetCommand extends StoreCommand {
 
     @Override
     int run(CanvassClient client) {
-        byte[] value = client.get(Arguments.text("KEY", key))
+        byte[] value = read(client, Arguments.text("KEY", key))
                 .orElseThrow(() -> new ToolException(ExitStatus.REFUSED, "The key '" + key + "' does not exist."))
                 .value();
         if (output.isPresent()) {
@@ -47,6 +50,13 @@ public final class GetCommand extends StoreCommand {
                     () -> new ToolException(ExitStatus.REFUSED, "The value is not text. Write it to a file with -o FILE, or use --raw.")));
         }
         return ExitStatus.DONE;
+    }
+
+    /** A long key fits into no URL. */
+    private static Optional<Entry> read(CanvassClient client, String name) {
+        return name.getBytes(StandardCharsets.UTF_8).length > ApplyLimits.MAX_SHORT_KEY_BYTES
+                ? client.transaction().get(name).commit().read().getFirst()
+                : client.get(name);
     }
 
     private static void write(Path file, byte[] value) {

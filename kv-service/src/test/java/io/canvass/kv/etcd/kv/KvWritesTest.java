@@ -20,6 +20,7 @@ import io.canvass.proto.etcd.RequestOp;
 import io.canvass.proto.etcd.TxnRequest;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.micrometer.core.instrument.MeterRegistry;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -99,13 +100,11 @@ class KvWritesTest {
     }
 
     @Test
-    void aRangeThatExceedsOneLogEntryIsDeletedInPartsButNotInATransaction() {
+    void aRangeThatExceedsOneLogEntryIsDeletedInParts() {
         int keys = ApplyLimits.MAX_DELETED_KEYS + 1;
         for (int from = 0; from < keys; from += LIST_ENTRIES) {
             kv.txn(TxnRequest.newBuilder().addAllSuccess(puts(from, Math.min(keys, from + LIST_ENTRIES))).build());
         }
-        assertInvalid("The limit is 10000",
-                () -> kv.txn(TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestDeleteRange(all())).build()));
 
         DeleteRangeResponse deleted = kv.deleteRange(all().setPrevKv(true).build());
 
@@ -113,6 +112,36 @@ class KvWritesTest {
         assertThat(deleted.getPrevKvsList().stream().map(KeyValue::getKey).toList())
                 .isEqualTo(IntStream.range(0, keys).mapToObj(number -> key(100_000 + number)).toList());
         assertThat(count()).isZero();
+    }
+
+    @Test
+    void aTransactionDeletesTheStatedNumberOfKeysInOneRevision() {
+        int keys = 100_001;
+        for (int from = 0; from < keys; from += LIST_ENTRIES) {
+            kv.txn(TxnRequest.newBuilder().addAllSuccess(puts(from, Math.min(keys, from + LIST_ENTRIES))).build());
+        }
+        TxnRequest delete = TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestDeleteRange(all())).build();
+
+        assertInvalid("The limit is 100000", () -> kv.txn(delete));
+        assertThat(EtcdNode.shared().bean(MeterRegistry.class).counter("kv.limit.refusals", "limit", "deleted keys").count()).isPositive();
+        kv.deleteRange(DeleteRangeRequest.newBuilder().setKey(key(100_000)).build());
+
+        assertThat(kv.txn(delete).getResponses(0).getResponseDeleteRange().getDeleted()).isEqualTo(100_000);
+        assertThat(count()).isZero();
+    }
+
+    @Test
+    void eachOfEtcdsFlagsNeedsOneSetting() {
+        try (EtcdNode node = EtcdNode.start("kv.etcd.max-txn-ops=1024", "kv.etcd.max-request-size=10MB")) {
+            KVGrpc.KVBlockingStub raised = KVGrpc.newBlockingStub(node.channel()).withDeadlineAfter(2, TimeUnit.MINUTES);
+
+            raised.txn(TxnRequest.newBuilder().addAllSuccess(puts(0, 1024)).addAllFailure(puts(0, 1024)).build());
+            raised.txn(TxnRequest.newBuilder().addSuccess(put(0, 8 * MIB)).addSuccess(put(1, 2 * MIB - 1024)).build());
+
+            assertInvalid("too many operations", () -> raised.txn(TxnRequest.newBuilder().addAllSuccess(puts(0, 1025)).build()));
+            assertInvalid("request is too large",
+                    () -> raised.txn(TxnRequest.newBuilder().addSuccess(put(0, 5 * MIB)).addSuccess(put(1, 5 * MIB)).build()));
+        }
     }
 
     @Test

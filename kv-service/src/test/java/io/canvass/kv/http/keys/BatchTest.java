@@ -14,9 +14,9 @@ import io.canvass.kv.api.ApiTest;
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
 import io.canvass.kv.http.json.NdjsonLines;
-import io.canvass.kv.http.request.KeyPath;
 import io.canvass.kv.replica.ReplicationException;
 import io.canvass.kv.replica.ReplicationException.Reason;
+import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.proto.kv.v1.Result;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -130,7 +130,7 @@ class BatchTest extends ApiTest {
 
     @Test
     void lineLengthAndContentTypeAreChecked() {
-        long most = 6L * (TestServer.SMALL.value().maxBytes() + KeyPath.MAX_KEY_BYTES) + 4096;
+        long most = 6L * (TestServer.SMALL.value().maxBytes() + ApplyLimits.MAX_KEY_BYTES) + 4096;
         String line = "{\"put\":{\"key\":\"a\",\"value\":\"\"}}";
         String blanks = " ".repeat((int) most - line.length());
         assertThat(batch(line + blanks + "\n" + line).stream().map(answer -> answer.path("status").asInt()))

@@ -184,7 +184,7 @@ class TxnTest extends ApiTest {
         }
         assertThat(http.json("/v1/txn", "{\"then\":[{\"get\":{\"key\":\"" + "k".repeat(1024) + "\"}}]}").status())
                 .isEqualTo(200);
-        assertProblem(http.json("/v1/txn", "{\"then\":[{\"get\":{\"key\":\"" + "k".repeat(1025) + "\"}}]}"), 400,
+        assertProblem(http.json("/v1/txn", "{\"then\":[{\"get\":{\"key\":\"" + "k".repeat(32_769) + "\"}}]}"), 400,
                 "invalid-request");
     }
 

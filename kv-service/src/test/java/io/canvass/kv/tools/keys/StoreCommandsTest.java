@@ -57,6 +57,15 @@ class StoreCommandsTest extends ApiTest {
     }
 
     @Test
+    void aKeyThatIsTooLongForAUrlIsRead() {
+        String name = key + "k".repeat(32_768 - key.length());
+        assertThat(http.json("/v1/txn", "{\"then\":[{\"put\":{\"key\":\"" + name + "\",\"value\":\"v\"}}]}").status()).isEqualTo(200);
+
+        assertThat(run("get", name)).as(err.toString()).isEqualTo(ExitStatus.DONE);
+        assertThat(out.toString().strip()).isEqualTo("v");
+    }
+
+    @Test
     void aFileIsStoredAndReadByteForByte() throws IOException {
         byte[] bytes = {0, (byte) 0xff, '\n', '\r', '\n'};
         Path file = Files.write(folder.resolve("in"), bytes);

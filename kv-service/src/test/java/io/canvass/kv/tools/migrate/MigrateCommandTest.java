@@ -369,8 +369,9 @@ class MigrateCommandTest extends ApiTest {
 
     @Test
     void namesAKeyOrValueThatIsTooLargeAndCanBeAbandoned() {
+        store.speak(Commands.ETCD_USERS_VERSION);
         int limit = 64 << 10;
-        source.put("k".repeat(1024), "v".repeat(limit), 0);
+        source.put("k".repeat(32_768), "v".repeat(limit), 0);
         source.put("large", "v".repeat(limit + 1), 0);
         assertExit(copy(), ExitStatus.REFUSED, "The value of 'large' has 65537 bytes", "kv.value.max-size");
         source.deletePrefix("large");
@@ -378,8 +379,8 @@ class MigrateCommandTest extends ApiTest {
         assertThat(http.get("/v1/kv/large").status()).isEqualTo(404);
 
         assertExit(copy(), ExitStatus.DONE);
-        source.put("k".repeat(1025), "", 0);
-        assertExit(finish(), ExitStatus.REFUSED, "kkk...' has 1025 bytes");
+        source.put("k".repeat(32_769), "", 0);
+        assertExit(finish(), ExitStatus.REFUSED, "kkk...' has 32769 bytes");
     }
 
     @Test

@@ -92,7 +92,8 @@ export class Detail {
         return html`
             <nav class="tabs" aria-label="Views of the key">
                 <a href=${link(here)} aria-current=${history ? nothing : 'true'}>Value</a>
-                <a href=${link({ ...here, view: 'history' })} aria-current=${history ? 'true' : nothing}>History</a>
+                ${store.isLong(this.#key) ? nothing
+                    : html`<a href=${link({ ...here, view: 'history' })} aria-current=${history ? 'true' : nothing}>History</a>`}
             </nav>
             ${history ? history.view((old) => link({ ...here, revision: old }))
                 : past ? whenRead(past, 'This version could not be read', (old) => this.#version(old, html`
@@ -127,7 +128,7 @@ export class Detail {
 
     /** @param {'read' | 'write'} right */
     #may(right) {
-        return may(right, toArray(this.#key));
+        return may(right, toArray(this.#key)) && (right === 'read' || !store.isLong(this.#key));
     }
 
     /** @param {store.Entry} entry */

@@ -73,12 +73,12 @@ export class Listing {
 function list(rows, { folder, search, key: selected }, page) {
     const shared = folderOf(folder).length;
     return keyed(page, html`
-        <ul class="rows" @keydown=${moveFocus}>${repeat(rows, ({ key }) => key, ({ key, folder: isFolder, size = 0, lease }) => html`
+        <ul class="rows" @keydown=${moveFocus}>${repeat(rows, ({ key }) => key, ({ key, folder: isFolder, size, lease }) => html`
             <li><a href=${link(isFolder ? { folder: key } : { folder, search, key })} aria-current=${!isFolder && key === selected ? 'true' : nothing}>
                 ${icon(isFolder ? 'folder' : 'file')}
                 <span class="mono">${name(key.slice(shared) || key)}</span>
                 ${lease ? html`<span class="muted" title="Has a lease">${icon('clock')}<span class="visually-hidden">has a lease</span></span>` : nothing}
-                ${isFolder ? icon('chevron') : html`<span class="hint">${bytes(size)}</span>`}
+                ${isFolder ? icon('chevron') : html`<span class="hint">${size === undefined ? nothing : bytes(size)}</span>`}
             </a></li>`)}
         </ul>`);
 }

@@ -13,6 +13,7 @@ import { closeLink, Detail } from './detail.js';
 import { drafts } from './drafts.js';
 import { Editor, newDraft } from './editor.js';
 import { Listing } from './listing.js';
+import { MAX_SHORT_KEY_BYTES } from './store.js';
 import { Watch } from './watch.js';
 
 /** @typedef {import('./address.js').Address} Address */
@@ -105,7 +106,9 @@ class KeysPage {
         const { folder, search, key, view } = this.#address;
         const range = search ? { prefix: folder + fromText(search) } : { prefix: folder, separator: '/' };
         const creating = view === 'new' && !key;
-        const watched = this.#paused ? undefined : [folder, range.prefix, key].find((prefix) => prefix !== undefined && may('read', toArray(prefix)));
+        const watched = this.#paused ? undefined : [folder, range.prefix, key]
+            .map((prefix) => prefix?.slice(0, MAX_SHORT_KEY_BYTES))
+            .find((prefix) => prefix !== undefined && may('read', toArray(prefix)));
         const host = { changed: () => this.#refresh(), focus: (/** @type {string} */ selector) => this.#focus(selector) };
         this.#listing.show([range, identity.value], (scope) => new Listing(range, scope));
         this.#detail.show([key, identity.value], (scope) => key ? new Detail(key, scope, host) : undefined);

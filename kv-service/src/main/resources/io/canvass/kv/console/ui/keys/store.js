@@ -1,7 +1,10 @@
 // The requests of the page. Keys travel in base64url, because browsers rewrite paths with dots and slashes.
-import { ApiError, requestJson } from '../core/api.js';
+import { ApiError, request, requestJson } from '../core/api.js';
 import { fromJson, hex, toArray, toBase64Url } from '../core/bytes.js';
 import { read } from '../core/remote.js';
+
+/** A longer key fits into no URL, so only a transaction can name it. */
+export const MAX_SHORT_KEY_BYTES = 1024;
 
 const ROWS_PER_PAGE = 100;
 const VERSIONS_PER_PAGE = 10;
@@ -33,6 +36,9 @@ const VERSIONS_PER_PAGE = 10;
  * @returns {Promise<{rows: Row[], more: boolean}>} in byte order
  */
 export async function list({ prefix, separator, after }, signal) {
+    if (isLong(after ?? prefix)) {
+        return listLong(prefix, separator, after, signal);
+    }
     /** @type {Items} */
     const page = await read('v1/kv', {
         prefix64: prefix ? toBase64Url(prefix) : undefined,
@@ -50,6 +56,52 @@ export async function list({ prefix, separator, after }, signal) {
     return { rows: rows.sort((a, b) => a.key < b.key ? -1 : 1), more: page.more };
 }
 
+/** @param {Bytes} key */
+export function isLong(key) {
+    return key.length > MAX_SHORT_KEY_BYTES;
+}
+
+/**
+ * A transaction knows neither folders nor sizes.
+ *
+ * @param {Bytes} prefix
+ * @param {string | undefined} separator
+ * @param {Bytes | undefined} after
+ * @param {AbortSignal} signal
+ * @returns {Promise<{rows: Row[], more: boolean}>}
+ */
+async function listLong(prefix, separator, after, signal) {
+    const folderOf = (/** @type {Bytes} */ key) => separator ? key.slice(0, key.indexOf(separator, prefix.length) + 1) : '';
+    const start = after === undefined ? prefix : endOf(folderOf(after)) || `${after}\0`;
+    const range = { start64: toBase64Url(start), end64: toBase64Url(endOf(prefix)) || undefined, keysOnly: true, limit: ROWS_PER_PAGE };
+    const { items, more } = await readLong(range, signal);
+    const rows = items.map((item) => {
+        const key = fromJson(item.key, item.key64);
+        return folderOf(key) ? { key: folderOf(key), folder: true } : { ...item, key };
+    });
+    return { rows: rows.filter(({ key }, at) => key !== rows[at - 1]?.key), more };
+}
+
+/**
+ * The first key after all those with this prefix, or nothing.
+ *
+ * @param {Bytes} prefix
+ */
+function endOf(prefix) {
+    const kept = prefix.replace(/\xff+$/, '');
+    return kept && kept.slice(0, -1) + String.fromCharCode(kept.charCodeAt(kept.length - 1) + 1);
+}
+
+/**
+ * @param {object} range
+ * @param {AbortSignal} signal
+ * @returns {Promise<Items & {clusterId: string, confirmed: boolean}>}
+ */
+async function readLong(range, signal) {
+    const { headers, bytes } = await request('v1/txn', { method: 'POST', json: { then: [{ range }] }, signal });
+    return { ...JSON.parse(new TextDecoder().decode(bytes)).results[0].range, clusterId: headers.get('Kv-Cluster-Id') ?? '', confirmed: true };
+}
+
 /**
  * Reads a range of one key, because browsers log the 404 of a missing key as an error.
  *
@@ -59,9 +111,12 @@ export async function list({ prefix, separator, after }, signal) {
  * @returns {Promise<Entry>}
  */
 export async function get(key, known, signal) {
-    const range = { start64: toBase64Url(key), end64: toBase64Url(`${key}\0`), 'keys-only': known !== undefined };
+    const range = { start64: toBase64Url(key), end64: toBase64Url(`${key}\0`) };
+    const keysOnly = known !== undefined;
     /** @type {Items & {clusterId: string, confirmed: boolean}} */
-    const { items: [item], clusterId, confirmed } = await read('v1/kv', range, signal);
+    const { items: [item], clusterId, confirmed } = await (isLong(key)
+        ? readLong({ ...range, keysOnly }, signal)
+        : read('v1/kv', { ...range, 'keys-only': keysOnly }, signal));
     const entry = { ...item, revision: item?.revision ?? 0, value: fromJson(item?.value, item?.value64), clusterId, confirmed };
     if (known === undefined) {
         return entry;
