@@ -77,6 +77,13 @@ class ArchitectureTest {
             .that().resideOutsideOfPackages(SERVER, HTTP, CONSOLE)
             .should().dependOnClassesThat().resideInAnyPackage("jakarta.servlet..", HTTP);
 
+    /** See docs/design/internals.md. */
+    @ArchTest
+    static final ArchRule ONLY_ITS_ADAPTER_USES_TOMCAT = noClasses()
+            .that().resideOutsideOfPackage("io.canvass.kv.server.tomcat..")
+            .should().dependOnClassesThat().resideInAnyPackage(
+                    "org.apache.catalina..", "org.apache.coyote..", "org.apache.juli..", "org.apache.tomcat..", "org.springframework.boot.tomcat");
+
     /** The console's pages call the public API, so its Java code needs nothing that holds data or rights. */
     @ArchTest
     static final ArchRule THE_CONSOLE_ONLY_SERVES_FILES = noClasses()

@@ -27,6 +27,7 @@ import io.canvass.kv.security.Call;
 import io.canvass.kv.server.tomcat.fast.Routes;
 import io.canvass.kv.service.Admission;
 import io.canvass.kv.service.Admitted;
+import io.canvass.kv.service.Client;
 import io.canvass.kv.service.ReadBarrier;
 import io.canvass.kv.service.Refusal;
 import io.canvass.kv.tracing.Spans;
@@ -127,6 +128,7 @@ final class KvRoutes implements Routes {
         private final String template;
         private final HttpServletRequest request;
         private final HttpServletResponse response;
+        private final Optional<ClientConnection> connection;
         private PendingReply reply = PendingReply.DONE;
         private Access access = Access.OPEN;
         private @Nullable Admitted admitted;
@@ -138,6 +140,7 @@ final class KvRoutes implements Routes {
             this.template = template;
             this.request = request;
             this.response = response;
+            this.connection = ClientConnection.of(request);
         }
 
         /** Names the span as Spring would. */
@@ -176,7 +179,7 @@ final class KvRoutes implements Routes {
             }
             access = Objects.requireNonNull(endpoint.access().get(method));
             Call call = endpoint.isControl() ? gate.authorizeControl(request, access) : gate.authorize(request, access);
-            admitted = admission.admit(call, ClientConnection.of(request));
+            admitted = admission.admit(call, connection.isPresent() ? connection.get() : Client.NONE);
             if (!endpoint.isControl()) {
                 takeThread.accept(admitted);
             }
@@ -260,7 +263,7 @@ final class KvRoutes implements Routes {
         }
 
         private void end(int status) {
-            ClientConnection.end(request);
+            connection.ifPresent(ClientConnection::end);
             if (admitted != null) {
                 admitted.close();
                 gate.answered(request, access, status);

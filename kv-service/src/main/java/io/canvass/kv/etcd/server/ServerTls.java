@@ -2,15 +2,14 @@ package io.canvass.kv.etcd.server;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 
+import io.canvass.kv.server.tomcat.CipherNames;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
-import org.apache.tomcat.util.net.openssl.ciphers.OpenSSLCipherConfigurationParser;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.web.server.Ssl;
@@ -36,14 +35,7 @@ final class ServerTls {
                             : supported("protocols", Stream.of(protocols), engine.getSupportedProtocols()),
                     ciphers == null
                             ? List.of(engine.getEnabledCipherSuites())
-                            : supported("ciphers", withJavaNames(ciphers), engine.getSupportedCipherSuites()));
-        }
-
-        /** The HTTP port also accepts OpenSSL's names and expressions. */
-        private static Stream<String> withJavaNames(String[] ciphers) {
-            Stream<String> ofOpenSsl = Stream.of(ciphers).filter(name -> !name.startsWith("TLS_"));
-            return Stream.concat(
-                    Stream.of(ciphers), OpenSSLCipherConfigurationParser.parseExpression(ofOpenSsl.collect(Collectors.joining(":"))).stream());
+                            : supported("ciphers", CipherNames.withJavaNames(ciphers), engine.getSupportedCipherSuites()));
         }
 
         private static List<String> supported(String what, Stream<String> wanted, String[] known) {

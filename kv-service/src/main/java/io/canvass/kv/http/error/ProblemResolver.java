@@ -16,7 +16,6 @@ import io.canvass.kv.security.DeniedException;
 import io.canvass.kv.service.Refusal;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
-import org.apache.tomcat.util.http.InvalidParameterException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,8 +55,19 @@ public final class ProblemResolver implements HandlerExceptionResolver, Ordered 
             HttpServletRequest request, HttpServletResponse response, @Nullable Object handler, Exception exception) {
         // Returning null makes Tomcat close the connection, so the client sees that the response is incomplete.
         boolean broken = response.isCommitted() && !isCausedByClient(exception);
-        answer(request, response, exception);
+        answer(request, response, exception instanceof IllegalStateException ? explain(request, exception) : exception);
         return broken ? null : new ModelAndView();
+    }
+
+    /** The actuator's endpoints let the web server parse the query string. If that has failed, it fails again. */
+    private static Exception explain(HttpServletRequest request, Exception exception) {
+        try {
+            request.getParameterMap();
+            return exception;
+        } catch (IllegalStateException _) {
+            return Problem.of(ProblemType.INVALID_REQUEST, "The query string is not percent-encoded correctly, or is not"
+                    + " UTF-8. Nothing was done.").asException();
+        }
     }
 
     /** Whether a failure in mid-response was caused by the client, which disconnected or sent invalid data. */
@@ -106,7 +116,7 @@ public final class ProblemResolver implements HandlerExceptionResolver, Ordered 
         return Refusals.problemOf(exception).orElseGet(() -> frameworkProblem(request, exception));
     }
 
-    /** Handles the exceptions of Spring and Tomcat, and unexpected ones. */
+    /** Handles the exceptions of Spring, and unexpected ones. */
     private static Problem frameworkProblem(HttpServletRequest request, Exception exception) {
         if (exception instanceof HttpRequestMethodNotSupportedException refused) {
             String[] supported = refused.getSupportedMethods();
@@ -115,11 +125,6 @@ public final class ProblemResolver implements HandlerExceptionResolver, Ordered 
         }
         if (exception instanceof HttpMediaTypeNotAcceptableException) {
             return ContainerProblems.ofStatus(HttpServletResponse.SC_NOT_ACCEPTABLE);
-        }
-        if (exception instanceof InvalidParameterException) {
-            // The actuator's endpoints let Tomcat parse the query string.
-            return Problem.of(ProblemType.INVALID_REQUEST, "The query string is not percent-encoded correctly, or is not"
-                    + " UTF-8. Nothing was done.");
         }
         Optional<HttpStatusCode> status = statusOf(exception);
         // Tomcat resolves ".." segments before it picks a servlet, so a request for a key that contains ".." can end up here.

@@ -1,123 +1,33 @@
 package io.canvass.kv.http.request;
 
-import java.io.IOException;
-import java.nio.channels.SelectionKey;
-import java.nio.channels.SocketChannel;
-import java.time.Duration;
+import java.util.Optional;
 
 import io.canvass.kv.service.Client;
-import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
-import org.apache.catalina.connector.Request;
-import org.apache.catalina.connector.Response;
-import org.apache.catalina.valves.ValveBase;
-import org.apache.tomcat.util.net.NioEndpoint;
-import org.apache.tomcat.util.net.SocketBufferHandler;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/**
- * The HTTP/1.1 connection of one request. The servlet API neither reports that an idle client has disconnected nor ends a
- * blocked read or write, but Tomcat's socket does both. For HTTP/2, Tomcat reports a reset stream as an error. Thread-safe.
- */
-public final class ClientConnection implements Client {
-    /** The note of Tomcat's request in which the processor keeps the socket. Tomcat uses the notes below 9. */
-    public static final int SOCKET_NOTE = 16;
-
-    private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
+/** What a request needs from its connection beyond the servlet API. The web server attaches a subclass to each. Thread-safe. */
+public abstract class ClientConnection implements Client {
     private static final String ATTRIBUTE = ClientConnection.class.getName();
 
-    private final NioEndpoint.NioSocketWrapper socket;
-    /** After the request, the socket belongs to the next one. Guarded by this. */
-    private boolean ended;
     private volatile boolean cutOff;
 
-    private ClientConnection(NioEndpoint.NioSocketWrapper socket) {
-        this.socket = socket;
+    public static Optional<ClientConnection> of(HttpServletRequest request) {
+        return Optional.ofNullable((ClientConnection) request.getAttribute(ATTRIBUTE));
     }
 
-    public static void attach(HttpServletRequest request, NioEndpoint.NioSocketWrapper socket) {
-        request.setAttribute(ATTRIBUTE, new ClientConnection(socket));
-    }
-
-    public static Client of(HttpServletRequest request) {
-        return request.getAttribute(ATTRIBUTE) instanceof ClientConnection connection ? connection : Client.NONE;
+    public final void attachTo(HttpServletRequest request) {
+        request.setAttribute(ATTRIBUTE, this);
     }
 
     /** Call this when the request is over. */
-    public static void end(HttpServletRequest request) {
-        if (request.getAttribute(ATTRIBUTE) instanceof ClientConnection connection) {
-            connection.end();
-        }
+    public void end() {}
+
+    /** Records that this node stopped reading the request's body to make room for other requests. */
+    protected final void markCutOff() {
+        cutOff = true;
     }
 
-    /** Whether this node stopped reading the request's body to make room for other requests. */
-    static boolean wasCutOff(HttpServletRequest request) {
-        return request.getAttribute(ATTRIBUTE) instanceof ClientConnection connection && connection.cutOff;
-    }
-
-    private synchronized void end() {
-        ended = true;
-    }
-
-    /** A half-closed connection counts as disconnected. A pipelined request stays in the socket's buffer. */
-    @Override
-    public synchronized boolean isGone() {
-        // While Tomcat holds the lock, it is serving the request and notices a disconnect itself.
-        if (ended || !socket.getLock().tryLock()) {
-            return false;
-        }
-        try {
-            if (socket.isClosed() || socket.getError() != null) {
-                return true;
-            }
-            SocketBufferHandler buffers = socket.getSocketBufferHandler();
-            if (!buffers.isReadBufferEmpty()) {
-                return false;
-            }
-            // Tomcat's isReadyForRead does not tell the end of the input from a silent client.
-            buffers.configureReadBufferForWrite();
-            return socket.getSocket().read(buffers.getReadBuffer()) < 0;
-        } catch (IOException e) {
-            return true;
-        } finally {
-            socket.getLock().unlock();
-        }
-    }
-
-    /** During a request, the socket waits for an event only while a read or write is blocked. */
-    @Override
-    public synchronized void disconnectIfBlocked(Duration silence) {
-        SocketChannel channel = socket.getSocket().getIOChannel();
-        long silentMillis = System.currentTimeMillis() - Math.max(socket.getLastRead(), socket.getLastWrite());
-        if (ended || channel == null || silentMillis < silence.toMillis()) {
-            return;
-        }
-        try {
-            if (socket.interestOpsHas(SelectionKey.OP_WRITE)) {
-                channel.shutdownOutput();
-            } else if (socket.interestOpsHas(SelectionKey.OP_READ)) {
-                cutOff = true;
-                channel.shutdownInput();
-            }
-        } catch (IOException e) {
-            LOG.debug("The client has disconnected", e);
-        }
-    }
-
-    /** Attaches Tomcat's connection to each request. */
-    public static final class Known extends ValveBase {
-        public Known() {
-            super(true);
-        }
-
-        @Override
-        public void invoke(Request request, Response response) throws IOException, ServletException {
-            if (request.getAttribute(ATTRIBUTE) == null
-                    && request.getCoyoteRequest().getNote(SOCKET_NOTE) instanceof NioEndpoint.NioSocketWrapper socket) {
-                attach(request, socket);
-            }
-            getNext().invoke(request, response);
-        }
+    final boolean wasCutOff() {
+        return cutOff;
     }
 }

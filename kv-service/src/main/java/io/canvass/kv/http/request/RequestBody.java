@@ -14,6 +14,7 @@ import io.canvass.kv.service.Admitted;
 import io.canvass.kv.service.CommandLimits;
 import io.canvass.raft.core.Bytes;
 import jakarta.servlet.http.HttpServletRequest;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a request body within its size limit, its {@link BodyTime} and the memory budget. Reads throw an exception for 413
@@ -34,7 +35,7 @@ public final class RequestBody extends InputStream {
     private final long declaredBytes;
     private final Duration timeout;
     private final LongSupplier nanoTime;
-    private final HttpServletRequest request;
+    private final @Nullable ClientConnection connection;
     private final InputStream in;
     /** The most memory that the parsed body can need. */
     private final long keptBytes;
@@ -43,7 +44,7 @@ public final class RequestBody extends InputStream {
 
     private RequestBody(HttpServletRequest request, Kind kind, long maxBytes, long keptBytes, LongSupplier nanoTime)
             throws IOException {
-        this.request = request;
+        this.connection = ClientConnection.of(request).orElse(null);
         this.kind = kind;
         this.maxBytes = maxBytes;
         this.declaredBytes = request.getContentLengthLong();
@@ -135,7 +136,7 @@ public final class RequestBody extends InputStream {
         try {
             n = in.read(target, offset, length);
         } catch (IOException e) {
-            if (ClientConnection.wasCutOff(request)) {
+            if (connection != null && connection.wasCutOff()) {
                 throw Admitted.current().orElseThrow().bodyTooSlow(consequence());
             }
             boolean stalled = e instanceof SocketTimeoutException || e.getCause() instanceof SocketTimeoutException;

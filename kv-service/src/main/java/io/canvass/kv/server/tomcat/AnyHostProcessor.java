@@ -3,8 +3,8 @@ package io.canvass.kv.server.tomcat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
-import io.canvass.kv.http.request.ClientConnection;
 import io.canvass.kv.server.tomcat.connection.LeanProcessor;
+import io.canvass.kv.server.tomcat.connection.SocketClient;
 import org.apache.catalina.connector.Connector;
 import org.apache.coyote.http11.AbstractHttp11Protocol;
 import org.apache.tomcat.util.buf.MessageBytes;
@@ -22,7 +22,7 @@ final class AnyHostProcessor extends LeanProcessor {
 
     @Override
     public SocketState service(SocketWrapperBase<?> socket) throws IOException {
-        getRequest().setNote(ClientConnection.SOCKET_NOTE, socket);
+        getRequest().setNote(SocketClient.SOCKET_NOTE, socket);
         return super.service(socket);
     }
 

@@ -7,9 +7,9 @@ import java.nio.channels.SocketChannel;
 import java.security.cert.X509Certificate;
 import java.util.Objects;
 
-import io.canvass.kv.http.request.ClientConnection;
 import io.canvass.kv.http.request.RequestIds;
 import io.canvass.kv.server.tomcat.connection.Connection;
+import io.canvass.kv.server.tomcat.connection.SocketClient;
 import jakarta.servlet.ServletContext;
 import org.apache.tomcat.util.net.NioChannel;
 import org.apache.tomcat.util.net.NioEndpoint.NioSocketWrapper;
@@ -93,7 +93,7 @@ final class LentSocket {
         in.position(in.position() + taken.headBytes()).get(body);
         dropBuffersIfCrowded();
         LoopRequest request = new LoopRequest(taken, body, wrapper, context);
-        ClientConnection.attach(request, (NioSocketWrapper) wrapper);
+        new SocketClient((NioSocketWrapper) wrapper).attachTo(request);
         X509Certificate[] chain = endpoint.asksForCertificates() ? wrapper.getSslSupport().getPeerCertificateChain() : null;
         if (chain != null) {
             request.setAttribute(SSLSupport.CERTIFICATE_KEY, chain);

@@ -1,0 +1,102 @@
+package io.canvass.kv.server.tomcat.connection;
+
+import java.io.IOException;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+
+import io.canvass.kv.http.request.ClientConnection;
+import jakarta.servlet.DispatcherType;
+import jakarta.servlet.ServletException;
+import org.apache.catalina.connector.Request;
+import org.apache.catalina.connector.Response;
+import org.apache.catalina.valves.ValveBase;
+import org.apache.tomcat.util.net.NioEndpoint;
+import org.apache.tomcat.util.net.SocketBufferHandler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The HTTP/1.1 connection of one request. The servlet API neither reports that an idle client has disconnected nor ends a
+ * blocked read or write, but Tomcat's socket does both. Thread-safe.
+ */
+public final class SocketClient extends ClientConnection {
+    /** The note of Tomcat's request in which the processor keeps the socket. Tomcat uses the notes below 9. */
+    public static final int SOCKET_NOTE = 16;
+
+    private static final Logger LOG = LoggerFactory.getLogger("io.canvass.kv.http.request.ClientConnection");
+
+    private final NioEndpoint.NioSocketWrapper socket;
+    /** After the request, the socket belongs to the next one. Guarded by this. */
+    private boolean ended;
+
+    public SocketClient(NioEndpoint.NioSocketWrapper socket) {
+        this.socket = socket;
+    }
+
+    @Override
+    public synchronized void end() {
+        ended = true;
+    }
+
+    /** A half-closed connection counts as disconnected. A pipelined request stays in the socket's buffer. */
+    @Override
+    public synchronized boolean isGone() {
+        // While Tomcat holds the lock, it is serving the request and notices a disconnect itself.
+        if (ended || !socket.getLock().tryLock()) {
+            return false;
+        }
+        try {
+            if (socket.isClosed() || socket.getError() != null) {
+                return true;
+            }
+            SocketBufferHandler buffers = socket.getSocketBufferHandler();
+            if (!buffers.isReadBufferEmpty()) {
+                return false;
+            }
+            // Tomcat's isReadyForRead does not tell the end of the input from a silent client.
+            buffers.configureReadBufferForWrite();
+            return socket.getSocket().read(buffers.getReadBuffer()) < 0;
+        } catch (IOException e) {
+            return true;
+        } finally {
+            socket.getLock().unlock();
+        }
+    }
+
+    /** During a request, the socket waits for an event only while a read or write is blocked. */
+    @Override
+    public synchronized void disconnectIfBlocked(Duration silence) {
+        SocketChannel channel = socket.getSocket().getIOChannel();
+        long silentMillis = System.currentTimeMillis() - Math.max(socket.getLastRead(), socket.getLastWrite());
+        if (ended || channel == null || silentMillis < silence.toMillis()) {
+            return;
+        }
+        try {
+            if (socket.interestOpsHas(SelectionKey.OP_WRITE)) {
+                channel.shutdownOutput();
+            } else if (socket.interestOpsHas(SelectionKey.OP_READ)) {
+                markCutOff();
+                channel.shutdownInput();
+            }
+        } catch (IOException e) {
+            LOG.debug("The client has disconnected", e);
+        }
+    }
+
+    /** Attaches Tomcat's connection to each request. */
+    public static final class Known extends ValveBase {
+        public Known() {
+            super(true);
+        }
+
+        @Override
+        public void invoke(Request request, Response response) throws IOException, ServletException {
+            if (request.getDispatcherType() == DispatcherType.REQUEST
+                    && request.getCoyoteRequest().getNote(SOCKET_NOTE) instanceof NioEndpoint.NioSocketWrapper socket) {
+                new SocketClient(socket).attachTo(request);
+            }
+            getNext().invoke(request, response);
+        }
+    }
+}
