@@ -90,7 +90,7 @@ final class KvRoutes implements Routes {
         }
         String path = RawPath.of(request);
         Optional<Endpoint> endpoint = find(path, request);
-        Exchange exchange = new Exchange(uriTag(endpoint, request), request, response);
+        Exchange exchange = new Exchange(uriTag(endpoint, request), ParkedRequest.withFixedPath(request), response);
         Runnable serve = () -> {
             exchange.start(path, endpoint, Admitted::holdThread);
             exchange.finish();
@@ -243,7 +243,7 @@ final class KvRoutes implements Routes {
                 return;
             }
             int lostStatus = response.isCommitted() ? response.getStatus() : CLIENT_LEFT;
-            ParkedRequest parked = ParkedRequest.park(request, this::finish, () -> end(lostStatus));
+            ParkedRequest parked = ParkedRequest.park(request, response, this::finish, () -> end(lostStatus));
             waiting.park(reply.ready(), () -> {
                 if (!parked.dispatch()) {
                     waiting.close();

@@ -6,6 +6,8 @@ import jakarta.servlet.AsyncContext;
 import jakarta.servlet.AsyncEvent;
 import jakarta.servlet.AsyncListener;
 import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletRequestWrapper;
+import jakarta.servlet.http.HttpServletResponse;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,11 +33,31 @@ final class ParkedRequest implements AsyncListener {
     }
 
     /**
+     * Returns a request that keeps its path when it is dispatched again. Filters such as Spring Security's judge each dispatch
+     * by its path.
+     */
+    static HttpServletRequest withFixedPath(HttpServletRequest request) {
+        String uri = request.getRequestURI();
+        String pathInfo = request.getPathInfo();
+        return new HttpServletRequestWrapper(request) {
+            @Override
+            public String getRequestURI() {
+                return uri;
+            }
+
+            @Override
+            public String getPathInfo() {
+                return pathInfo;
+            }
+        };
+    }
+
+    /**
      * @param resumed continues the request after {@link #dispatch}
      * @param lost ends a request whose connection failed while it was parked
      */
-    static ParkedRequest park(HttpServletRequest request, Runnable resumed, Runnable lost) {
-        AsyncContext context = request.startAsync();
+    static ParkedRequest park(HttpServletRequest request, HttpServletResponse response, Runnable resumed, Runnable lost) {
+        AsyncContext context = request.startAsync(request, response);
         // Every wait has a deadline of its own.
         context.setTimeout(0);
         ParkedRequest parked = new ParkedRequest(context, resumed, lost);

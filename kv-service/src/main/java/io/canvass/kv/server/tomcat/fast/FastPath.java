@@ -86,8 +86,6 @@ public final class FastPath implements SmartLifecycle {
         record Feature(String name, boolean used) {}
         return Stream.of(
                         new Feature("tracing", tracing),
-                        new Feature("an access log or forwarded headers", tomcat.getEngine().getPipeline().getValves().length > 1),
-                        new Feature("forwarded headers", application.containsBean("forwardedHeaderFilter")),
                         new Feature("compression", !http.getCompression().equals("off")),
                         new Feature("a context path", !context.getPath().isEmpty()),
                         new Feature("a Server header", http.getServer() != null),
@@ -96,7 +94,8 @@ public final class FastPath implements SmartLifecycle {
                         new Feature("a limit on requests per connection", http.getMaxKeepAliveRequests() >= 0))
                 .filter(Feature::used)
                 .map(Feature::name)
-                .findFirst();
+                .findFirst()
+                .or(() -> Additions.of(context).findFirst());
     }
 
     @Override
