@@ -183,6 +183,9 @@ final class KvRoutes implements Routes {
             if (!endpoint.isControl()) {
                 takeThread.accept(admitted);
             }
+            if (connection.isPresent()) {
+                connection.get().begin(request, admitted);
+            }
             ExpectedCluster.require(request, reads);
             if (endpoint.isControl() || Routing.takes(request, response, reads)) {
                 reply = handler instanceof PendingReply.Handler staged

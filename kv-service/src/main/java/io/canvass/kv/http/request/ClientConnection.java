@@ -2,6 +2,7 @@ package io.canvass.kv.http.request;
 
 import java.util.Optional;
 
+import io.canvass.kv.service.Admitted;
 import io.canvass.kv.service.Client;
 import jakarta.servlet.http.HttpServletRequest;
 
@@ -18,6 +19,13 @@ public abstract class ClientConnection implements Client {
     public final void attachTo(HttpServletRequest request) {
         request.setAttribute(ATTRIBUTE, this);
     }
+
+    /**
+     * Call this before the request's handler.
+     *
+     * @throws io.canvass.kv.service.Refusal if the request may wait, and there is no memory for that
+     */
+    public abstract void begin(HttpServletRequest request, Admitted admitted);
 
     /** Call this when the request is over. */
     public void end() {}

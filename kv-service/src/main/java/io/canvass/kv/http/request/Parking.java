@@ -1,6 +1,7 @@
 package io.canvass.kv.http.request;
 
 import java.io.IOException;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -21,6 +22,15 @@ public final class Parking {
     @FunctionalInterface
     public interface Then<T> {
         void accept(T result) throws IOException;
+    }
+
+    /** Whether the request asks for a stream or a wait. */
+    public static boolean isAskedFor(HttpServletRequest request) {
+        String query = Objects.requireNonNullElse(request.getQueryString(), "");
+        return request.getRequestURI().endsWith("/watch")
+                || query.contains("wait=")
+                || query.contains("min-revision=")
+                || RequestHeaders.preferences(request, "wait").findAny().isPresent();
     }
 
     /** Continues with the result, at once if it is ready. This must be the handler's last statement. */

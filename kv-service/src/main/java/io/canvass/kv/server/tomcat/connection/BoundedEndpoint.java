@@ -287,7 +287,9 @@ public class BoundedEndpoint extends NioEndpoint {
     protected final void rest(Connection connection) {
         if (connection.wrapper().getCurrentProcessor() instanceof LeanProcessor incomplete) {
             connection.holdsRequest(incomplete.shrinkIncomplete() + connection.dropBuffers());
-        } else if (!connection.isUpgraded()) {
+        } else if (connection.isUpgraded()) {
+            connection.holdsRequest(0);
+        } else {
             connection.forgetProcessor();
             connection.holdsRequest(getConnectionCount() > limits.activeRequests() / WARM_SHARE ? connection.dropBuffers() : 0);
         }
@@ -335,8 +337,11 @@ public class BoundedEndpoint extends NioEndpoint {
         /** Returns true if the connection was lent. */
         private boolean read(Connection connection, SocketWrapperBase<NioChannel> wrapper) {
             boolean cutShort = connection.buffers().widen();
-            if (!discardUnread(connection, wrapper)) {
+            if (!connection.shakeHands() || !discardUnread(connection, wrapper)) {
                 return false;
+            }
+            if (wrapper.getCurrentProcessor() == null) {
+                connection.holdsRequest(0);
             }
             // Other bytes in the buffer are a request that the event loops have declined.
             if ((cutShort || connection.buffers().isReadBufferEmpty()) && lend(wrapper)) {

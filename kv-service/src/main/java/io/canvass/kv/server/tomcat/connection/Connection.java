@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 import org.apache.coyote.Processor;
 import org.apache.tomcat.util.net.ApplicationBufferHandler;
+import org.apache.tomcat.util.net.NioChannel;
 import org.apache.tomcat.util.net.NioEndpoint.NioSocketWrapper;
 import org.apache.tomcat.util.net.SocketEvent;
 import org.apache.tomcat.util.net.SocketWrapperBase;
@@ -20,6 +21,7 @@ import org.slf4j.LoggerFactory;
 /** What the node knows about one client connection, beyond Tomcat's own state. */
 public final class Connection {
     private static final Logger LOG = LoggerFactory.getLogger("io.canvass.kv.server.connection.Connection");
+    private static final Logger HANDSHAKES = LoggerFactory.getLogger("org.apache.tomcat.util.net.NioEndpoint.handshake");
     /** Tomcat would keep at least 64 KiB for a client that has not taken the last byte. */
     private static final int UNSENT_BLOCK_BYTES = 1024;
     /** The buffers of the socket and the response. With TLS, they take three times as much. */
@@ -59,6 +61,10 @@ public final class Connection {
             TomcatFields.UNSENT_BLOCK_SIZE.set(TomcatFields.UNSENT.get(owner), UNSENT_BLOCK_BYTES);
         }
         endpoint.opened(this);
+    }
+
+    BoundedEndpoint endpoint() {
+        return endpoint;
     }
 
     LazyBuffers buffers() {
@@ -120,6 +126,24 @@ public final class Connection {
     /** Restores the size of a read buffer that was small while the request waited. No other thread may be reading. */
     public void widenInput() {
         boolean _ = buffers.widen();
+    }
+
+    /**
+     * Continues the TLS handshake, so that the fast path also sees a request that arrives with its end.
+     *
+     * @return false if the handshake has failed, and the connection is closed
+     */
+    boolean shakeHands() {
+        NioChannel socket = wrapper().getSocket();
+        try {
+            if (socket.isHandshakeComplete() || socket.handshake(true, true) >= 0) {
+                return true;
+            }
+        } catch (IOException | RuntimeException e) {
+            HANDSHAKES.debug("The TLS handshake with {} failed", wrapper().getRemoteAddr(), e);
+        }
+        wrapper().close();
+        return false;
     }
 
     /** Whether the last request is over, and the next input begins a new one. */

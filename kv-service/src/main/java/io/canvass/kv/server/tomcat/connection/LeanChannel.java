@@ -2,6 +2,7 @@ package io.canvass.kv.server.tomcat.connection;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 
 import org.apache.tomcat.util.net.NioChannel;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 sealed interface LeanChannel {
     Connection connection();
 
-    /** Drops the empty buffers for encrypted bytes, and returns the size of the others. Any thread may call it. */
+    /** Drops the unused room for encrypted bytes, and returns the size of the rest. Any thread may call it. */
     int dropEncrypted();
 
     final class Plain extends NioChannel implements LeanChannel {
@@ -68,8 +69,8 @@ sealed interface LeanChannel {
         @Override
         public synchronized int dropEncrypted() {
             packetBytes = Math.max(packetBytes, netOutBuffer.capacity());
-            if (netInBuffer.capacity() > 0 && netInBuffer.position() == 0) {
-                netInBuffer = ByteBuffer.allocate(0);
+            if (netInBuffer.hasRemaining() && netInBuffer.position() < packetBytes) {
+                netInBuffer = ByteBuffer.allocate(netInBuffer.position()).put(netInBuffer.flip());
             }
             if (netOutBuffer.capacity() > 0 && !netOutBuffer.hasRemaining()) {
                 netOutBuffer = ByteBuffer.allocate(0);
@@ -85,8 +86,8 @@ sealed interface LeanChannel {
 
         /** Reading also needs the output buffer, because TLS answers some records itself. */
         private void allocateBoth() {
-            if (netInBuffer.capacity() == 0) {
-                netInBuffer = ByteBuffer.allocate(packetBytes);
+            if (netInBuffer.capacity() < packetBytes) {
+                netInBuffer = ByteBuffer.allocate(packetBytes).put(netInBuffer.flip());
             }
             allocateOutput();
         }
@@ -100,7 +101,12 @@ sealed interface LeanChannel {
         @Override
         public synchronized int handshake(boolean read, boolean write) throws IOException {
             allocateBoth();
-            return super.handshake(read, write);
+            int awaited = super.handshake(read, write);
+            // Tomcat would return to the poller after each record, and in a burst, every connection would wait with its buffer.
+            while (awaited == SelectionKey.OP_WRITE && flush(netOutBuffer)) {
+                awaited = super.handshake(true, true);
+            }
+            return awaited;
         }
 
         /** Reads one byte first, so that checking a silent connection allocates no buffers. */
@@ -115,7 +121,7 @@ sealed interface LeanChannel {
                 allocateBoth();
                 netInBuffer.put(first.flip());
             }
-            allocateOutput();
+            allocateBoth();
             return super.read(target);
         }
 

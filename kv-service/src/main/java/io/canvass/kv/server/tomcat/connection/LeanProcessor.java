@@ -6,6 +6,7 @@ import java.nio.CharBuffer;
 import java.time.Duration;
 import java.util.Optional;
 
+import io.canvass.kv.service.Admitted;
 import jakarta.servlet.AsyncContext;
 import jakarta.servlet.ServletRequest;
 import jakarta.servlet.ServletResponse;
@@ -47,6 +48,7 @@ public class LeanProcessor extends Http11Processor {
     private final Http11InputBuffer input;
     private volatile boolean parked;
     private boolean shrunk;
+    private long reservedBytes;
 
     protected LeanProcessor(AbstractHttp11Protocol<?> protocol, Connector connector) {
         super(protocol, protocol.getAdapter());
@@ -90,7 +92,8 @@ public class LeanProcessor extends Http11Processor {
             if (bodyRead) {
                 inputBuffer.setByteBuffer(NO_BYTES);
             }
-            park(bodyRead ? Math.max(0, shrinkInput() - USUAL_HEADER_BYTES) : FULL_BYTES);
+            long unusualBytes = bodyRead ? shrinkInput() - USUAL_HEADER_BYTES : FULL_BYTES;
+            park(Math.max(0, unusualBytes - reservedBytes));
             return context;
         }
 
@@ -107,6 +110,17 @@ public class LeanProcessor extends Http11Processor {
 
     private Optional<Connection> connection() {
         return Connection.of(socketWrapper);
+    }
+
+    /** Reserves what the request would hold while it waits, beyond the usual cost. Its body may arrive in the same buffer. */
+    void reserveWait(Admitted admitted) {
+        long bodyBytes = Math.clamp(request.getContentLengthLong(), 0, input.getByteBuffer().capacity());
+        reservedBytes = request.getHeader(Constants.TRANSFERENCODING) == null
+                ? Math.max(0, headerBytes() + TEXT_COPIES * bodyBytes - USUAL_HEADER_BYTES)
+                : FULL_BYTES;
+        if (reservedBytes > 0) {
+            connection().ifPresent(connection -> connection.endpoint().stalls().reserve(reservedBytes, admitted));
+        }
     }
 
     private void park(long unusualBytes) {
@@ -140,13 +154,16 @@ public class LeanProcessor extends Http11Processor {
     /** Keeps the bytes at their positions, because Tomcat remembers offsets. Returns the heap that the headers hold. */
     private long shrinkInput() {
         shrunk = true;
-        ByteBuffer bytes = input.getByteBuffer();
-        resizeInput(bytes.limit() + SPARE_INPUT_BYTES);
+        resizeInput(input.getByteBuffer().limit() + SPARE_INPUT_BYTES);
         ParsedHeaders.detach(request);
         chunks().setByteBuffer(NO_BYTES);
         TomcatFields.TRAILER_BYTES.set(chunks(), NO_BYTES);
+        return headerBytes();
+    }
+
+    private long headerBytes() {
         int fields = request.getMimeHeaders().size() + request.getCookies().getCookieCount();
-        return (long) TEXT_COPIES * bytes.limit() + (long) FIELD_BYTES * fields;
+        return (long) TEXT_COPIES * input.getByteBuffer().limit() + (long) FIELD_BYTES * fields;
     }
 
     private void resizeInput(int capacity) {
@@ -215,6 +232,7 @@ public class LeanProcessor extends Http11Processor {
     public SocketState service(SocketWrapperBase<?> wrapper) throws IOException {
         Optional<Connection> connection = Connection.of(wrapper);
         connection.ifPresent(Connection::unpark);
+        reservedBytes = 0;
         if (shrunk) {
             restore(wrapper);
         }

@@ -6,13 +6,17 @@ import java.nio.channels.SocketChannel;
 import java.time.Duration;
 
 import io.canvass.kv.http.request.ClientConnection;
+import io.canvass.kv.http.request.Parking;
+import io.canvass.kv.service.Admitted;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.ServletException;
+import jakarta.servlet.http.HttpServletRequest;
 import org.apache.catalina.connector.Request;
 import org.apache.catalina.connector.Response;
 import org.apache.catalina.valves.ValveBase;
 import org.apache.tomcat.util.net.NioEndpoint;
 import org.apache.tomcat.util.net.SocketBufferHandler;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,11 +31,25 @@ public final class SocketClient extends ClientConnection {
     private static final Logger LOG = LoggerFactory.getLogger("io.canvass.kv.http.request.ClientConnection");
 
     private final NioEndpoint.NioSocketWrapper socket;
+    private final @Nullable LeanProcessor processor;
     /** After the request, the socket belongs to the next one. Guarded by this. */
     private boolean ended;
 
+    /** For a request on the fast path. */
     public SocketClient(NioEndpoint.NioSocketWrapper socket) {
+        this(socket, null);
+    }
+
+    private SocketClient(NioEndpoint.NioSocketWrapper socket, @Nullable LeanProcessor processor) {
         this.socket = socket;
+        this.processor = processor;
+    }
+
+    @Override
+    public void begin(HttpServletRequest request, Admitted admitted) {
+        if (processor != null && Parking.isAskedFor(request)) {
+            processor.reserveWait(admitted);
+        }
     }
 
     @Override
@@ -94,7 +112,7 @@ public final class SocketClient extends ClientConnection {
         public void invoke(Request request, Response response) throws IOException, ServletException {
             if (request.getDispatcherType() == DispatcherType.REQUEST
                     && request.getCoyoteRequest().getNote(SOCKET_NOTE) instanceof NioEndpoint.NioSocketWrapper socket) {
-                new SocketClient(socket).attachTo(request);
+                new SocketClient(socket, LeanProcessor.of(request).orElse(null)).attachTo(request);
             }
             getNext().invoke(request, response);
         }

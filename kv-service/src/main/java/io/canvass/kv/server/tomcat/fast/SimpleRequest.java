@@ -29,12 +29,8 @@ record SimpleRequest(String method, String target, List<String> headers, int hea
 
     private static final int MAX_HEADERS = 32;
     private static final List<String> METHODS = List.of("GET", "PUT", "DELETE");
-    /**
-     * A request with any of these headers is left to Tomcat. {@code Prefer} can ask for a long poll, a valve checks the origin
-     * of a browser's request, and Tomcat itself acts on the other headers.
-     */
-    private static final List<String> TOMCAT_HEADERS =
-            List.of("Transfer-Encoding", "TE", "Expect", "Upgrade", "Cookie", "Prefer", "Origin", "Sec-Fetch-Site");
+    /** A request with any of these headers is left to Tomcat. {@code Prefer} can ask for a long poll, and Tomcat acts on the others. */
+    private static final List<String> TOMCAT_HEADERS = List.of("Transfer-Encoding", "TE", "Expect", "Upgrade", "Cookie", "Prefer");
     private static final String VERSION = " HTTP/1.1\r\n";
     private static final boolean[] PATH = alphanumericOr("/-_.~:@,=+");
     private static final boolean[] QUERY = alphanumericOr("/-_.~:@,=+&%*");
@@ -113,6 +109,9 @@ record SimpleRequest(String method, String target, List<String> headers, int hea
             } else if (name.equalsIgnoreCase("Connection")) {
                 accepted = !hasConnection && (value.equalsIgnoreCase("keep-alive") || value.equalsIgnoreCase("close"));
                 hasConnection = true;
+            } else if (name.equalsIgnoreCase("Origin") || name.equalsIgnoreCase("Sec-Fetch-Site")) {
+                // A valve checks the origin of a browser's writes.
+                accepted = method.equals("GET");
             } else {
                 accepted = !isForTomcat(name);
             }
