@@ -24,7 +24,7 @@ unpack() {
     folder=$(mktemp -d)
     (cd "$folder" && apt-get download -qq "$package" && dpkg-deb -x ./*.deb .)
     mkdir -p "$TOOLS"
-    mv "$folder/usr/bin/$program" "$TOOLS/"
+    mv "$folder"/usr/*bin/"$program" "$TOOLS/"
     rm -rf "$folder"
 }
 
@@ -36,6 +36,13 @@ unpack_promtool() {
     else
         unpack promtool prometheus
     fi
+}
+
+# Debian has no package.
+install_traefik() {
+    has micromamba || fail "missing: traefik. Install it, or micromamba."
+    micromamba create -q -y -p "$TOOLS/traefik-package" -c conda-forge traefik=3.7.1
+    ln -sf traefik-package/bin/traefik "$TOOLS/traefik"
 }
 
 # Adds a browser to `missing`. The headless shell is quicker, but not every distribution has it.
@@ -73,6 +80,8 @@ install_tools() {
     has promtool || unpack_promtool
     has etcd || unpack etcd etcd-server
     has etcdctl || unpack etcdctl etcd-client
+    has nginx || unpack nginx nginx
+    has traefik || install_traefik
     # Maven then compiles in its own JVM. On an older JDK, it starts a compiler for each source folder.
     JAVA_HOME=$(require_java_home)
     export JAVA_HOME

@@ -277,6 +277,8 @@
             <manifestEntries>
               <!-- Prevents a JVM warning about the native code of RocksDB and Netty. -->
               <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
+              <!-- For TomcatFields, on Java 26 and later (JEP 500). -->
+              <Enable-Final-Field-Mutation>ALL-UNNAMED</Enable-Final-Field-Mutation>
             </manifestEntries>
           </archive>
         </configuration>

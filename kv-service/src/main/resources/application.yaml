@@ -116,5 +116,7 @@ logging:
     org.springframework.web.servlet.PageNotFound: error
     # Any client could flood the log with malformed Accept headers.
     org.springframework.boot.webmvc.autoconfigure.WelcomePageHandlerMapping: error
+    # Any client could flood the log with unknown HTTP/2 settings.
+    org.apache.coyote.http2: error
     # Invalid frames on the peer port are rejected and counted, and need no stack trace.
     io.grpc.netty.shaded: error

@@ -14,6 +14,7 @@ package io.canvass.kv.config;
  * @param slowClientBytes incomplete headers, and output that clients have not taken
  * @param logBytes uncommitted log entries on a leader, and forwarded writes in flight on a follower
  * @param responseBytes responses that are too large for the heap, and wait in direct buffers until they are sent
+ * @param http2Streams the streams that HTTP/2 connections may reserve; 0 if HTTP/2 is off
  * @param files how the file descriptors are divided
  */
 public record Capacity(
@@ -27,6 +28,7 @@ public record Capacity(
         long slowClientBytes,
         long logBytes,
         long responseBytes,
+        int http2Streams,
         FileShares files) {
     private static final long KIB = 1 << 10;
     private static final long MIB = 1 << 20;
@@ -34,6 +36,8 @@ public record Capacity(
     /** The heap of an idle node, including the store's cache of recent keys. */
     static final long BASE_BYTES = 36 * MIB;
 
+    /** A stream of HTTP/2 with a body: twice its window of 64 KiB, and the buffers of its request and its response. */
+    public static final long STREAM_BYTES = 208 * KIB;
     /** A body is copied into the command and into the log entry. */
     static final int BODY_COPIES = 3;
     /** A result is read from the store and then encoded. */
@@ -62,6 +66,8 @@ public record Capacity(
     private static final int WATCH_BUFFER_PERCENT = 8;
     private static final int SLOW_CLIENT_PERCENT = 6;
 
+    /** The share of the remaining heap for HTTP/2. It comes from the budgets for data, so no limit on clients falls. */
+    private static final int HTTP2_PERCENT = 25;
     /** One connection in this many is kept from waiting requests. */
     private static final int FREE_CONNECTION_SHARE = 5;
     /** If not all waiting requests fit, watches come first, but waiters keep one place in this many. */
@@ -70,16 +76,26 @@ public record Capacity(
     private static final long LEAST_SHARED_BYTES = 16 * MIB;
     private static final int LEAST_ACTIVE_REQUESTS = 32;
 
+    /** What becomes of Tomcat's buffers while a request waits. */
+    public enum Buffers {
+        DROPPED,
+        KEPT
+    }
+
     /**
      * The settings of the HTTP port, and the heap that they cost.
      *
      * @param maxConnections {@code server.tomcat.max-connections}; negative for no limit
      */
-    public record Port(int maxConnections, boolean tls, boolean http2) {
+    public record Port(int maxConnections, boolean tls, boolean http2, Buffers buffers) {
         public static final Port DEFAULT = new Port(10_000, false, false);
 
-        /** Tomcat's buffers for TLS, and those for one connection or request over HTTP/2, which it never drops. */
+        /** Tomcat's buffers for TLS. */
         private static final long BUFFER_BYTES = 64 * KIB;
+
+        public Port(int maxConnections, boolean tls, boolean http2) {
+            this(maxConnections, tls, http2, Buffers.DROPPED);
+        }
 
         int wantedConnections() {
             return maxConnections < 0 ? Integer.MAX_VALUE : maxConnections;
@@ -87,12 +103,12 @@ public record Capacity(
 
         /** An idle connection. */
         long connectionBytes() {
-            return 2 * KIB + (tls ? 10 * KIB : 0) + (http2 ? BUFFER_BYTES * (tls ? 2 : 1) : 0);
+            return 2 * KIB + (tls ? 10 * KIB : 0);
         }
 
         /** A waiting request, without its connection. */
         long waitingBytes() {
-            return 25 * KIB / 2 + (http2 ? BUFFER_BYTES : 0);
+            return buffers == Buffers.DROPPED ? 25 * KIB / 2 : 114 * KIB + (tls ? BUFFER_BYTES : 0);
         }
 
         /** A request on a thread, without its body and result, and its part of Tomcat's caches and of the fast path. */
@@ -122,10 +138,13 @@ public record Capacity(
         long waitingBytes = (watches + waiters) * port.waitingBytes();
         int connections = (int) Math.min(open, (room - waitingBytes) / port.connectionBytes());
 
-        long rest = percent(shared - spare - etcd.heapBytes() - waitingBytes - connections * port.connectionBytes(), USABLE_PERCENT);
+        long remaining = shared - spare - etcd.heapBytes() - waitingBytes - connections * port.connectionBytes();
+        long http2Bytes = port.http2() ? percent(remaining, HTTP2_PERCENT) : 0;
+        long usable = percent(remaining, USABLE_PERCENT);
+        long rest = percent(remaining - http2Bytes, USABLE_PERCENT);
         long largest = Math.max(settings.value().maxSize().toBytes(), settings.request().maxSize().toBytes());
         long bodyBytes = Math.max(percent(rest, BODY_PERCENT) / BODY_COPIES, 2 * largest);
-        long active = Math.max(percent(rest, ACTIVE_PERCENT) / port.activeBytes(), LEAST_ACTIVE_REQUESTS);
+        long active = Math.max(percent(usable, ACTIVE_PERCENT) / port.activeBytes(), LEAST_ACTIVE_REQUESTS);
         KvProperties.Watch watch = settings.watch();
         return new Capacity(
                 watches,
@@ -135,9 +154,10 @@ public record Capacity(
                 Math.clamp(percent(rest, WATCH_BUFFER_PERCENT), watch.bufferSize().toBytes(), watch.maxBufferedSize().toBytes()),
                 (int) Math.min(active, open),
                 connections,
-                percent(rest, SLOW_CLIENT_PERCENT),
+                percent(usable, SLOW_CLIENT_PERCENT),
                 LOG_PER_BODY * bodyBytes,
                 responseBytes(resources.heapBytes()),
+                (int) (http2Bytes / STREAM_BYTES),
                 files);
     }
 

@@ -104,7 +104,7 @@ public final class CapacityReport {
         if (helps.test(limitsWith(port, new Resources(resources.heapBytes(), Integer.MAX_VALUE)))) {
             return FILES;
         }
-        return helps.test(limitsWith(new Capacity.Port(-1, port.tls(), port.http2()), resources)) ? "raise " + CONNECTIONS : HEAP;
+        return helps.test(limitsWith(new Capacity.Port(-1, port.tls(), port.http2(), port.buffers()), resources)) ? "raise " + CONNECTIONS : HEAP;
     }
 
     private Resources moreHeap() {

@@ -6,6 +6,7 @@ import java.util.stream.Stream;
 import io.canvass.kv.config.HttpAddress.Listener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
@@ -58,11 +59,12 @@ public class ConfigConfiguration {
     }
 
     @Bean
-    CapacityReport capacityReport(KvProperties properties, Environment environment) {
+    CapacityReport capacityReport(KvProperties properties, Environment environment, ObjectProvider<Capacity.Buffers> buffers) {
         int connections = environment.getProperty(
                 "server.tomcat.max-connections", Integer.class, Capacity.Port.DEFAULT.maxConnections());
         boolean http2 = environment.getProperty("server.http2.enabled", Boolean.class, false);
-        return new CapacityReport(properties, new Capacity.Port(connections, usesTls(environment), http2), Resources.ofThisProcess());
+        Capacity.Port port = new Capacity.Port(connections, usesTls(environment), http2, buffers.getIfAvailable(() -> Capacity.Buffers.DROPPED));
+        return new CapacityReport(properties, port, Resources.ofThisProcess());
     }
 
     @Bean

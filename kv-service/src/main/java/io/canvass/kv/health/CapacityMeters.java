@@ -1,5 +1,6 @@
 package io.canvass.kv.health;
 
+import java.util.HashMap;
 import java.util.Map;
 
 import io.canvass.kv.config.Capacity;
@@ -17,7 +18,7 @@ final class CapacityMeters implements MeterBinder {
 
     @Override
     public void bindTo(MeterRegistry registry) {
-        Map<String, Number> limits = Map.of(
+        Map<String, Number> limits = new HashMap<>(Map.of(
                 "connections", capacity.connections(),
                 "watches", capacity.watches(),
                 "waiters", capacity.waiters(),
@@ -27,7 +28,8 @@ final class CapacityMeters implements MeterBinder {
                 "response_bytes", capacity.responseBytes(),
                 "watch_buffer_bytes", capacity.watchBufferBytes(),
                 "slow_client_bytes", capacity.slowClientBytes(),
-                "log_bytes", capacity.logBytes());
+                "log_bytes", capacity.logBytes()));
+        limits.put("http2_streams", capacity.http2Streams());
         limits.forEach((name, limit) -> Gauge.builder("kv.capacity", () -> limit)
                 .tag("budget", name)
                 .description("Size of the budget that the label names, computed from the heap and the limit on open files")

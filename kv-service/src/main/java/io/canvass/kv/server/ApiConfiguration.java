@@ -1,9 +1,11 @@
 package io.canvass.kv.server;
 
+import io.canvass.kv.config.Capacity;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.request.BodyTime;
 import io.canvass.kv.server.tomcat.HeaderTimeouts;
 import io.canvass.kv.server.tomcat.LameDuck;
+import io.canvass.kv.server.tomcat.connection.LeanProcessor;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.springframework.boot.web.servlet.ServletContextInitializer;
 import org.springframework.context.annotation.Bean;
@@ -12,6 +14,11 @@ import org.springframework.context.annotation.Configuration;
 /** Creates the web server's shutdown and timeout helpers. */
 @Configuration(proxyBeanMethods = false)
 class ApiConfiguration {
+    @Bean
+    Capacity.Buffers waitingBuffers() {
+        return LeanProcessor.buffers();
+    }
+
     @Bean
     LameDuck lameDuck(KvProperties properties) {
         return new LameDuck(properties.shutdown().lameDuck());

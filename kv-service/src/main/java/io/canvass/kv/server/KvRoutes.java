@@ -27,7 +27,6 @@ import io.canvass.kv.security.Call;
 import io.canvass.kv.server.tomcat.fast.Routes;
 import io.canvass.kv.service.Admission;
 import io.canvass.kv.service.Admitted;
-import io.canvass.kv.service.Client;
 import io.canvass.kv.service.ReadBarrier;
 import io.canvass.kv.service.Refusal;
 import io.canvass.kv.tracing.Spans;
@@ -35,6 +34,7 @@ import io.micrometer.tracing.Tracer;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+import jakarta.servlet.http.HttpServletResponseWrapper;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.stereotype.Component;
@@ -90,7 +90,7 @@ final class KvRoutes implements Routes {
         }
         String path = RawPath.of(request);
         Optional<Endpoint> endpoint = find(path, request);
-        Exchange exchange = new Exchange(uriTag(endpoint, request), ParkedRequest.withFixedPath(request), response);
+        Exchange exchange = new Exchange(uriTag(endpoint, request), ParkedRequest.withFixedPath(request), forProtocol(request, response));
         Runnable serve = () -> {
             exchange.start(path, endpoint, Admitted::holdThread);
             exchange.finish();
@@ -101,6 +101,18 @@ final class KvRoutes implements Routes {
         } else {
             timed.run();
         }
+    }
+
+    /** HTTP/2 forbids the Connection header (RFC 9113, section 8.2.2), and Tomcat would send it. */
+    private static HttpServletResponse forProtocol(HttpServletRequest request, HttpServletResponse response) {
+        return request.getProtocol().startsWith("HTTP/1") ? response : new HttpServletResponseWrapper(response) {
+            @Override
+            public void setHeader(String name, String value) {
+                if (!name.equalsIgnoreCase("Connection")) {
+                    super.setHeader(name, value);
+                }
+            }
+        };
     }
 
     @Override
@@ -128,7 +140,7 @@ final class KvRoutes implements Routes {
         private final String template;
         private final HttpServletRequest request;
         private final HttpServletResponse response;
-        private final Optional<ClientConnection> connection;
+        private final ClientConnection connection;
         private PendingReply reply = PendingReply.DONE;
         private Access access = Access.OPEN;
         private @Nullable Admitted admitted;
@@ -140,7 +152,7 @@ final class KvRoutes implements Routes {
             this.template = template;
             this.request = request;
             this.response = response;
-            this.connection = ClientConnection.of(request);
+            this.connection = ClientConnection.of(request).orElseThrow();
         }
 
         /** Names the span as Spring would. */
@@ -179,13 +191,11 @@ final class KvRoutes implements Routes {
             }
             access = Objects.requireNonNull(endpoint.access().get(method));
             Call call = endpoint.isControl() ? gate.authorizeControl(request, access) : gate.authorize(request, access);
-            admitted = admission.admit(call, connection.isPresent() ? connection.get() : Client.NONE);
+            admitted = admission.admit(call, connection);
             if (!endpoint.isControl()) {
                 takeThread.accept(admitted);
             }
-            if (connection.isPresent()) {
-                connection.get().begin(request, admitted);
-            }
+            connection.begin(request, admitted);
             ExpectedCluster.require(request, reads);
             if (endpoint.isControl() || Routing.takes(request, response, reads)) {
                 reply = handler instanceof PendingReply.Handler staged
@@ -266,7 +276,7 @@ final class KvRoutes implements Routes {
         }
 
         private void end(int status) {
-            connection.ifPresent(ClientConnection::end);
+            connection.end();
             if (admitted != null) {
                 admitted.close();
                 gate.answered(request, access, status);

@@ -165,6 +165,12 @@ public final class Admitted implements AutoCloseable {
         }
     }
 
+    /** Gives back the request's thread and turn, but not its memory. Any thread may call it. */
+    public void stepAside() {
+        releaseThread();
+        holdings.release(Part.TURN);
+    }
+
     /** Lets the request resume before other waiting requests. */
     public void markUrgent() {
         urgent = true;

@@ -90,6 +90,10 @@ public final class TestServer {
         return guarded(List.of(), settings);
     }
 
+    public static TestServer guarded(KvProperties limits, Capacity capacity, String... settings) {
+        return start(limits, SnapshotServer.backups(), List.of(capacity), Rights::guarding, settings);
+    }
+
     /** @param beans additional beans */
     static TestServer guarded(List<Object> beans, String... settings) {
         return start(SMALL, SnapshotServer.backups(), beans, Rights::guarding, settings);

@@ -24,6 +24,7 @@ class CapacityTest {
         for (int connections : List.of(-1, 100, 10_000)) {
             for (int features = 0; features < 4; features++) {
                 ports.add(new Capacity.Port(connections, features % 2 == 1, features >= 2));
+                ports.add(new Capacity.Port(connections, features % 2 == 1, features >= 2, Capacity.Buffers.KEPT));
             }
         }
         return ports;
@@ -34,6 +35,24 @@ class CapacityTest {
         Capacity compose = Capacity.of(DEFAULTS, Capacity.Port.DEFAULT, new Resources(410 * MIB, 20_000));
         assertThat(List.of(compose.connections(), compose.watches(), compose.waiters())).containsExactly(10_000, 5000, 2000);
         assertThat(Capacity.of(DEFAULTS, Capacity.Port.DEFAULT, CLUSTER_SCRIPT).watches()).isBetween(3000, 4000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {241, 410, 820})
+    void http2LowersNoLimitOnClients(long mebibytes) {
+        Resources resources = new Resources(mebibytes * MIB, 20_000);
+        Capacity with = Capacity.of(DEFAULTS, new Capacity.Port(10_000, true, true), resources);
+
+        assertThat(with).usingRecursiveComparison().comparingOnlyFields("connections", "watches", "waiters", "activeRequests", "slowClientBytes")
+                .isEqualTo(Capacity.of(DEFAULTS, new Capacity.Port(10_000, true, false), resources));
+        assertThat(with.http2Streams()).isGreaterThanOrEqualTo(140);
+    }
+
+    @Test
+    void waitingRequestsThatKeepTheirBuffersAreChargedForThem() {
+        Capacity kept = Capacity.of(DEFAULTS, new Capacity.Port(10_000, false, false, Capacity.Buffers.KEPT), CLUSTER_SCRIPT);
+
+        assertThat((kept.watches() + kept.waiters()) * (114L << 10)).isLessThan(Capacity.longLivedBytes(CLUSTER_SCRIPT));
     }
 
     @ParameterizedTest
@@ -49,6 +68,7 @@ class CapacityTest {
                     + capacity.resultBytes() * Capacity.RESULT_COPIES
                     + capacity.watchBufferBytes()
                     + capacity.slowClientBytes()
+                    + capacity.http2Streams() * Capacity.STREAM_BYTES
                     + capacity.logBytes() * 3 / 2;
             assertThat(worst).as("%s", port).isLessThanOrEqualTo(mebibytes * MIB);
         }

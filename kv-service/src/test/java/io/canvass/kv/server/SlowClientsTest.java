@@ -14,6 +14,8 @@ import java.util.concurrent.locks.LockSupport;
 import io.canvass.kv.api.ApiTest;
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
+import io.canvass.kv.config.Capacity;
+import io.canvass.kv.config.Resources;
 import io.canvass.kv.http.request.BodyTime;
 import io.canvass.kv.server.tomcat.HeaderTimeouts;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -300,7 +302,8 @@ class SlowClientsTest {
     void theHeaderTimeoutAppliesWhileAnHttp2ConnectionIsOpen() throws IOException {
         HeaderTimeouts own = new HeaderTimeouts(Duration.ofSeconds(1), new SimpleMeterRegistry());
         own.start();
-        use(TestServer.start(TestServer.SMALL, List.of(own), "--server.http2.enabled=true", "--server.tomcat.connection-timeout=1h"));
+        Capacity capacity = Capacity.of(TestServer.SMALL, new Capacity.Port(100, false, true), Resources.ofThisProcess());
+        use(TestServer.start(TestServer.SMALL, List.of(own, capacity), "--server.http2.enabled=true", "--server.tomcat.connection-timeout=1h"));
         try (own; Socket multiplexed = http.connect(); Socket slow = http.connect()) {
             // The preface and an empty SETTINGS frame.
             send(multiplexed, "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0");

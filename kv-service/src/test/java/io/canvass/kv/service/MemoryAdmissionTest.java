@@ -54,7 +54,7 @@ class MemoryAdmissionTest {
                 "watch.max-buffered-size=64MB", "stream.max-open=4", "request.timeout=2s");
         Capacity usual = Capacity.of(settings);
         Capacity small = new Capacity(usual.watches(), usual.waiters(), 2 * MIB, 2 * MIB, usual.watchBufferBytes(), THREADS,
-                usual.connections(), usual.slowClientBytes(), usual.logBytes(), usual.responseBytes(), usual.files());
+                usual.connections(), usual.slowClientBytes(), usual.logBytes(), usual.responseBytes(), 0, usual.files());
         return TestServer.start(settings, List.<Object>of(small, new ResultMemory(small.resultBytes())),
                 "--server.tomcat.connection-timeout=10m");
     }

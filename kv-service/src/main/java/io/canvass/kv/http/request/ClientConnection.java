@@ -1,5 +1,7 @@
 package io.canvass.kv.http.request;
 
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.Optional;
 
 import io.canvass.kv.service.Admitted;
@@ -30,12 +32,17 @@ public abstract class ClientConnection implements Client {
     /** Call this when the request is over. */
     public void end() {}
 
+    /** Reads the body in a way that {@link #disconnectIfBlocked} can end. */
+    protected int read(InputStream body, byte[] target, int offset, int length) throws IOException {
+        return body.read(target, offset, length);
+    }
+
     /** Records that this node stopped reading the request's body to make room for other requests. */
     protected final void markCutOff() {
         cutOff = true;
     }
 
-    final boolean wasCutOff() {
+    protected final boolean wasCutOff() {
         return cutOff;
     }
 }

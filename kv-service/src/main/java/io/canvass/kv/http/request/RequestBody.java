@@ -134,7 +134,7 @@ public final class RequestBody extends InputStream {
         int n;
         long startNanos = nanoTime.getAsLong();
         try {
-            n = in.read(target, offset, length);
+            n = connection == null ? in.read(target, offset, length) : connection.read(in, target, offset, length);
         } catch (IOException e) {
             if (connection != null && connection.wasCutOff()) {
                 throw Admitted.current().orElseThrow().bodyTooSlow(consequence());

@@ -6,11 +6,14 @@ import java.util.Objects;
 import java.util.Set;
 
 import io.canvass.kv.http.request.OpenStreams;
+import io.canvass.kv.server.tomcat.connection.BoundedHttp2;
 import io.canvass.kv.server.tomcat.fast.FastPath;
 import io.canvass.kv.server.tomcat.fast.LendingEndpoint;
 import org.apache.catalina.connector.Connector;
 import org.apache.coyote.Processor;
+import org.apache.coyote.UpgradeProtocol;
 import org.apache.coyote.http11.Http11NioProtocol;
+import org.apache.coyote.http2.Http2Protocol;
 import org.apache.tomcat.util.modeler.NoDescriptorRegistry;
 import org.apache.tomcat.util.modeler.Registry;
 import org.apache.tomcat.util.net.NioChannel;
@@ -39,6 +42,12 @@ public final class OpenHttp11Protocol extends Http11NioProtocol implements FastP
     @Override
     public LendingEndpoint lendingEndpoint() {
         return (LendingEndpoint) getEndpoint();
+    }
+
+    /** Spring Boot adds a protocol with Tomcat's defaults, and customizes it afterwards. */
+    @Override
+    public void addUpgradeProtocol(UpgradeProtocol protocol) {
+        super.addUpgradeProtocol(protocol instanceof Http2Protocol ? new BoundedHttp2(lendingEndpoint()) : protocol);
     }
 
     /** Must be called before the connector starts. */

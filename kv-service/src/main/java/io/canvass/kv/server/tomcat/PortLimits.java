@@ -26,6 +26,7 @@ final class PortLimits implements MeterBinder {
 
     private static final long MANAGEMENT_SLOW_CLIENT_BYTES = 1 << 20;
 
+    private static final int MANAGEMENT_STREAMS = 10;
     private static final int MOST_SPARE_FILES = 1024;
 
     private final Capacity capacity;
@@ -44,20 +45,21 @@ final class PortLimits implements MeterBinder {
 
     void limitApi(Connector connector) {
         int spareFiles = Math.clamp(capacity.files().clients() - (long) capacity.connections(), 0, MOST_SPARE_FILES);
-        api = limit(connector, capacity.connections(), capacity.activeRequests(), capacity.slowClientBytes(), spareFiles);
+        api = limit(connector, capacity.connections(), capacity.activeRequests(), capacity.slowClientBytes(), spareFiles, capacity.http2Streams());
     }
 
     void limitManagement(Connector connector) {
-        limit(connector, capacity.files().management(), MANAGEMENT_REQUESTS, MANAGEMENT_SLOW_CLIENT_BYTES, 0);
+        limit(connector, capacity.files().management(), MANAGEMENT_REQUESTS, MANAGEMENT_SLOW_CLIENT_BYTES, 0, MANAGEMENT_STREAMS);
     }
 
-    private BoundedEndpoint limit(Connector connector, int connections, int requests, long slowClientBytes, int spareFiles) {
+    private BoundedEndpoint limit(Connector connector, int connections, int requests, long slowClientBytes, int spareFiles, int streams) {
         OpenHttp11Protocol http = (OpenHttp11Protocol) connector.getProtocolHandler();
         http.servedBy(connector);
         // A cached processor has its buffers, so it costs as much as an active request.
         http.setProcessorCache(Math.min(http.getProcessorCache() < 0 ? requests : http.getProcessorCache(), requests / 2));
         int allowed = http.getMaxConnections() < 0 ? connections : Math.min(http.getMaxConnections(), connections);
-        http.lendingEndpoint().limit(new BoundedEndpoint.Limits(allowed, requests, slowClientBytes, spareFiles), this::count, replies::obtain);
+        http.lendingEndpoint().limit(
+                new BoundedEndpoint.Limits(allowed, requests, slowClientBytes, spareFiles, streams), this::count, replies::obtain);
         return http.lendingEndpoint();
     }
 

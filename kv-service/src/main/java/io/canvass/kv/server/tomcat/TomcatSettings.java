@@ -5,7 +5,6 @@ import io.canvass.kv.http.error.ProblemReplies;
 import io.canvass.kv.http.error.ProblemResolver;
 import io.canvass.kv.http.request.OpenStreams;
 import io.canvass.kv.security.OriginRule;
-import io.canvass.kv.server.tomcat.connection.SocketClient;
 import org.apache.catalina.Host;
 import org.apache.catalina.Pipeline;
 import org.apache.catalina.Valve;
@@ -96,7 +95,6 @@ final class TomcatSettings implements WebServerFactoryCustomizer<ConfigurableTom
         pipeline.addValve(new RequestScopes());
         pipeline.addValve(new ProblemErrorReportValve(replies::getObject));
         pipeline.addValve(new CrossOriginWrites(origins, problems::getObject));
-        pipeline.addValve(new SocketClient.Known());
         if (host instanceof StandardHost standard) {
             // Otherwise Tomcat adds its default error report valve at startup.
             standard.setErrorReportValveClass(ProblemErrorReportValve.class.getName());

@@ -3,6 +3,7 @@ package io.canvass.kv.server.tomcat.connection;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.channels.SocketChannel;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
@@ -21,6 +22,7 @@ import org.apache.tomcat.util.net.SocketBufferHandler;
 import org.apache.tomcat.util.net.SocketEvent;
 import org.apache.tomcat.util.net.SocketProcessorBase;
 import org.apache.tomcat.util.net.SocketWrapperBase;
+import org.jspecify.annotations.Nullable;
 
 /** Tomcat's socket endpoint, with limits on descriptors, on threads and on the memory of connections that wait. */
 public class BoundedEndpoint extends NioEndpoint {
@@ -51,16 +53,17 @@ public class BoundedEndpoint extends NioEndpoint {
      * @param spareFiles descriptors beyond the connections. Without them, a full port accepts only a few connections for each
      *     turn of the selector, and on a busy machine its backlog overflows
      */
-    public record Limits(int connections, int activeRequests, long slowClientBytes, int spareFiles) {}
+    public record Limits(int connections, int activeRequests, long slowClientBytes, int spareFiles, int http2Streams) {}
 
     private final IdleConnections idle = new IdleConnections();
     private final VirtualThreadSchedulerMXBean scheduler = ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
     private final ProbeThreads probes = new ProbeThreads();
     private final Queue<SocketChannel> closing = new ConcurrentLinkedQueue<>();
     private final AtomicInteger closingCount = new AtomicInteger();
-    private Limits limits = new Limits(Integer.MAX_VALUE - 1, Integer.MAX_VALUE - SPARE_THREADS, Long.MAX_VALUE, 0);
+    private Limits limits = new Limits(Integer.MAX_VALUE - 1, Integer.MAX_VALUE - SPARE_THREADS, Long.MAX_VALUE, 0, 0);
     private Semaphore threads = new Semaphore(Integer.MAX_VALUE);
     private Stalls stalls = new Stalls(Long.MAX_VALUE, () -> {});
+    private @Nullable BoundedHttp2 http2;
     private Consumer<String> exceeded = _ -> {};
     private Supplier<ProblemReplies> replies = () -> {
         throw new IllegalStateException("A port without limits refuses nothing");
@@ -92,6 +95,18 @@ public class BoundedEndpoint extends NioEndpoint {
 
     protected final Limits limits() {
         return limits;
+    }
+
+    void offer(BoundedHttp2 protocol) {
+        http2 = protocol;
+    }
+
+    Optional<BoundedHttp2> http2() {
+        return Optional.ofNullable(http2);
+    }
+
+    void exceeded(String limit) {
+        exceeded.accept(limit);
     }
 
     Stalls stalls() {

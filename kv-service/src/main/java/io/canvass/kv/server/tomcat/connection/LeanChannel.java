@@ -109,6 +109,17 @@ sealed interface LeanChannel {
             return awaited;
         }
 
+        /** Tomcat calls this before the engine reads the client's first message. */
+        @Override
+        protected int processSNI() throws IOException {
+            int awaited = super.processSNI();
+            if (awaited == 0) {
+                connection.endpoint().http2().ifPresent(http2 ->
+                        getSslEngine().setHandshakeApplicationProtocolSelector((_, offered) -> http2.choose(connection.wrapper(), offered)));
+            }
+            return awaited;
+        }
+
         /** Reads one byte first, so that checking a silent connection allocates no buffers. */
         @Override
         public synchronized int read(ByteBuffer target) throws IOException {

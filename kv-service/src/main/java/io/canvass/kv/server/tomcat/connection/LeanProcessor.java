@@ -6,6 +6,7 @@ import java.nio.CharBuffer;
 import java.time.Duration;
 import java.util.Optional;
 
+import io.canvass.kv.config.Capacity;
 import io.canvass.kv.service.Admitted;
 import jakarta.servlet.AsyncContext;
 import jakarta.servlet.ServletRequest;
@@ -62,6 +63,10 @@ public class LeanProcessor extends Http11Processor {
             request.setNote(CoyoteAdapter.ADAPTER_NOTES, servletRequest);
             response.setNote(CoyoteAdapter.ADAPTER_NOTES, servletResponse);
         }
+    }
+
+    public static Capacity.Buffers buffers() {
+        return TomcatFields.USABLE ? Capacity.Buffers.DROPPED : Capacity.Buffers.KEPT;
     }
 
     /** Empty for a request over HTTP/2. */

@@ -8,12 +8,8 @@ import java.time.Duration;
 import io.canvass.kv.http.request.ClientConnection;
 import io.canvass.kv.http.request.Parking;
 import io.canvass.kv.service.Admitted;
-import jakarta.servlet.DispatcherType;
-import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
 import org.apache.catalina.connector.Request;
-import org.apache.catalina.connector.Response;
-import org.apache.catalina.valves.ValveBase;
 import org.apache.tomcat.util.net.NioEndpoint;
 import org.apache.tomcat.util.net.SocketBufferHandler;
 import org.jspecify.annotations.Nullable;
@@ -102,19 +98,13 @@ public final class SocketClient extends ClientConnection {
         }
     }
 
-    /** Attaches Tomcat's connection to each request. */
-    public static final class Known extends ValveBase {
-        public Known() {
-            super(true);
-        }
-
-        @Override
-        public void invoke(Request request, Response response) throws IOException, ServletException {
-            if (request.getDispatcherType() == DispatcherType.REQUEST
-                    && request.getCoyoteRequest().getNote(SOCKET_NOTE) instanceof NioEndpoint.NioSocketWrapper socket) {
-                new SocketClient(socket, LeanProcessor.of(request).orElse(null)).attachTo(request);
-            }
-            getNext().invoke(request, response);
+    /** Attaches the connection to a request that Tomcat serves, over either protocol. */
+    public static void attach(Request request) {
+        if (ClientConnection.of(request).isEmpty()) {
+            ClientConnection connection = request.getCoyoteRequest().getNote(SOCKET_NOTE) instanceof NioEndpoint.NioSocketWrapper socket
+                    ? new SocketClient(socket, LeanProcessor.of(request).orElse(null))
+                    : new StreamClient();
+            connection.attachTo(request);
         }
     }
 }

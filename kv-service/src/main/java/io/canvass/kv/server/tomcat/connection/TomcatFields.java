@@ -1,10 +1,14 @@
 package io.canvass.kv.server.tomcat.connection;
 
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Field;
+import java.lang.reflect.InaccessibleObjectException;
 import java.util.Optional;
 
 import org.apache.catalina.connector.InputBuffer;
 import org.apache.catalina.connector.OutputBuffer;
+import org.apache.catalina.startup.Tomcat;
 import org.apache.coyote.http11.Http11InputBuffer;
 import org.apache.coyote.http11.Http11OutputBuffer;
 import org.apache.coyote.http11.Http11Processor;
@@ -19,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The fields of Tomcat that have no setting and no accessor. If an upgrade of Tomcat removes one, none is used: requests then
- * keep Tomcat's full buffers, and {@code ParkedRequestsTest} fails.
+ * The fields of Tomcat that have no setting and no accessor. If one is missing or cannot be written, none is used: requests
+ * then keep Tomcat's full buffers, and the node's capacity charges them. See docs/design/internals.md.
  */
 enum TomcatFields {
     READER_CHARS(InputBuffer.class, "cb"),
@@ -47,10 +51,14 @@ enum TomcatFields {
         field = owner == null ? Optional.empty() : find(owner, name);
     }
 
-    private static Optional<Field> find(Class<?> owner, String name) {
+    static Optional<Field> find(Class<?> owner, String name) {
         try {
-            return Optional.of(owner.getDeclaredField(name)).filter(Field::trySetAccessible);
-        } catch (NoSuchFieldException _) {
+            Field found = owner.getDeclaredField(name);
+            found.setAccessible(true);
+            // Fails if the JVM forbids changes to final fields (JEP 500).
+            MethodHandle _ = MethodHandles.lookup().unreflectSetter(found);
+            return Optional.of(found);
+        } catch (ReflectiveOperationException | InaccessibleObjectException _) {
             return Optional.empty();
         }
     }
@@ -58,8 +66,8 @@ enum TomcatFields {
     private static boolean allFound() {
         for (TomcatFields each : values()) {
             if (each.field.isEmpty()) {
-                LOG.warn("This version of Tomcat lacks the field {}, so each waiting request needs about 100 KiB of heap. Lower"
-                        + " kv.watch.max-streams and kv.lock.max-waiting to fit", each);
+                LOG.warn("Tomcat's field {} is missing or cannot be written, so this node serves fewer watches and waiters. Use the"
+                        + " bundled Tomcat, and start Java with -jar or --enable-final-field-mutation=ALL-UNNAMED", each);
                 return false;
             }
         }
@@ -74,12 +82,11 @@ enum TomcatFields {
         }
     }
 
-    /** Leaves the field as it is if the JVM forbids changes to final fields. That only costs memory. */
     void set(Object owner, Object value) {
         try {
             field.orElseThrow().set(owner, value);
         } catch (IllegalAccessException e) {
-            LOG.debug("Cannot change Tomcat's field {}", this, e);
+            throw new IllegalStateException("Cannot change Tomcat's field " + this, e);
         }
     }
 }

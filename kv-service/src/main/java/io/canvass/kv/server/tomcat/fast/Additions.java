@@ -1,6 +1,7 @@
 package io.canvass.kv.server.tomcat.fast;
 
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -16,7 +17,12 @@ import org.springframework.boot.webmvc.autoconfigure.DispatcherServletAutoConfig
 
 /** Finds what an application has added to Tomcat's handling of requests. The fast path would skip it. */
 final class Additions {
-    private static final String OWN_VALVES = "io.canvass.kv.server.tomcat.";
+    /** The fast path does the work of these, or leaves the requests that concern them to Tomcat. */
+    private static final Set<String> OWN_VALVES = Set.of(
+            "io.canvass.kv.server.tomcat.UnreadBodies",
+            "io.canvass.kv.server.tomcat.RequestScopes",
+            "io.canvass.kv.server.tomcat.ProblemErrorReportValve",
+            "io.canvass.kv.server.tomcat.CrossOriginWrites");
 
     private Additions() {}
 
@@ -56,6 +62,6 @@ final class Additions {
         Class<?> type = valve.getClass();
         return type == NonLoginAuthenticator.class
                 || type.getPackageName().equals(StandardHost.class.getPackageName())
-                || type.getName().startsWith(OWN_VALVES);
+                || OWN_VALVES.contains(type.getName());
     }
 }

@@ -46,7 +46,7 @@ class BurstTest {
         Capacity small = Capacity.of(TestServer.SMALL, Capacity.Port.DEFAULT, new Resources(64 << 20, 20_000));
         Capacity capacity = new Capacity(small.watches(), small.waiters(), small.bodyBytes(), small.resultBytes(),
                 small.watchBufferBytes(), small.activeRequests(), 2 * REQUESTS, small.slowClientBytes(), small.logBytes(),
-                small.responseBytes(), small.files());
+                small.responseBytes(), 0, small.files());
         TestServer server = TestServer.start(TestServer.SMALL, List.of(capacity, new ServletRegistrationBean<>(new Blocking(), "/block")));
         try (Clients clients = new Clients()) {
             long before = Clients.liveBytes();

@@ -5,11 +5,19 @@ import java.lang.management.ManagementFactory;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
 
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
+import io.canvass.kv.config.Capacity;
+import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.config.Resources;
+import io.canvass.raft.transport.TestAuthority;
 import io.micrometer.core.instrument.MeterRegistry;
 
 /** Connections that a test keeps open. */
@@ -61,6 +69,17 @@ final class Clients implements AutoCloseable {
             least = Math.min(least, ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
         }
         return least;
+    }
+
+    /** The capacity of a node of {@code bin/cluster} with TLS and HTTP/2. */
+    static Capacity smallNode(KvProperties settings) {
+        return Capacity.of(settings, new Capacity.Port(10_000, true, true), new Resources(241 << 20, 20_000));
+    }
+
+    static SSLContext trusting(TestAuthority authority) throws GeneralSecurityException {
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(null, TestAuthority.trustManagers(authority).toArray(TrustManager[]::new), null);
+        return context;
     }
 
     static double gauge(TestServer server, String name) {

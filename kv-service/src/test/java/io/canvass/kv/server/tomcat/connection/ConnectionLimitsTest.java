@@ -15,6 +15,8 @@ import java.util.concurrent.CompletableFuture;
 
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
+import io.canvass.kv.config.Capacity;
+import io.canvass.kv.config.Resources;
 import io.canvass.kv.server.BusyCarriers;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -47,7 +49,9 @@ class ConnectionLimitsTest {
 
     @BeforeAll
     static void start() {
-        small = TestServer.start(TestServer.SMALL, "--server.tomcat.max-connections=" + LIMIT, "--server.http2.enabled=true",
+        // Every connection may use HTTP/2.
+        Capacity ample = Capacity.of(TestServer.SMALL, new Capacity.Port(LIMIT, false, true), new Resources(4L << 30, 20_000));
+        small = TestServer.start(TestServer.SMALL, List.of(ample), "--server.tomcat.max-connections=" + LIMIT, "--server.http2.enabled=true",
                 "--server.tomcat.connection-timeout=1h", "--server.tomcat.keep-alive-timeout=1h");
         large = TestServer.start(TestServer.SMALL, "--server.tomcat.connection-timeout=1h", "--server.tomcat.keep-alive-timeout=1h");
     }

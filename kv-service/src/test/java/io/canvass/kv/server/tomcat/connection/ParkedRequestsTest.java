@@ -124,6 +124,13 @@ class ParkedRequestsTest {
         context.complete();
     }
 
+    /** No JVM allows changes to the field of a record. */
+    @Test
+    void aFieldThatCannotBeWrittenCountsAsMissing() {
+        assertThat(TomcatFields.find(Wire.class, "port")).isPresent();
+        assertThat(TomcatFields.find(Wire.Reply.class, "status")).isEmpty();
+    }
+
     @Test
     void everyFieldOfTomcatIsFound() {
         assertThat(TomcatFields.USABLE).isTrue();

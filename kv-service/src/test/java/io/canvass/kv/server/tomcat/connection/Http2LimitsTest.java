@@ -1,0 +1,205 @@
+package io.canvass.kv.server.tomcat.connection;
+
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+import io.canvass.kv.api.TestServer;
+import io.canvass.kv.api.Wire;
+import io.canvass.kv.config.Capacity;
+import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.fuzz.Http2;
+import io.micrometer.core.instrument.MeterRegistry;
+import jakarta.servlet.Filter;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Clients that speak only HTTP/2, frame by frame. Nothing times out during these tests. */
+@Timeout(value = 15, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("promise")
+class Http2LimitsTest {
+    private static final int GOAWAY = 7;
+    private static final KvProperties SETTINGS = TestServer.settings("watch.max-streams=5000", "watch.progress-interval=60s");
+    private static final Capacity CAPACITY = Clients.smallNode(SETTINGS);
+
+    private static TestServer server;
+
+    private final Clients clients = new Clients();
+    private final Wire http = new Wire(server.port());
+
+    @BeforeAll
+    static void start() {
+        server = TestServer.start(SETTINGS, List.of(CAPACITY), "--server.http2.enabled=true",
+                "--server.tomcat.connection-timeout=1h", "--server.tomcat.keep-alive-timeout=1h");
+    }
+
+    @AfterAll
+    static void stop() {
+        server.stop();
+    }
+
+    @AfterEach
+    void hangUp() throws IOException {
+        clients.close();
+        await().until(() -> server.connections().isEmpty() && activeRequests() == 0 && server.hub().openCount() == 0);
+    }
+
+    @Test
+    void connectionsGetNoMoreStreamsThanTheBudgetAndThenARefusalThatNamesIt() throws IOException {
+        Socket first = open(Http2.begun());
+        assertThat(grantedStreams(first)).isEqualTo(100);
+        for (int used = 101; used + 5 <= CAPACITY.http2Streams(); used += 5) {
+            assertThat(grantedStreams(open(Http2.begun()))).isEqualTo(4);
+        }
+
+        assertThat(text(open(Http2.begun()), GOAWAY)).contains("capacity.http2_streams", "larger heap");
+        assertThat(Clients.refusals(server, BoundedHttp2.LIMIT)).isPositive();
+        assertThat(http.get("/livez", "Connection: Upgrade, HTTP2-Settings", "Upgrade: h2c", "HTTP2-Settings: AAMAAABk").status()).isEqualTo(200);
+        hangUp();
+        assertThat(grantedStreams(open(Http2.begun()))).isEqualTo(100);
+    }
+
+    @Test
+    void aWriteThatAsksForAnUpgradeKeepsTheUsualSizeLimit() {
+        assertThat(http.put("/v1/kv/upgrade", "v".repeat(60_000), "Connection: Upgrade, HTTP2-Settings", "Upgrade: h2c",
+                "HTTP2-Settings: AAMAAABk").status()).isEqualTo(201);
+    }
+
+    @Test
+    void aStreamCostsNoMoreThanItsBudget() throws IOException {
+        Socket socket = open(uploads(Http2.begun(), 0, 10));
+        await().until(() -> activeRequests() == 10);
+        long before = Clients.liveBytes();
+
+        socket.getOutputStream().write(uploads(new Http2(), 10, 90).bytes());
+        await().until(() -> activeRequests() == 90);
+
+        assertThat((Clients.liveBytes() - before) / 80).isBetween(Capacity.STREAM_BYTES / 2, Capacity.STREAM_BYTES);
+    }
+
+    @Test
+    void stalledUploadsAreRefusedWhenOthersNeedTheirThreads() throws IOException {
+        Socket socket = open(uploads(Http2.begun(), 0, 100));
+        open(uploads(Http2.begun(), 0, 4));
+
+        String refusal = "";
+        while (!refusal.contains("arrived too slowly")) {
+            refusal = text(socket, Http2.DATA);
+        }
+
+        assertThat(refusal).contains("\"status\":503");
+        await().until(() -> activeRequests() < 90);
+        assertThat(http.get("/v1/kv/slow?consistency=local").status()).isEqualTo(404);
+        socket.getOutputStream().write(request(new Http2(), 100, "GET", "/livez").bytes());
+        while (!refusal.contains("UP")) {
+            refusal = text(socket, Http2.DATA);
+        }
+    }
+
+    @Test
+    void watchesThatAreNotReadDoNotBlockOtherWatches() throws IOException {
+        Http2 frames = Http2.begun();
+        for (int i = 0; i < 80; i++) {
+            request(frames, i, "GET", "/v1/watch?prefix=unread");
+        }
+        Socket unread = open(frames);
+        for (int i = 0; i < 80; i++) {
+            assertThat(text(unread, Http2.DATA)).contains("connected");
+        }
+        Socket poll = clients.open(http, Clients.get("/v1/kv/other?wait=60s", "If-None-Match: \"0\""));
+        await().until(() -> server.hub().openCount() == 81);
+
+        http.put("/v1/kv/unread", "v".repeat(30_000));
+        assertThat(text(unread, Http2.DATA)).contains("unread");
+        http.put("/v1/kv/other", "marker");
+
+        assertThat(Clients.reply(poll).text()).isEqualTo("marker");
+    }
+
+    @Test
+    void pingsDoNotEndAQuietConnection() throws IOException {
+        Http2 frames = Http2.begun();
+        for (int i = 0; i < 100; i++) {
+            frames.frame(Http2.PING, 0, 0, new byte[8]);
+        }
+
+        assertThat(text(open(request(frames, 0, "GET", "/livez")), Http2.DATA)).contains("UP");
+    }
+
+    /** The filter makes each request outlast its stream. */
+    @Test
+    void resetStreamsThatPileUpEndTheConnection() throws IOException {
+        CompletableFuture<Boolean> released = new CompletableFuture<>();
+        TestServer blocked = TestServer.start(SETTINGS, List.of(CAPACITY, (Filter) (_, _, _) -> released.join()), "--server.http2.enabled=true");
+        Http2 frames = Http2.begun();
+        for (int i = 0; i < 4 * CAPACITY.http2Streams(); i++) {
+            request(frames, i, "GET", "/livez").frame(Http2.RST_STREAM, 0, 2 * i + 1, new byte[] {0, 0, 0, 8});
+        }
+        try (Socket socket = new Wire(blocked.port()).connect()) {
+            socket.getOutputStream().write(frames.bytes());
+
+            assertThat(next(socket, GOAWAY).getInt(4)).as("ENHANCE_YOUR_CALM").isEqualTo(11);
+        } finally {
+            released.complete(true);
+            blocked.stop();
+        }
+    }
+
+    private static double activeRequests() {
+        return server.bean(MeterRegistry.class).get("kv.capacity.used").tag("budget", "active_requests").gauge().value();
+    }
+
+    private Socket open(Http2 frames) throws IOException {
+        return clients.open(http, new String(frames.bytes(), StandardCharsets.ISO_8859_1));
+    }
+
+    /** Adds writes whose bodies never end. */
+    private static Http2 uploads(Http2 frames, int from, int to) {
+        for (int i = from; i < to; i++) {
+            request(frames, i, "PUT", "/v1/kv/slow").frame(Http2.DATA, 0, 2 * i + 1, new byte[10]);
+        }
+        return frames;
+    }
+
+    private static Http2 request(Http2 frames, int number, String method, String path) {
+        return frames.frame(Http2.HEADERS, Http2.END_HEADERS | (method.equals("GET") ? Http2.END_STREAM : 0), 2 * number + 1,
+                Http2.block(Map.of(":method", method, ":scheme", "http", ":authority", "t", ":path", path)));
+    }
+
+    private static int grantedStreams(Socket socket) throws IOException {
+        ByteBuffer settings = next(socket, Http2.SETTINGS);
+        while (settings.getShort() != 3) {
+            settings.getInt();
+        }
+        return settings.getInt();
+    }
+
+    private static String text(Socket socket, int type) throws IOException {
+        return StandardCharsets.ISO_8859_1.decode(next(socket, type)).toString();
+    }
+
+    /** The payload of the next frame of this type. */
+    private static ByteBuffer next(Socket socket, int type) throws IOException {
+        DataInputStream in = new DataInputStream(socket.getInputStream());
+        while (true) {
+            int lengthAndType = in.readInt();
+            in.skipNBytes(5);
+            byte[] payload = in.readNBytes(lengthAndType >>> 8);
+            if ((lengthAndType & 0xff) == type) {
+                return ByteBuffer.wrap(payload);
+            }
+        }
+    }
+}
