@@ -7,6 +7,7 @@ import java.util.Set;
 
 import io.canvass.kv.http.request.OpenStreams;
 import io.canvass.kv.server.tomcat.connection.BoundedHttp2;
+import io.canvass.kv.server.tomcat.connection.LeanProcessor;
 import io.canvass.kv.server.tomcat.fast.FastPath;
 import io.canvass.kv.server.tomcat.fast.LendingEndpoint;
 import org.apache.catalina.connector.Connector;
@@ -74,7 +75,7 @@ public final class OpenHttp11Protocol extends Http11NioProtocol implements FastP
 
     @Override
     protected Processor createProcessor() {
-        return new AnyHostProcessor(this, Objects.requireNonNull(connector));
+        return new LeanProcessor(this, Objects.requireNonNull(connector));
     }
 
     /**

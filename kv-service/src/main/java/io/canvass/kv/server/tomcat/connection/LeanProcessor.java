@@ -3,6 +3,7 @@ package io.canvass.kv.server.tomcat.connection;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -20,6 +21,7 @@ import org.apache.coyote.http11.Constants;
 import org.apache.coyote.http11.Http11InputBuffer;
 import org.apache.coyote.http11.Http11Processor;
 import org.apache.coyote.http11.filters.ChunkedInputFilter;
+import org.apache.tomcat.util.buf.MessageBytes;
 import org.apache.tomcat.util.http.MimeHeaders;
 import org.apache.tomcat.util.net.AbstractEndpoint.Handler.SocketState;
 import org.apache.tomcat.util.net.SocketWrapperBase;
@@ -28,7 +30,7 @@ import org.apache.tomcat.util.net.SocketWrapperBase;
  * Tomcat's HTTP/1.1 processor, which gives up its buffers while it waits. A request is parked when its handler calls
  * {@code startAsync}. That is the last moment at which no other thread can be writing the response.
  */
-public class LeanProcessor extends Http11Processor {
+public final class LeanProcessor extends Http11Processor {
     /** Less than the socket's read buffer, so that TLS never decrypts directly into the small input buffer. */
     private static final int SPARE_INPUT_BYTES = LazyBuffers.PARKED_READ_BYTES / 2;
 
@@ -51,7 +53,7 @@ public class LeanProcessor extends Http11Processor {
     private boolean shrunk;
     private long reservedBytes;
 
-    protected LeanProcessor(AbstractHttp11Protocol<?> protocol, Connector connector) {
+    public LeanProcessor(AbstractHttp11Protocol<?> protocol, Connector connector) {
         super(protocol, protocol.getAdapter());
         this.protocol = protocol;
         this.input = (Http11InputBuffer) request.getInputBuffer();
@@ -238,11 +240,45 @@ public class LeanProcessor extends Http11Processor {
         Optional<Connection> connection = Connection.of(wrapper);
         connection.ifPresent(Connection::unpark);
         reservedBytes = 0;
+        request.setNote(SocketClient.SOCKET_NOTE, wrapper);
         if (shrunk) {
             restore(wrapper);
         }
         SocketState state = super.service(wrapper);
         return state == SocketState.CLOSED && connection.map(Connection::unread).isPresent() ? SocketState.OPEN : state;
+    }
+
+    /** Accepts names such as {@code kv_1:8080}, which containers and nginx upstreams often have. Tomcat rejects them with 400. */
+    @Override
+    protected void parseHost(MessageBytes host) {
+        if (host == null || host.isNull() || !hasUnusualName(host.toString())) {
+            super.parseHost(host);
+            return;
+        }
+        // Let Tomcat parse a valid name of the same length, then restore the original.
+        String sent = host.toString();
+        byte[] usual = sent.replace('_', 'x').replace('-', 'x').getBytes(StandardCharsets.ISO_8859_1);
+        MessageBytes judged = MessageBytes.newInstance();
+        judged.setBytes(usual, 0, usual.length);
+        super.parseHost(judged);
+        MessageBytes name = getRequest().serverName();
+        if (!name.isNull()) {
+            name.setString(sent.substring(0, name.getLength()));
+        }
+    }
+
+    /** Whether the name has an underscore, or a label that begins or ends with a hyphen. */
+    private static boolean hasUnusualName(String host) {
+        char previous = '.';
+        for (int index = 0; index < host.length(); index++) {
+            char next = host.charAt(index);
+            boolean border = next == '.' || next == ':';
+            if (next == '_' || (next == '-' && previous == '.') || (border && previous == '-')) {
+                return true;
+            }
+            previous = next;
+        }
+        return previous == '-';
     }
 
     /** Tomcat would replace a small input buffer itself, but lose the bytes in it. */

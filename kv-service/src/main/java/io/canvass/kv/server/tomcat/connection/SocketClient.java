@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SocketClient extends ClientConnection {
     /** The note of Tomcat's request in which the processor keeps the socket. Tomcat uses the notes below 9. */
-    public static final int SOCKET_NOTE = 16;
+    static final int SOCKET_NOTE = 16;
 
     private static final Logger LOG = LoggerFactory.getLogger("io.canvass.kv.http.request.ClientConnection");
 
