@@ -28,6 +28,7 @@
     <module>examples</module>
     <module>tests/generated-client</module>
     <module>tests/etcd-clients</module>
+    <module>tests/spring-security</module>
     <module>tests/chart</module>
     <module>tests/lint</module>
     <module>benchmarks</module>
