@@ -4,11 +4,15 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
+import java.util.List;
 
 import org.apache.tomcat.util.net.NioChannel;
 import org.apache.tomcat.util.net.NioEndpoint;
 import org.apache.tomcat.util.net.NioEndpoint.NioSocketWrapper;
 import org.apache.tomcat.util.net.SecureNioChannel;
+import org.apache.tomcat.util.net.openssl.ciphers.Cipher;
+import org.apache.tomcat.util.net.openssl.ciphers.Group;
+import org.apache.tomcat.util.net.openssl.ciphers.SignatureScheme;
 import org.jspecify.annotations.Nullable;
 
 /** One of Tomcat's channels that reports to its {@link Connection}, and that has buffers only while it needs them. */
@@ -109,15 +113,12 @@ sealed interface LeanChannel {
             return awaited;
         }
 
-        /** Tomcat calls this before the engine reads the client's first message. */
         @Override
-        protected int processSNI() throws IOException {
-            int awaited = super.processSNI();
-            if (awaited == 0) {
-                connection.endpoint().http2().ifPresent(http2 ->
-                        getSslEngine().setHandshakeApplicationProtocolSelector((_, offered) -> http2.choose(connection.wrapper(), offered)));
-            }
-            return awaited;
+        protected void createSSLEngine(
+                String host, List<Cipher> ciphers, List<String> protocols, List<String> versions, List<Group> groups, List<SignatureScheme> schemes) {
+            super.createSSLEngine(host, ciphers, protocols, versions, groups, schemes);
+            connection.endpoint().http2().ifPresent(http2 ->
+                    getSslEngine().setHandshakeApplicationProtocolSelector((_, offered) -> http2.choose(connection.wrapper(), offered)));
         }
 
         /** Reads one byte first, so that checking a silent connection allocates no buffers. */

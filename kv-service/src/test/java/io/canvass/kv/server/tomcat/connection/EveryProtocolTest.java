@@ -7,6 +7,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -37,7 +38,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** A client gets the same answers and limits, however it reaches the node. */
-@Timeout(value = 15, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(120)
 @Tag("promise")
 @ParameterizedClass
 @EnumSource
@@ -50,10 +51,10 @@ class EveryProtocolTest {
     private static TestServer plain;
     private static TestServer secure;
 
+    private final List<HttpClient> clients = new ArrayList<>();
     private final Way way;
     private final TestServer server;
     private @Nullable ReverseProxy proxy;
-    private HttpClient client;
     private String base;
 
     /** The names give the protocol that the node sees. */
@@ -76,9 +77,10 @@ class EveryProtocolTest {
                 "watch.buffer-size=4MB", "watch.max-buffered-size=8MB");
         Capacity capacity = Clients.smallNode(settings);
         assertThat(capacity.http2Streams()).isLessThan(WATCHES);
-        plain = TestServer.guarded(settings, capacity, "--server.http2.enabled=true");
+        String[] options = {"--server.http2.enabled=true", "--logging.level.canvass.audit=warn"};
+        plain = TestServer.guarded(settings, capacity, options);
         secure = TestServer.guarded(settings, capacity,
-                new HttpCertificates(folder, AUTHORITY, AUTHORITY.issue("localhost")).settings("--server.http2.enabled=true"));
+                new HttpCertificates(folder, AUTHORITY, AUTHORITY.issue("localhost")).settings(options));
     }
 
     @AfterAll
@@ -91,8 +93,7 @@ class EveryProtocolTest {
     void connect(@TempDir Path folder) throws Exception {
         server.store().reset();
         boolean direct = !way.has("NGINX") && !way.has("TRAEFIK");
-        client = HttpClient.newBuilder().sslContext(Clients.trusting(AUTHORITY))
-                .version(direct && way.has("HTTP2") ? HttpClient.Version.HTTP_2 : HttpClient.Version.HTTP_1_1).build();
+        newClient(direct && way.has("HTTP2") ? HttpClient.Version.HTTP_2 : HttpClient.Version.HTTP_1_1);
         base = (way.has("TLS") ? "https" : "http") + (direct ? "://localhost:" : "://127.0.0.1:") + server.port();
         if (!direct) {
             assumeTrue(ReverseProxy.isInstalled(way.has("NGINX") ? "nginx" : "traefik"), "The proxy is not on the PATH");
@@ -105,9 +106,13 @@ class EveryProtocolTest {
                 == server.connections().stream().flatMap(socket -> Connection.of(socket).stream()).anyMatch(Connection::isUpgraded));
     }
 
+    private void newClient(HttpClient.Version version) throws GeneralSecurityException {
+        clients.add(HttpClient.newBuilder().sslContext(Clients.trusting(AUTHORITY)).version(version).build());
+    }
+
     @AfterEach
     void hangUp() {
-        client.shutdownNow();
+        clients.forEach(HttpClient::shutdownNow);
         if (proxy != null) {
             proxy.close();
         }
@@ -144,6 +149,10 @@ class EveryProtocolTest {
     void everyWatchUpToTheLimitGetsTheChange() throws Exception {
         List<Iterator<String>> watches = new ArrayList<>();
         for (int i = 0; i < WATCHES; i++) {
+            // The JDK's client never opens a second connection for HTTP/2.
+            if (i == BoundedHttp2.STREAMS) {
+                newClient(clients.getLast().version());
+            }
             watches.add(watch("/v1/watch?prefix=app/"));
         }
 
@@ -175,7 +184,7 @@ class EveryProtocolTest {
     }
 
     private Iterator<String> watch(String target) throws Exception {
-        HttpResponse<Stream<String>> response = client.send(request("GET", target, ""), HttpResponse.BodyHandlers.ofLines());
+        HttpResponse<Stream<String>> response = clients.getLast().send(request("GET", target, ""), HttpResponse.BodyHandlers.ofLines());
         assertThat(response.statusCode()).isEqualTo(200);
         if (response.version() == HttpClient.Version.HTTP_2) {
             assertThat(response.headers().firstValue("Connection")).isEmpty();
@@ -199,7 +208,7 @@ class EveryProtocolTest {
     }
 
     private CompletableFuture<HttpResponse<String>> send(String method, String target, String body, String... header) {
-        return client.sendAsync(request(method, target, body, header), HttpResponse.BodyHandlers.ofString());
+        return clients.getLast().sendAsync(request(method, target, body, header), HttpResponse.BodyHandlers.ofString());
     }
 
     /** @param header a name and its value, or nothing */

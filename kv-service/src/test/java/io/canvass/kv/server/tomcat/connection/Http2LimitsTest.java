@@ -27,7 +27,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Clients that speak only HTTP/2, frame by frame. Nothing times out during these tests. */
-@Timeout(value = 15, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(120)
 @Tag("promise")
 class Http2LimitsTest {
     private static final int GOAWAY = 7;

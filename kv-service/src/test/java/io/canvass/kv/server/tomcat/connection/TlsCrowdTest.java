@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSocket;
 
 import io.canvass.kv.api.HttpCertificates;
 import io.canvass.kv.api.TestServer;
@@ -36,9 +37,9 @@ import static org.awaitility.Awaitility.await;
 @Tag("promise")
 class TlsCrowdTest {
     private static final TestAuthority AUTHORITY = new TestAuthority("ours");
+    private static final Capacity CAPACITY = Clients.smallNode(TestServer.settings("watch.max-streams=5000"));
     private static final KvProperties SETTINGS =
-            TestServer.settings("watch.max-streams=5000", "watch.progress-interval=60s", "watch.max-buffered-size=64MB");
-    private static final Capacity CAPACITY = Clients.smallNode(SETTINGS);
+            TestServer.settings("watch.max-streams=" + CAPACITY.watches(), "watch.progress-interval=60s", "watch.max-buffered-size=7MB");
     /** As many headers as a browser and a proxy send. */
     private static final String BROWSER = "Sec-Fetch-Site: same-origin" + ("\r\nX-Usual: " + "v".repeat(36)).repeat(18);
 
@@ -102,7 +103,9 @@ class TlsCrowdTest {
         Wire https = new Wire(server.port(), HttpCertificates.sockets(AUTHORITY));
         List<InputStream> watches = new ArrayList<>();
         while (true) {
-            Socket socket = clients.open(https, "");
+            SSLSocket socket = (SSLSocket) clients.open(https, "");
+            // It resumes a session without a key exchange, which would take most of the test's time.
+            socket.setEnabledProtocols(new String[] {"TLSv1.2"});
             socket.setTcpNoDelay(true);
             Clients.send(socket, Clients.get("/v1/watch?prefix=", headers));
             InputStream in = new BufferedInputStream(socket.getInputStream());
