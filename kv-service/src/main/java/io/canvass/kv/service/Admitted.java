@@ -165,8 +165,8 @@ public final class Admitted implements AutoCloseable {
         }
     }
 
-    /** Gives back the request's thread and turn, but not its memory. Any thread may call it. */
-    public void stepAside() {
+    /** For a request whose buffers another budget counts. Any thread may call it. */
+    public void releaseThreadAndTurn() {
         releaseThread();
         holdings.release(Part.TURN);
     }

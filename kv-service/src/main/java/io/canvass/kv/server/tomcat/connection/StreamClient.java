@@ -54,6 +54,6 @@ final class StreamClient extends ClientConnection {
                 reader.interrupt();
             }
         }
-        Optional.ofNullable(admitted).ifPresent(Admitted::stepAside);
+        Optional.ofNullable(admitted).ifPresent(Admitted::releaseThreadAndTurn);
     }
 }
