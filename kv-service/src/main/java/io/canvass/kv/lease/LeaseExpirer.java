@@ -190,7 +190,9 @@ final class LeaseExpirer implements AutoCloseable {
         }
         Optional<LeaseExpire> due = clock.due(dueNanos, MAX_DUE);
         if (due.isPresent()) {
-            propose(due.get(), clock.earliestDeadlineNanos(due.get(), dueNanos));
+            LeaseExpire separate = due.get().toBuilder().setSeparately(due.get().getDueCount() > 1).build();
+            boolean supported = versions.admits(command(separate), raft.configuration());
+            propose(supported ? separate : due.get(), clock.earliestDeadlineNanos(due.get(), dueNanos));
         }
     }
 

@@ -72,6 +72,11 @@ public final class VersionGate {
      */
     public record Refusal(String why, boolean passing) {}
 
+    /** Whether the leader would accept the command. */
+    public boolean admits(Command command, Configuration configuration) {
+        return refusal(requiredVersion(command), configuration).isEmpty();
+    }
+
     /** False for a node that has no configuration yet. */
     static boolean allSupport(int version, Configuration configuration) {
         List<Configuration.Member> members = configuration.members();

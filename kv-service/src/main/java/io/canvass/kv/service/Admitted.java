@@ -285,6 +285,17 @@ public final class Admitted implements AutoCloseable {
         return Optional.ofNullable(reserved ? holdings.take(Part.RESULT) : null).map(Held::release);
     }
 
+    /** Reserves memory for one message of a stream that is sent as the client takes it, until {@link #releaseMessage}. */
+    public void holdMessage(long bytes) {
+        holdResponse(bytes);
+        holdResult(bytes);
+    }
+
+    public void releaseMessage() {
+        holdings.release(Part.RESPONSE);
+        releaseResult();
+    }
+
     /** Call this when a long request has sent its results so far. */
     public void releaseResult() {
         holdings.release(Part.RESULT);

@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.store.model.ApplyLimits;
+import io.canvass.kv.store.model.Commands;
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.KeyState;
 import io.canvass.kv.store.model.LockName;
@@ -233,7 +234,8 @@ final class ApplyBatch implements AutoCloseable {
         migrating = true;
     }
 
-    void endMigration(long compactedTo, long reached) {
+    void endMigration(long compactedTo, long reached) throws RocksDBException {
+        deleteRow(SystemLayout.automaticCompaction());
         migrating = false;
         endsMigration = true;
         compactRevision = compactedTo;

@@ -292,7 +292,7 @@ final class CommandBatch implements AutoCloseable {
         return Result.newBuilder().setPreconditionFailed(failed);
     }
 
-    private Result.Builder compact(Compact compact) {
+    private Result.Builder compact(Compact compact) throws RocksDBException {
         long asked = compact.getRevision();
         if (asked < 0 || asked > batch.revision()) {
             return Result.newBuilder().setRefused(CommandRefusals.inFuture(batch.revision(), asked));
@@ -301,6 +301,9 @@ final class CommandBatch implements AutoCloseable {
             return Result.newBuilder().setRefused(CommandRefusals.compacted(batch.compactRevision(), asked));
         }
         if (asked > batch.compactRevision()) {
+            if (compact.getAutomatic()) {
+                QuietCheck.beforeAutomaticCompaction(batch, asked);
+            }
             batch.compact(asked);
         }
         return Result.newBuilder().setCompacted(Compacted.newBuilder().setCompactRevision(batch.compactRevision()));

@@ -64,11 +64,19 @@ final class Expiry {
             if (lease.isEmpty()) {
                 continue;
             }
-            if (left == 0 || keyBytes >= ApplyLimits.MAX_TOUCHED_KEY_BYTES) {
+            boolean wouldSplit = left < ApplyLimits.MAX_DELETED_KEYS && lease.get().attached() > left;
+            if (left == 0 || keyBytes >= ApplyLimits.MAX_TOUCHED_KEY_BYTES || (expire.getSeparately() && wouldSplit)) {
                 expired.setMore(true);
                 break;
             }
+            // The keys of earlier leases must not split this one's revision.
+            long earlierBytes = expire.getSeparately() ? keyBytes : 0;
+            keyBytes -= earlierBytes;
             left -= end(due.getLease(), lease.get(), left);
+            keyBytes += earlierBytes;
+            if (expire.getSeparately()) {
+                batch.seal();
+            }
             if (leases.stored(due.getLease()).isPresent()) {
                 expired.setMore(true);
             } else {

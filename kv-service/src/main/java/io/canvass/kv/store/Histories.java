@@ -1,5 +1,6 @@
 package io.canvass.kv.store;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -129,7 +130,7 @@ final class Histories {
                     if (isUnknown(row)) {
                         throw compacted(revision);
                     }
-                    if (!add(revision, skip, KeyLayout.changed(row))) {
+                    if (!add(revision, skip, ByteBuffer.wrap(row))) {
                         return full();
                     }
                 }
@@ -153,20 +154,24 @@ final class Histories {
         }
 
         /** @return whether the whole revision fits on the page */
-        private boolean add(long revision, int skip, List<KeyLayout.Changed> changed) {
+        private boolean add(long revision, int skip, ByteBuffer row) {
             List<Change> changes = new ArrayList<>();
             if (skipped >= MAX_SKIPPED) {
                 return cut(revision, skip, changes);
             }
-            for (int i = skip; i < changed.size(); i++) {
-                if (!selected.test(changed.get(i))) {
+            for (int i = 0; row.hasRemaining(); i++) {
+                KeyLayout.Changed changed = KeyLayout.nextChanged(row);
+                if (i < skip) {
+                    continue;
+                }
+                if (!selected.test(changed)) {
                     skipped++;
                     continue;
                 }
                 if (count == maxChanges) {
                     return cut(revision, i, changes);
                 }
-                Change change = change(revision, changed.get(i));
+                Change change = change(revision, changed);
                 bytes += change.bytes(previous);
                 if (bytes > maxBytes && count > 0) {
                     return cut(revision, i, changes);

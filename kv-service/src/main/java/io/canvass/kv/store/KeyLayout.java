@@ -12,6 +12,7 @@ import com.google.protobuf.ByteString;
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.KeyState;
 import io.canvass.kv.store.model.StoreException;
+import io.canvass.kv.store.model.StoreState;
 import io.canvass.kv.store.model.StoredValue;
 import io.canvass.raft.core.Bytes;
 
@@ -30,6 +31,7 @@ import io.canvass.raft.core.Bytes;
  *       Differs between replicas (format 2)</td></tr>
  *   <tr><td></td><td>{@code reclaim-base}</td><td>the end of the last complete {@link Reclaimer} step; 0 if absent.
  *       Differs between replicas (format 2)</td></tr>
+ *   <tr><td></td><td>{@code deleted...}</td><td>see {@link DeletionSummary}. Differs between replicas (format 8)</td></tr>
  *   <tr><td>{@code index}</td><td>the user key, for existing keys only</td><td>{@link KeyState}: create revision, mod
  *       revision, version, lease</td></tr>
  *   <tr><td>{@code versions}</td><td>the user key, escaped and terminated, then the complement of the
@@ -247,17 +249,20 @@ final class KeyLayout {
 
     static List<Changed> changed(byte[] row) {
         List<Changed> changes = new ArrayList<>();
-        ByteBuffer in = ByteBuffer.wrap(row);
+        for (ByteBuffer in = ByteBuffer.wrap(row); in.hasRemaining(); ) {
+            changes.add(nextChanged(in));
+        }
+        return changes;
+    }
+
+    static Changed nextChanged(ByteBuffer row) {
         try {
-            while (in.hasRemaining()) {
-                byte kind = in.get();
-                byte[] key = new byte[in.getInt()];
-                in.get(key);
-                changes.add(new Changed(kind, key));
-            }
+            byte kind = row.get();
+            byte[] key = new byte[row.getInt()];
+            row.get(key);
+            return new Changed(kind, key);
         } catch (BufferUnderflowException | NegativeArraySizeException e) {
             throw StoreException.damaged("a row in the 'changes' column family cannot be read");
         }
-        return changes;
     }
 }

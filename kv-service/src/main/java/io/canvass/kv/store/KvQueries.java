@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 
+import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.MigratingException;
 import io.canvass.kv.store.model.RangeQuery;
 import io.canvass.kv.store.model.RequiredPermission;
@@ -68,6 +69,15 @@ public interface KvQueries extends KvReader {
      */
     default FeedPage selectedChanges(FeedSelection selection, FeedPosition from, int maxChanges, long maxBytes, Previous previous) {
         throw new UnsupportedOperationException("This view of the store cannot select changes");
+    }
+
+    /**
+     * Begins to check whether a watcher of the span can start at a compacted revision. The selection's last revision is ignored.
+     *
+     * @throws UnsupportedOperationException if this is a view for requests
+     */
+    default QuietCheck quietSince(KeySpan span, long from, FeedSelection selection) {
+        throw new UnsupportedOperationException("This view of the store cannot check compacted history");
     }
 
     /**

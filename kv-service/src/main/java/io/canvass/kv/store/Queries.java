@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 
+import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.RangeQuery;
 import io.canvass.kv.store.model.RequiredPermission;
 import io.canvass.proto.kv.v1.LeaseInfo;
@@ -92,6 +93,11 @@ final class Queries implements KvQueries {
         return store.readEvenIfMigrating((database, view) -> new Histories.Feed(database, view, maxChanges, maxBytes, previous)
                 .select(selection)
                 .read(from));
+    }
+
+    @Override
+    public QuietCheck quietSince(KeySpan span, long from, FeedSelection selection) {
+        return new QuietCheck(store, span, from, selection);
     }
 
     @Override

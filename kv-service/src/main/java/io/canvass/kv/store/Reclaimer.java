@@ -42,6 +42,7 @@ final class Reclaimer {
     private final long target;
     private final WriteBatch writes;
     private final ReadOptions options;
+    private final DeletionSummary deleted;
     private int changesLeft;
     private long bytesLeft = STEP_BYTES;
 
@@ -57,6 +58,7 @@ final class Reclaimer {
         this.target = target;
         this.writes = writes;
         this.options = options;
+        this.deleted = new DeletionSummary(database, sink, DeletionSummary.MAX_BYTES);
     }
 
     static boolean isDue(Database database, StoreState published) {
@@ -88,6 +90,9 @@ final class Reclaimer {
         long base = database.reclaimBase(options);
         SortedSet<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
         long end = collect(from, keys);
+        if (database.get(database.system(), options, SystemLayout.automaticCompaction()).isPresent()) {
+            deleted.write();
+        }
         prune(keys, end, base);
         // Delete the changes last, because a retry after a crash needs them to find the keys.
         removeChanges(from, Math.min(end, target - 1));
@@ -120,6 +125,9 @@ final class Reclaimer {
                 }
                 for (KeyLayout.Changed change : KeyLayout.changed(changes.value())) {
                     changesLeft--;
+                    if (change.kind() == KeyLayout.DELETE) {
+                        deleted.add(change.key(), revision);
+                    }
                     if ((change.kind() == KeyLayout.PUT || change.kind() == KeyLayout.DELETE) && keys.add(change.key())) {
                         bytesLeft -= change.key().length;
                     }

@@ -37,6 +37,7 @@ import io.canvass.raft.core.Bytes;
  *   <tr><td>13 large result</td><td>number</td><td>{@link LargeResults}: time, result</td></tr>
  *   <tr><td>14 migration</td><td>none</td><td>a {@code MigrationState} message, from format 7</td></tr>
  *   <tr><td>15 migrated part</td><td>number</td><td>some changes of an incomplete revision, as in {@code changes}</td></tr>
+ *   <tr><td>24 automatic compaction</td><td>none</td><td>{@link QuietCheck}: first and last revision, from format 8</td></tr>
  * </table>
  */
 final class SystemLayout {
@@ -55,6 +56,7 @@ final class SystemLayout {
     static final byte LARGE_RESULT = 13;
     static final byte MIGRATION = 14;
     static final byte MIGRATED_PART = 15;
+    static final byte AUTOMATIC_COMPACTION = 24;
 
     static final byte ATTACHED_KEY = 1;
     static final byte ATTACHED_TICKET = 2;
@@ -90,6 +92,10 @@ final class SystemLayout {
 
     static byte[] largeResult(long number) {
         return numbered(LARGE_RESULT, number);
+    }
+
+    static byte[] automaticCompaction() {
+        return new byte[] {AUTOMATIC_COMPACTION};
     }
 
     static byte[] migration() {

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 import io.canvass.kv.store.CompactionPolicy;
 import io.canvass.kv.store.KvStore;
@@ -35,8 +36,11 @@ final class HistoryCompactor implements AutoCloseable {
     private final CompactionPolicy policy;
     private final LongSupplier nanoTime;
     private final BooleanSupplier leads;
+    private final Predicate<Command> supported;
     private final Function<Command, CompletableFuture<Result>> propose;
     private final ScheduledExecutorService executor;
+    private long startNanos;
+    private Duration grace = Duration.ZERO;
     private long seenMillis;
     private long seenNanos;
     /** Local revision samples, oldest first. The store samples only on writes, and not at all in format 1. */
@@ -49,6 +53,7 @@ final class HistoryCompactor implements AutoCloseable {
     /**
      * @param nanoTime like {@link System#nanoTime}
      * @param leads whether this node believes that it is the leader
+     * @param supported whether all members can apply a command
      * @param propose returns a future that always completes
      * @param executor a dedicated executor, which {@link #close} shuts down
      */
@@ -57,17 +62,22 @@ final class HistoryCompactor implements AutoCloseable {
             CompactionPolicy policy,
             LongSupplier nanoTime,
             BooleanSupplier leads,
+            Predicate<Command> supported,
             Function<Command, CompletableFuture<Result>> propose,
             ScheduledExecutorService executor) {
         this.store = store;
         this.policy = policy;
         this.nanoTime = nanoTime;
         this.leads = leads;
+        this.supported = supported;
         this.propose = propose;
         this.executor = executor;
     }
 
-    void start(Duration interval) {
+    /** @param reconnectTime how long after a restart nothing is compacted for its age, because watchers are still to return */
+    void start(Duration interval, Duration reconnectTime) {
+        startNanos = nanoTime.getAsLong();
+        grace = store.revision() > 1 ? reconnectTime : Duration.ZERO;
         ScheduledFuture<?> _ = executor.scheduleWithFixedDelay(this::tick, interval.toNanos(), interval.toNanos(), TimeUnit.NANOSECONDS);
     }
 
@@ -86,7 +96,7 @@ final class HistoryCompactor implements AutoCloseable {
     private OptionalLong target() {
         long sampled = store.queries().revisionAt(logTimeMillis() - policy.maxAgeMillis()).orElse(0);
         long known = isOldEnough(seen.getFirst()) ? seen.getFirst().revision() : 0;
-        return policy.target(store.state(), Math.max(sampled, known));
+        return policy.target(store.state(), nanoTime.getAsLong() - startNanos < grace.toNanos() ? 0 : Math.max(sampled, known));
     }
 
     /** Every node takes samples, so that a new leader knows the age of the history. */
@@ -127,9 +137,11 @@ final class HistoryCompactor implements AutoCloseable {
     }
 
     private void compact(long revision) {
-        Command command = Command.newBuilder()
-                .setCompact(Compact.newBuilder().setRevision(revision))
-                .build();
+        Compact.Builder compact = Compact.newBuilder().setRevision(revision).setAutomatic(true);
+        Command command = Command.newBuilder().setCompact(compact).build();
+        if (!supported.test(command)) {
+            command = Command.newBuilder().setCompact(compact.clearAutomatic()).build();
+        }
         inFlight = propose.apply(command).whenComplete((_, failure) -> {
             if (failure != null) {
                 // Expected while members run an older release. The next tick retries.

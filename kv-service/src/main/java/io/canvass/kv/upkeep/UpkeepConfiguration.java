@@ -1,5 +1,6 @@
 package io.canvass.kv.upkeep;
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 
@@ -10,6 +11,7 @@ import io.canvass.kv.replica.Alarms;
 import io.canvass.kv.replica.BackgroundWrites;
 import io.canvass.kv.replica.RaftAccess;
 import io.canvass.kv.replica.SpaceGuard;
+import io.canvass.kv.replica.VersionGate;
 import io.canvass.kv.store.CompactionPolicy;
 import io.canvass.kv.store.KvStore;
 import io.canvass.kv.tasks.GuardedScheduler;
@@ -23,6 +25,9 @@ import org.springframework.context.annotation.Configuration;
 class UpkeepConfiguration {
     /** History may exceed its revision limit by 1/STEPS before it is compacted. */
     private static final long STEPS = 100;
+
+    /** The longest pause between a gRPC client's attempts to connect, by default. */
+    private static final Duration GRPC_RECONNECT_TIME = Duration.ofMinutes(2);
 
     /** Must not depend on the replica, which needs this bean in order to open. */
     @Bean
@@ -53,7 +58,7 @@ class UpkeepConfiguration {
     }
 
     @Bean(destroyMethod = "close")
-    HistoryCompactor historyCompactor(KvStore store, RaftAccess raft, BackgroundWrites writes, KvProperties properties) {
+    HistoryCompactor historyCompactor(KvStore store, RaftAccess raft, VersionGate versions, BackgroundWrites writes, KvProperties properties) {
         KvProperties.History bounds = properties.history();
         HistoryCompactor compactor = new HistoryCompactor(
                 store,
@@ -61,9 +66,10 @@ class UpkeepConfiguration {
                         bounds.maxAge().toMillis(), bounds.maxRevisions(), bounds.maxRevisions() / STEPS),
                 System::nanoTime,
                 () -> raft.leadership().here(),
+                command -> versions.admits(command, raft.configuration()),
                 writes::write,
                 new GuardedScheduler("kv-history"));
-        compactor.start(bounds.interval());
+        compactor.start(bounds.interval(), properties.etcd().isOn() ? GRPC_RECONNECT_TIME : Duration.ZERO);
         return compactor;
     }
 

@@ -80,7 +80,7 @@ final class Batch implements GroupQueue.Next {
             Event event = events.get(i);
             if (watcher.filter().includes(event.change()) && isNew(event, watcher)) {
                 int more = heapOf(event.change(), watcher.previous());
-                boolean full = heap + more - (own.size() + 1L) * OVERHEAD_BYTES > mode.partBytes || own.size() == mode.partChanges;
+                boolean full = heap + more - (own.size() + 1L) * OVERHEAD_BYTES > mode.partBytes || own.size() == WatchGroup.PART_CHANGES;
                 if (full && !own.isEmpty() && watcher.options().large() == Watcher.Large.IN_PARTS) {
                     reserve.accept(heap);
                     share.first = i;

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.KvQueries.Change;
@@ -16,6 +17,8 @@ import io.canvass.kv.store.KvQueries.FeedPosition;
 import io.canvass.kv.store.KvQueries.FeedSelection;
 import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.store.KvQueries.RevisionChanges;
+import io.canvass.kv.store.QuietCheck;
+import io.canvass.kv.store.model.RevisionCompactedException;
 import io.canvass.kv.watch.Delivery.Event;
 import io.canvass.raft.core.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +34,11 @@ final class CatchUp {
     private final WatchGroup.Meter meter;
     private final WatchGroup.Mode mode;
     private final List<Watcher> behind = new ArrayList<>();
+
+    /** What each watcher whose next revision is compacted gets, unless it has missed nothing. */
+    private final List<Delivery.Compacted> overtaken = new ArrayList<>();
+    /** Of the first of them. */
+    private @Nullable QuietCheck check;
 
     // What is being delivered: a page or one large revision.
     private @Nullable Batch batch;
@@ -161,26 +169,26 @@ final class CatchUp {
     Delivery readAlone(Watcher watcher, long revision) {
         FeedPage part = meter.read(() -> read(watcher, FeedPosition.at(revision), mode.partBytes));
         if (part.through() < revision && watcher.options().large() == Watcher.Large.WHOLE) {
-            long bytes = WatchGroup.heapOf(part);
-            while (part.through() < revision && bytes <= meter.maxBytes()) {
-                FeedPosition rest = part.next();
-                part = meter.read(() -> read(watcher, rest, mode.partBytes));
-                bytes += WatchGroup.heapOf(part);
-            }
-            if (bytes > meter.maxBytes()) {
-                return new Delivery.Cancelled(watcher, new Delivery.TooLarge(revision, meter.maxBytes()));
-            }
-            meter.reserve(bytes);
-            part = read(watcher, FeedPosition.at(revision), bytes);
+            meter.reserve(mode.partBytes + mode.pageBytes);
+            return new Delivery.Large(watcher, revision, sink -> readPages(watcher, revision, sink));
         }
         return new Delivery.Events(watcher, Event.allOf(part.revisions().getFirst()), revision, part.through() == revision);
+    }
+
+    private void readPages(Watcher watcher, long revision, Consumer<List<Event>> sink) {
+        for (FeedPosition next = FeedPosition.at(revision); next.revision() == revision; ) {
+            FeedPosition position = next;
+            FeedPage page = meter.read(() -> read(watcher, position, mode.pageBytes));
+            sink.accept(Event.allOf(page.revisions().getFirst()));
+            next = page.next();
+        }
     }
 
     private FeedPage read(Watcher watcher, FeedPosition position, long maxBytes) {
         AtomicInteger found = new AtomicInteger();
         FeedSelection unsent = select(position.revision(), (key, kind) ->
                 watcher.options().kinds().contains(kind) && watcher.filter().includes(key) && found.incrementAndGet() > watcher.sent());
-        return queries.selectedChanges(unsent, position, mode.partChanges, maxBytes, watcher.previous());
+        return queries.selectedChanges(unsent, position, WatchGroup.PART_CHANGES, maxBytes, watcher.previous());
     }
 
     private void finish(long through) {
@@ -196,8 +204,51 @@ final class CatchUp {
         pageBytes = 0;
     }
 
-    /** The watchers that need a revision below this one. */
-    List<Watcher> before(long revision) {
-        return behind.stream().filter(watcher -> watcher.state() == Watcher.State.BEHIND && watcher.next() < revision).toList();
+    /** Call it when a read finds its revision compacted. */
+    void compacted(long compactRevision) {
+        discard();
+        behind.forEach(watcher -> compacted(watcher, compactRevision));
+    }
+
+    void compacted(Watcher watcher, long compactRevision) {
+        if (watcher.next() < compactRevision) {
+            overtaken.add(new Delivery.Compacted(watcher, compactRevision));
+        }
+    }
+
+    /** Whether {@link #passCompacted} must be called before history is read. */
+    boolean isOvertaken() {
+        return !overtaken.isEmpty();
+    }
+
+    /** Lets the next such watcher skip the compacted revisions, or ends it. Clients of {@code /v1} resume at their progress instead. */
+    Delivery passCompacted() {
+        Watcher watcher = overtaken.getFirst().watcher();
+        if (watcher.state() == Watcher.State.REMOVED || mode == WatchGroup.Mode.SINGLE) {
+            return passed(watcher.state() == Watcher.State.REMOVED ? Delivery.AGAIN : overtaken.getFirst());
+        }
+        if (check == null) {
+            FeedSelection wanted = select(Long.MAX_VALUE, (_, kind) -> watcher.options().kinds().contains(kind));
+            check = queries.quietSince(watcher.options().span(), watcher.next(), wanted);
+        }
+        FeedPage page;
+        try {
+            page = meter.read(check::advance);
+        } catch (RevisionCompactedException _) {
+            return passed(overtaken.getFirst());
+        }
+        if (page.through() < watcher.next()) {
+            return Delivery.AGAIN;
+        }
+        watcher.skipTo(page.next().revision());
+        return passed(page.revisions().isEmpty()
+                ? Delivery.AGAIN
+                : new Delivery.Events(watcher, Event.allOf(page.revisions().getFirst()), page.through(), true));
+    }
+
+    private Delivery passed(Delivery outcome) {
+        overtaken.removeFirst();
+        check = null;
+        return outcome;
     }
 }

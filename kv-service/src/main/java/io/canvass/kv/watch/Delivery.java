@@ -2,6 +2,7 @@ package io.canvass.kv.watch;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 import io.canvass.kv.store.KvQueries.Change;
 import io.canvass.kv.store.KvQueries.RevisionChanges;
@@ -46,14 +47,21 @@ public sealed interface Delivery {
         }
     }
 
+    /**
+     * A revision that exceeds a part, for a watcher that needs it in one piece. If it cannot be sent, the stream must end.
+     *
+     * @param pages reads the events from history at each call, and passes them to its argument
+     */
+    record Large(Watcher watcher, long revision, Consumer<Consumer<List<Event>>> pages) implements Delivery {}
+
     /** All changes up to this revision were delivered to the watcher. */
     record Progress(Watcher watcher, long revision) implements Delivery {}
 
     /** All changes up to this revision were delivered to all watchers. */
     record ProgressOfAll(long revision) implements Delivery {}
 
-    /** The watcher was removed. The others continue. */
-    record Cancelled(Watcher watcher, Cause cause) implements Delivery {}
+    /** The watcher was removed, because it needs a revision below this one. The others continue. */
+    record Compacted(Watcher watcher, long compactRevision) implements Delivery {}
 
     /** No watcher of the group can continue. The client can resume them. */
     enum End implements Delivery {
@@ -63,18 +71,8 @@ public sealed interface Delivery {
         /** The client read too slowly. */
         LAGGING,
         /** A revision was compacted between its parts. */
-        COMPACTED
+        COMPACTED,
+        /** The caller has lost its right to read a watcher's keys. */
+        REVOKED
     }
-
-    /** Why a watcher cannot continue. */
-    sealed interface Cause {}
-
-    /** @param compactRevision the oldest revision that can still be read */
-    record Compacted(long compactRevision) implements Cause {}
-
-    /** The watcher's changes in this revision exceed the limit, and it does not allow parts. */
-    record TooLarge(long revision, long limitBytes) implements Cause {}
-
-    /** The caller has lost its right to read the watcher's keys. */
-    record Revoked() implements Cause {}
 }

@@ -1,6 +1,5 @@
 package io.canvass.kv.watch;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -32,6 +31,9 @@ public final class WatchGroup implements AutoCloseable {
     /** The size of the keys and values in one part of a large revision. */
     public static final long PART_BYTES = 2L << 20;
 
+    /** The most changes in one part. */
+    public static final int PART_CHANGES = 10_000;
+
     /** A watcher counts once more for each this many bytes of its range's bounds. */
     private static final int KEY_BYTES_PER_WATCHER = 512;
 
@@ -42,7 +44,6 @@ public final class WatchGroup implements AutoCloseable {
 
     private final SubscriptionIndex<Watcher> watchers = new SubscriptionIndex<>();
     private final CatchUp catchUp;
-    private final List<Delivery> cancellations = new ArrayList<>();
     /** Null until progress is asked for. */
     private @Nullable GroupProgress progress;
 
@@ -55,23 +56,21 @@ public final class WatchGroup implements AutoCloseable {
     /** The sizes of deliveries, and what happens to a slow client. */
     public enum Mode {
         /** One watcher, as in {@code /v1}. Once it has caught up, it ends as lagging if its queue overflows. */
-        SINGLE(16 << 10, 256, 64 << 10, 4 << 20, 10_000),
+        SINGLE(16 << 10, 256, 64 << 10, 4 << 20),
         /** Any number, as in etcd's API. They continue from history. Many clients accept only 4 MiB in one message. */
-        MULTIPLEXED(1 << 20, 1000, 1 << 20, PART_BYTES, Integer.MAX_VALUE);
+        MULTIPLEXED(1 << 20, 1000, 1 << 20, PART_BYTES);
 
         // Revisions are combined up to a batch, or a page of history. One revision is split if it exceeds a part.
         final long batchBytes;
         final int batchChanges;
         final long pageBytes;
         final long partBytes;
-        final int partChanges;
 
-        Mode(long batchBytes, int batchChanges, long pageBytes, long partBytes, int partChanges) {
+        Mode(long batchBytes, int batchChanges, long pageBytes, long partBytes) {
             this.batchBytes = batchBytes;
             this.batchChanges = batchChanges;
             this.pageBytes = pageBytes;
             this.partBytes = partBytes;
-            this.partChanges = partChanges;
         }
     }
 
@@ -87,13 +86,8 @@ public final class WatchGroup implements AutoCloseable {
             return page.get();
         }
 
-        /** Called before changes of this size leave the queue. */
+        /** Called before changes of this size are delivered. */
         default void reserve(long bytes) {}
-
-        /** The size of the largest revision that a watcher can get in one piece. */
-        default long maxBytes() {
-            return Long.MAX_VALUE;
-        }
     }
 
     /** A watcher, and the revision as of which it was added. */
@@ -117,7 +111,7 @@ public final class WatchGroup implements AutoCloseable {
     }
 
     /**
-     * Adds a watcher. If its first revision is compacted, the next poll cancels it.
+     * Adds a watcher. If its first revision is compacted, a poll ends it, unless it has missed nothing.
      *
      * @param askedAt a watcher without a first revision starts after this one, if the store is past it and has its history
      * @throws WatchRefusedException if too many watches are open or the node is stopping
@@ -130,10 +124,9 @@ public final class WatchGroup implements AutoCloseable {
         long compactRevision = queries.compactRevision();
         long revision = hub.attach(watcher, options.from().isEmpty() && askedAt >= compactRevision - 1 ? askedAt : Long.MAX_VALUE);
         watchers.add(watcher);
-        if (watcher.next() < compactRevision) {
-            cancel(watcher, new Delivery.Compacted(compactRevision));
-        } else if (watcher.next() < watcher.from()) {
+        if (watcher.next() < Math.max(compactRevision, watcher.from())) {
             catchUp.add(watcher);
+            catchUp.compacted(watcher, compactRevision);
         }
         return new Added(watcher, revision);
     }
@@ -146,7 +139,7 @@ public final class WatchGroup implements AutoCloseable {
         return meter.takesPlaces() ? Math.ceilDiv(weight, WATCHERS_PER_PLACE) : 0;
     }
 
-    /** Nothing more is delivered for the watcher, except a cancellation that is already due. A second call does nothing. */
+    /** Nothing more is delivered for the watcher. A second call does nothing. */
     public void remove(Watcher watcher) {
         if (!watchers.remove(watcher)) {
             return;
@@ -164,13 +157,9 @@ public final class WatchGroup implements AutoCloseable {
         }
     }
 
-    /** Removes the watcher, and reports that before any other delivery. */
-    public void cancel(Watcher watcher, Delivery.Cause cause) {
-        remove(watcher);
-        cancellations.add(new Delivery.Cancelled(watcher, cause));
-        if (cause instanceof Delivery.Compacted) {
-            hub.meters().ended(End.COMPACTED);
-        }
+    /** Ends all watchers. */
+    public void endWith(End why) {
+        queue.end(why);
     }
 
     /** A copy, in the order in which they were added. */
@@ -198,8 +187,12 @@ public final class WatchGroup implements AutoCloseable {
                 events.watcher().got(events);
                 unfinished = events.complete() ? null : events.watcher();
                 count(events);
-            } else if (next instanceof Delivery.Cancelled cancelled) {
-                remove(cancelled.watcher());
+            } else if (next instanceof Delivery.Large large) {
+                large.watcher().got(new Delivery.Events(large.watcher(), List.of(), large.revision(), true));
+                hub.meters().events.increment();
+            } else if (next instanceof Delivery.Compacted compacted) {
+                remove(compacted.watcher());
+                hub.meters().ended(End.COMPACTED);
             }
             return next;
         } catch (RevisionCompactedException e) {
@@ -228,8 +221,7 @@ public final class WatchGroup implements AutoCloseable {
             queue.end(End.COMPACTED);
             return;
         }
-        catchUp.discard();
-        catchUp.before(compactRevision).forEach(watcher -> cancel(watcher, new Delivery.Compacted(compactRevision)));
+        catchUp.compacted(compactRevision);
     }
 
     private Delivery next() {
@@ -237,8 +229,8 @@ public final class WatchGroup implements AutoCloseable {
         if (unfinished != null && live.isEmpty()) {
             return catchUp.readAlone(unfinished, unfinished.next());
         }
-        if (unfinished == null && !cancellations.isEmpty()) {
-            return cancellations.removeFirst();
+        if (unfinished == null && catchUp.isOvertaken()) {
+            return catchUp.passCompacted();
         }
         if (catchUp.isDelivering()) {
             return catchUp.next();

@@ -394,6 +394,11 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
         return limits;
     }
 
+    /** Counts and logs a stream that the node has ended outside the engine. */
+    public void countGoodbye(Enum<?> reason) {
+        meters.ended(meters.goodbyes, reason.name());
+    }
+
     WatchMeters meters() {
         return meters;
     }

@@ -1,6 +1,8 @@
 package io.canvass.kv.watch;
 
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
 import io.canvass.kv.watch.Delivery.End;
@@ -8,9 +10,13 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Counts and publishes the watch metrics. Thread-safe. */
+/** Counts and publishes the watch metrics, and logs why watches end. Thread-safe. */
 final class WatchMeters implements MeterBinder {
+    private static final Logger LOG = LoggerFactory.getLogger(WatchMeters.class);
+
     final LongAdder events = new LongAdder();
     final LongAdder refused = new LongAdder();
     final LongAdder lagging = new LongAdder();
@@ -18,6 +24,7 @@ final class WatchMeters implements MeterBinder {
     final LongAdder goodbyes = new LongAdder();
 
     private final WatchHub hub;
+    private final Map<String, Long> loggedMinutes = new ConcurrentHashMap<>();
 
     WatchMeters(WatchHub hub) {
         this.hub = hub;
@@ -25,9 +32,18 @@ final class WatchMeters implements MeterBinder {
 
     void ended(End end) {
         switch (end) {
-            case LAGGING -> lagging.increment();
-            case COMPACTED -> compacted.increment();
-            case SHUTDOWN, DAMAGED -> goodbyes.increment();
+            case LAGGING -> ended(lagging, "the client read too slowly (kv.watch.buffer-size, buffer-revisions, max-buffered-size)");
+            case COMPACTED -> ended(compacted, "its next revision is compacted (kv.history.max-age, max-revisions, or by a client)");
+            case SHUTDOWN, DAMAGED, REVOKED -> ended(goodbyes, end.name());
+        }
+    }
+
+    /** Logs each reason at most once a minute. */
+    void ended(LongAdder count, String reason) {
+        count.increment();
+        Long minute = TimeUnit.NANOSECONDS.toMinutes(System.nanoTime());
+        if (!minute.equals(loggedMinutes.put(reason, minute))) {
+            LOG.info("Ended a watch: {}", reason);
         }
     }
 

@@ -32,6 +32,7 @@ import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.store.KvQueries.RangePage;
 import io.canvass.kv.store.KvStore;
 import io.canvass.kv.store.PinnedView;
+import io.canvass.kv.store.QuietCheck;
 import io.canvass.kv.store.StoreFailures;
 import io.canvass.kv.store.StoreObserver;
 import io.canvass.kv.store.model.KeySpan;
@@ -365,6 +366,11 @@ public final class LocalStore implements Replication, KvQueries, AutoCloseable {
     @Override
     public FeedPage selectedChanges(FeedSelection selection, FeedPosition from, int maxChanges, long maxBytes, Previous previous) {
         return queries().selectedChanges(selection, from, maxChanges, maxBytes, previous);
+    }
+
+    @Override
+    public QuietCheck quietSince(KeySpan span, long from, FeedSelection selection) {
+        return queries().quietSince(span, from, selection);
     }
 
     @Override

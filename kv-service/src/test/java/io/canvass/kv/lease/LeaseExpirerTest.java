@@ -14,6 +14,8 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.canvass.kv.replica.FakeRaft;
 import io.canvass.kv.replica.Statuses;
 import io.canvass.kv.replica.VersionGate;
+import io.canvass.kv.store.KvQueries.FeedPosition;
+import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.store.KvStore;
 import io.canvass.kv.store.MigrationSteps;
 import io.canvass.proto.kv.v1.Command;
@@ -22,6 +24,7 @@ import io.canvass.proto.kv.v1.LeaseGrant;
 import io.canvass.proto.kv.v1.LeaseKeepAlive;
 import io.canvass.proto.kv.v1.LockAcquire;
 import io.canvass.proto.kv.v1.LockSpace;
+import io.canvass.proto.kv.v1.Put;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Configuration;
@@ -35,6 +38,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -66,7 +71,7 @@ class LeaseExpirerTest {
 
     private static Statuses leader(long epoch, int version) {
         Configuration members = Configuration.ofVoters(List.of(
-                member(0, 3), member(1, 3), member(2, version)));
+                member(0, Math.max(3, version)), member(1, Math.max(3, version)), member(2, version)));
         return Statuses.leader().epoch(epoch).configuration(members, 1, true);
     }
 
@@ -458,5 +463,25 @@ class LeaseExpirerTest {
         after.attach(store);
         assertThat(after.size()).isEqualTo(1);
         assertThat(after.remainingNanos(lease)).as("this node is not the leader").isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, 1, 3", "11, 1, 1 1 1", "10, 4000, 10000", "11, 4000, 4000 4000"})
+    void leasesThatExpireTogetherEndInTheirOwnRevisionsOnceAllMembersSupportIt(int version, int keys, String sizes) {
+        lead(7);
+        raft.status(leader(7, version));
+        for (long lease : List.of(grant(), grant(), grant())) {
+            for (int i = 0; i < keys; i++) {
+                apply(Command.newBuilder().setPut(Put.newBuilder().setKey(ByteString.copyFromUtf8(lease + "/" + i)).setLease(lease)).build());
+            }
+        }
+        FeedPosition next = FeedPosition.at(store.revision() + 1);
+        expectProposals(2);
+        pass(TTL.plus(TICK));
+        commit(0);
+
+        assertThat(store.queries().changes(next, Integer.MAX_VALUE, Long.MAX_VALUE, Previous.WITHOUT).revisions())
+                .map(revision -> "" + revision.changes().size())
+                .containsExactly(sizes.split(" "));
     }
 }

@@ -1,6 +1,7 @@
 package io.canvass.kv.upkeep;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -39,6 +40,7 @@ class HistoryCompactorTest {
     private long index;
     private boolean leads = true;
     private boolean broken;
+    private boolean upgraded;
     private final List<Command> proposed = new ArrayList<>();
     private CompletableFuture<Result> answer = new CompletableFuture<>();
 
@@ -47,7 +49,7 @@ class HistoryCompactorTest {
         store = KvStore.open(directory.resolve("state"));
         compactor = new HistoryCompactor(
                 store, new CompactionPolicy(MAX_AGE_MILLIS, MAX_REVISIONS, STEP), () -> TimeUnit.MILLISECONDS.toNanos(nowMillis),
-                () -> leads, command -> {
+                () -> leads, _ -> upgraded, command -> {
                     if (broken) {
                         throw new IllegalStateException("closed");
                     }
@@ -164,5 +166,17 @@ class HistoryCompactorTest {
         apply(compact(100));
         answer.complete(Result.getDefaultInstance());
         assertThat(ticked()).as("it is done").isEmpty();
+    }
+
+    @Test
+    void afterARestartHistoryOutlivesItsAgeUntilWatchersCanHaveReconnected() {
+        puts(3);
+        upgraded = true;
+        compactor.start(Duration.ofDays(1), Duration.ofMillis(3 * MAX_AGE_MILLIS));
+        assertThat(ticked()).isEmpty();
+        nowMillis += 2 * MAX_AGE_MILLIS;
+        assertThat(ticked()).isEmpty();
+        nowMillis += MAX_AGE_MILLIS;
+        assertThat(ticked()).map(Command::getCompact).containsExactly(Compact.newBuilder().setRevision(3).setAutomatic(true).build());
     }
 }

@@ -76,6 +76,10 @@ final class FeedStore implements AutoCloseable {
         return apply(Command.newBuilder().setCompact(Compact.newBuilder().setRevision(revision)).build());
     }
 
+    long compactAutomatically(long revision) {
+        return apply(Command.newBuilder().setCompact(Compact.newBuilder().setRevision(revision).setAutomatic(true)).build());
+    }
+
     long acquire(String lock, String owner) {
         return apply(Command.newBuilder()
                 .setLockAcquire(LockAcquire.newBuilder()

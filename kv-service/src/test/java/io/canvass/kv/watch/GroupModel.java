@@ -2,6 +2,7 @@ package io.canvass.kv.watch;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -114,8 +115,15 @@ final class GroupModel {
                 watchers.keySet().forEach(watcher -> checkProgress(watcher, progress, revision));
                 count("progress of all");
             }
-            case Delivery.Cancelled(Watcher watcher, Delivery.Cause cause) -> check(watcher, cause);
+            case Delivery.Large large -> check(whole(large));
+            case Delivery.Compacted compacted -> check(compacted.watcher(), compacted);
         }
+    }
+
+    static Delivery.Events whole(Delivery.Large large) {
+        List<Delivery.Event> events = new ArrayList<>();
+        large.pages().accept(events::addAll);
+        return new Delivery.Events(large.watcher(), events, large.revision(), true);
     }
 
     private void check(Delivery.Events events) {
@@ -158,13 +166,12 @@ final class GroupModel {
         expected.caughtUp = true;
     }
 
-    private void check(Watcher watcher, Delivery.Cause cause) {
+    private void check(Watcher watcher, Delivery.Compacted compacted) {
         Expected expected = watchers.get(watcher);
         if (expected == null) {
             return;
         }
-        assertThat(cause).isInstanceOfSatisfying(Delivery.Compacted.class, compacted ->
-                assertThat(compacted.compactRevision()).isBetween(expected.first + 1, compactRevision));
+        assertThat(compacted.compactRevision()).isBetween(expected.first + 1, compactRevision);
         if (expected.caughtUp) {
             assertThat(neverOverflows).as("a watcher that had caught up was cancelled").isFalse();
         }

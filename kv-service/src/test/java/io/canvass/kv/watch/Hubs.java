@@ -1,5 +1,7 @@
 package io.canvass.kv.watch;
 
+import io.canvass.kv.store.KvQueries.Previous;
+import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.watch.Delivery.End;
 
 /** Reaches into a {@link WatchHub}, for tests in other packages. */
@@ -9,5 +11,14 @@ public final class Hubs {
     /** Ends all watches as a restart of the node would, but goes on accepting new ones. */
     public static void endWatches(WatchHub hub) {
         hub.endAll(End.SHUTDOWN);
+    }
+
+    public static long goodbyes(WatchHub hub) {
+        return hub.meters().goodbyes.sum();
+    }
+
+    /** A watcher of all keys with their previous values, which is in no group. */
+    public static Watcher watcher(WatchHub hub) {
+        return new Watcher(0, new Watcher.Options(KeySpan.ALL, 1, Watcher.Kind.ALL, Previous.WITH), new GroupQueue(hub, WatchGroup.Mode.MULTIPLEXED, () -> {}));
     }
 }

@@ -56,11 +56,6 @@ class WatchGroupTest {
             public void reserve(long bytes) {
                 mostMetered = Math.max(mostMetered, bytes);
             }
-
-            @Override
-            public long maxBytes() {
-                return 8 * MIB;
-            }
         }, () -> {});
     }
 
@@ -91,7 +86,7 @@ class WatchGroupTest {
         List<Delivery> all = new ArrayList<>();
         for (Delivery next = group.poll(); !(next instanceof Delivery.Idle || next instanceof End); next = group.poll()) {
             if (!(next instanceof Delivery.Again)) {
-                all.add(next);
+                all.add(next instanceof Delivery.Large large ? GroupModel.whole(large) : next);
             }
         }
         return all;
@@ -101,7 +96,7 @@ class WatchGroupTest {
         return deliveries().stream().map(delivery -> switch (delivery) {
             case Delivery.Events events -> events.watcher().id() + ":"
                     + events.events().stream().map(event -> " " + event.revision() + word(event.change())).collect(Collectors.joining());
-            case Delivery.Cancelled(Watcher watcher, Delivery.Cause cause) -> watcher.id() + ": " + cause;
+            case Delivery.Compacted(Watcher watcher, long revision) -> watcher.id() + ": compacted " + revision;
             default -> delivery.toString();
         }).toList();
     }
@@ -154,7 +149,7 @@ class WatchGroupTest {
         feed.compact(30);
         awaitReclaimed(30);
 
-        assertThat(words()).containsExactly("0: Compacted[compactRevision=30]");
+        assertThat(words()).containsExactly("0: compacted 30");
         feed.put("idle", "x");
         assertThat(words()).containsExactly("1: 31=x");
     }
@@ -186,13 +181,12 @@ class WatchGroupTest {
         long revision = feed.deleteRange("k", "l");
         List<Delivery> got = deliveries();
 
-        assertThat(got).containsOnlyOnce(new Delivery.Cancelled(whole, new Delivery.TooLarge(revision, 8 * MIB)));
-        assertThat(sizes(got, whole)).isEmpty();
+        assertThat(sizes(got, whole)).containsExactly(10_000);
         assertThat(sizes(got, inParts)).hasSize(8).allMatch(size -> size * 1500 < 2 * MIB);
         assertThat(sizes(got, inParts).stream().mapToInt(size -> size).sum()).isEqualTo(10_000);
         assertThat(sizes(got, keysOnly)).containsExactly(10_000);
         assertThat(sizes(got, some)).containsExactly(3000);
-        assertThat(mostMetered).isBetween(3000L * 1500, 8L * MIB);
+        assertThat(mostMetered).isBetween(2L * MIB, 3L * MIB);
     }
 
     private static List<Integer> sizes(List<Delivery> deliveries, Watcher watcher) {
@@ -252,7 +246,7 @@ class WatchGroupTest {
             peer.put("a", "4");
             peer.compact(peer.put("a", "5"));
             install(peer, "with a gap");
-            assertThat(words()).containsExactlyInAnyOrder("0: Compacted[compactRevision=5]", "1: 5=5");
+            assertThat(words()).containsExactlyInAnyOrder("0: compacted 5", "1: 5=5");
         }
     }
 
@@ -269,7 +263,7 @@ class WatchGroupTest {
         feed.apply(Command.newBuilder().setRaiseRevision(RaiseRevision.newBuilder().setBy(100)).build());
         feed.put("a", "2");
 
-        assertThat(words()).containsExactly("0: Compacted[compactRevision=101]");
+        assertThat(words()).containsExactly("0: compacted 101");
     }
 
     @Test

@@ -83,7 +83,7 @@ class WatchTest {
             case Delivery.Events events -> events.through()
                     + events.events().stream().map(event -> word(event.change())).collect(Collectors.joining(",", " ", ""))
                     + (events.complete() ? "" : "...");
-            case Delivery.Cancelled cancelled -> cancelled.cause().toString();
+            case Delivery.Compacted compacted -> "compacted " + compacted.compactRevision();
             default -> delivery.toString();
         };
     }
@@ -237,7 +237,7 @@ class WatchTest {
                 assertThat(events.through()).isEqualTo(++last);
                 signal = next(watch);
             }
-            assertThat(word(signal)).isEqualTo(new Delivery.Compacted(1000).toString());
+            assertThat(word(signal)).isEqualTo("compacted 1000");
             assertThat(watch.through()).isLessThan(1000);
             assertThat(hub.meters().compacted.sum()).isEqualTo(1);
         }
@@ -263,7 +263,7 @@ class WatchTest {
                 peer.put("c", "6");
                 peer.compact(6);
                 install(peer, "with a gap");
-                assertThat(words(watch, 1)).containsExactly(new Delivery.Compacted(6).toString());
+                assertThat(words(watch, 1)).containsExactly("compacted 6");
                 assertThat(watch.through()).isEqualTo(3);
                 assertThat(words(later, 1)).as("it did not wait for what is gone").containsExactly("6 c=6");
                 assertThat(changeSignal.poll()).as("it may have").isTrue();

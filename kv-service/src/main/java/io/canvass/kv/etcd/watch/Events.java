@@ -21,7 +21,7 @@ final class Events {
         return (previous == Previous.WITH ? withPrevious : plain).computeIfAbsent(event.change(), _ -> convert(event, previous));
     }
 
-    private static Event convert(Delivery.Event event, Previous previous) {
+    static Event convert(Delivery.Event event, Previous previous) {
         Event.Builder converted = Event.newBuilder();
         Optional<StoredValue> before = switch (event.change()) {
             case Change.Put put -> {

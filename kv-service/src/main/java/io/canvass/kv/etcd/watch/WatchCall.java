@@ -5,10 +5,12 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 import io.canvass.kv.etcd.call.Calls;
 import io.canvass.kv.etcd.call.EtcdError;
 import io.canvass.kv.etcd.call.Headers;
+import io.canvass.kv.service.Refusal;
 import io.canvass.kv.service.streams.WatcherStream;
 import io.canvass.kv.service.streams.WatcherStreams;
 import io.canvass.kv.watch.Delivery;
@@ -26,8 +28,10 @@ final class WatchCall implements StreamObserver<WatchRequest> {
     /** After this time, a stream lets other streams take their turn. */
     private static final long STEP_NANOS = Duration.ofMillis(2).toNanos();
 
-    private final Calls.Stream<WatchResponse> stream;
+    private final Calls.Stream<Object> stream;
     private final Headers headers;
+    /** Counts and logs a watcher that a limit has refused. */
+    private final Consumer<Refusal> refused;
     private final WatcherStreams streams;
     private final Queue<Arrived> requests = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
@@ -39,9 +43,10 @@ final class WatchCall implements StreamObserver<WatchRequest> {
 
     private record Opened(WatcherStream watchers, WatchProtocol protocol) {}
 
-    WatchCall(Calls.Stream<WatchResponse> stream, Headers headers, WatcherStreams streams) {
+    WatchCall(Calls.Stream<Object> stream, Headers headers, WatcherStreams streams, Consumer<Refusal> refused) {
         this.stream = stream;
         this.headers = headers;
+        this.refused = refused;
         this.streams = streams;
     }
 
@@ -75,7 +80,11 @@ final class WatchCall implements StreamObserver<WatchRequest> {
         scheduled.set(false);
         if (opened == null) {
             WatcherStream watchers = streams.open(this::wake);
-            opened = new Opened(watchers, new WatchProtocol(watchers, headers));
+            opened = new Opened(watchers, new WatchProtocol(watchers, headers, refused));
+            stream.onEnd(() -> stream.endStatus()
+                    .map(Status::getCode)
+                    .filter(code -> code != Status.Code.CANCELLED)
+                    .ifPresent(code -> streams.countEnd(watchers, code)));
         }
         send(opened.watchers(), opened.protocol());
         opened.watchers().end().ifPresent(reason -> stream.end(statusOf(reason)));
@@ -99,7 +108,7 @@ final class WatchCall implements StreamObserver<WatchRequest> {
             if (delivery instanceof Delivery.Idle || delivery instanceof Delivery.End) {
                 return;
             }
-            protocol.responseTo(delivery, events).ifPresent(stream::send);
+            protocol.send(delivery, events, stream::send);
             if (System.nanoTime() - began > STEP_NANOS) {
                 wake();
                 return;
@@ -107,10 +116,16 @@ final class WatchCall implements StreamObserver<WatchRequest> {
         }
     }
 
-    /** Clients resume their watchers only after {@code UNAVAILABLE}. */
+    /**
+     * Clients resume their watchers only after {@code UNAVAILABLE}. etcd's Go client drops the reason for which a running watcher is
+     * cancelled, but reports why a resumed one is refused. So a lost right ends the whole stream.
+     */
     private static Status statusOf(Delivery.End reason) {
-        return reason == Delivery.End.SHUTDOWN
-                ? EtcdError.STOPPED.status()
-                : Status.UNAVAILABLE.withDescription("canvass: This node cannot continue the stream. Resume its watchers.");
+        return switch (reason) {
+            case SHUTDOWN -> EtcdError.STOPPED.status();
+            case REVOKED -> Status.UNAVAILABLE.withDescription("canvass: A watcher has lost its permission. Resume the other watchers.");
+            case DAMAGED, LAGGING, COMPACTED ->
+                Status.UNAVAILABLE.withDescription("canvass: This node cannot continue the stream. Resume its watchers.");
+        };
     }
 }

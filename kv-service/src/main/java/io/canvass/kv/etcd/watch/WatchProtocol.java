@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SequencedSet;
 import java.util.Set;
+import java.util.function.Consumer;
 
 import io.canvass.kv.etcd.call.EtcdError;
 import io.canvass.kv.etcd.call.EtcdKeys;
@@ -38,14 +39,17 @@ final class WatchProtocol {
 
     private final WatcherStream stream;
     private final Headers headers;
+    /** Counts and logs a watcher that a limit has refused. */
+    private final Consumer<Refusal> refused;
     private final Map<Long, Watcher> watchers = new HashMap<>();
     /** The last watchers that this node cancelled. As in etcd, their IDs stay in use until the client cancels them too. */
     private final SequencedSet<Long> ended = new LinkedHashSet<>();
     private long nextId;
 
-    WatchProtocol(WatcherStream stream, Headers headers) {
+    WatchProtocol(WatcherStream stream, Headers headers, Consumer<Refusal> refused) {
         this.stream = stream;
         this.headers = headers;
+        this.refused = refused;
     }
 
     /**
@@ -89,6 +93,7 @@ final class WatchProtocol {
             if (e.kind() != Refusal.Kind.TOO_MANY_WATCHES) {
                 throw e;
             }
+            refused.accept(e);
             return refusal("canvass: " + e.detail());
         }
     }
@@ -140,37 +145,42 @@ final class WatchProtocol {
         return watcher != null || ended.remove(id) ? Optional.of(canceled(id).build()) : Optional.empty();
     }
 
-    /** Empty if there is nothing to send. */
-    Optional<WatchResponse> responseTo(Delivery delivery, Events converter) {
-        return switch (delivery) {
-            case Delivery.Idle _, Delivery.Again _, Delivery.End _ -> Optional.empty();
+    /** Blocks if the delivery is large. */
+    void send(Delivery delivery, Events converter, Consumer<Object> out) {
+        switch (delivery) {
+            case Delivery.Idle _, Delivery.Again _, Delivery.End _ -> {}
+            case Delivery.Events events when isLarge(events) ->
+                send(new Delivery.Large(events.watcher(), events.through(), sink -> sink.accept(events.events())), converter, out);
             case Delivery.Events events -> {
                 WatchResponse.Builder response = response(events.watcher().id(), events.through()).setFragment(!events.complete());
                 events.events().forEach(event -> response.addEvents(converter.of(event, events.watcher().options().previous())));
-                yield Optional.of(response.build());
+                out.accept(response.build());
             }
-            case Delivery.Progress(Watcher watcher, long revision) -> Optional.of(response(watcher.id(), revision).build());
-            case Delivery.ProgressOfAll(long revision) -> Optional.of(response(NO_WATCHER, revision).build());
-            case Delivery.Cancelled(Watcher watcher, Delivery.Cause cause) ->
-                // The client may have cancelled it meanwhile.
-                watchers.remove(watcher.id(), watcher) ? Optional.of(end(watcher.id(), cause)) : Optional.empty();
-        };
+            case Delivery.Large large ->
+                new LargeResponse(large, response(large.watcher().id(), large.revision()).build()).send(LargeResponse.MAX_BYTES, out::accept);
+            case Delivery.Progress(Watcher watcher, long revision) -> out.accept(response(watcher.id(), revision).build());
+            case Delivery.ProgressOfAll(long revision) -> out.accept(response(NO_WATCHER, revision).build());
+            case Delivery.Compacted(Watcher watcher, long compactRevision) -> out.accept(end(watcher.id(), compactRevision));
+        }
     }
 
-    private WatchResponse end(long id, Delivery.Cause cause) {
+    /** Whether the events are a large revision from the queue, of which each stream would otherwise hold a copy. */
+    private static boolean isLarge(Delivery.Events events) {
+        long bytes = 0;
+        for (Delivery.Event event : events.events()) {
+            bytes += event.change().bytes(events.watcher().options().previous());
+        }
+        return events.complete() && events.events().size() > (bytes > WatchGroup.PART_BYTES ? 1 : WatchGroup.PART_CHANGES);
+    }
+
+    private WatchResponse end(long id, long compactRevision) {
+        watchers.remove(id);
         ended.add(id);
         if (ended.size() > MAX_ENDED) {
             ended.removeFirst();
         }
-        return switch (cause) {
-            // etcd reports no revision here, and a client that resumes after each header's revision would skip the gap.
-            case Delivery.Compacted(long compactRevision) -> response(id, 0).setCanceled(true).setCompactRevision(compactRevision).build();
-            case Delivery.Revoked _ -> canceled(id).setCancelReason(DENIED).build();
-            case Delivery.TooLarge(long revision, long limitBytes) -> canceled(id)
-                    .setCancelReason("canvass: The events of revision " + revision + " exceed the limit of " + limitBytes
-                            + " bytes for one response. Watch again from that revision with fragment, or without prev_kv.")
-                    .build();
-        };
+        // etcd reports no revision here, and a client that resumes after each header's revision would skip the gap.
+        return response(id, 0).setCanceled(true).setCompactRevision(compactRevision).build();
     }
 
     private WatchResponse.Builder response(long id, long revision) {

@@ -2,17 +2,21 @@ package io.canvass.kv.etcd.watch;
 
 import io.canvass.kv.etcd.call.Calls;
 import io.canvass.kv.etcd.call.Headers;
+import io.canvass.kv.etcd.call.PagedResponse;
 import io.canvass.kv.service.Admission.Effect;
 import io.canvass.kv.service.streams.WatcherStreams;
 import io.canvass.proto.etcd.WatchGrpc;
 import io.canvass.proto.etcd.WatchRequest;
 import io.canvass.proto.etcd.WatchResponse;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import org.springframework.stereotype.Component;
 
 /** Serves {@code etcdserverpb.Watch}. */
 @Component
-final class WatchService extends WatchGrpc.WatchImplBase {
+final class WatchService implements BindableService {
     private final Calls calls;
     private final Headers headers;
     private final WatcherStreams streams;
@@ -23,9 +27,16 @@ final class WatchService extends WatchGrpc.WatchImplBase {
         this.streams = streams;
     }
 
+    /** The generated base class does not fit, because a response may be a {@link PagedResponse}. */
     @Override
-    public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> out) {
-        WatchCall call = new WatchCall(calls.open(out, Effect.READ), headers, streams);
+    public ServerServiceDefinition bindService() {
+        return ServerServiceDefinition.builder(WatchGrpc.SERVICE_NAME)
+                .addMethod(PagedResponse.allowedIn(WatchGrpc.getWatchMethod(), WatchResponse.class), ServerCalls.asyncBidiStreamingCall(this::watch))
+                .build();
+    }
+
+    private StreamObserver<WatchRequest> watch(StreamObserver<Object> out) {
+        WatchCall call = new WatchCall(calls.open(out, Effect.READ), headers, streams, calls::statusOf);
         call.begin();
         return call;
     }

@@ -163,7 +163,7 @@ final class KeyQueue {
                         .takeWhile(_ -> followed != null)
                         .forEachOrdered(revision -> apply(now.keys(), revision));
                 // If the node is stopping or damaged, loading again reports it.
-                case Delivery.End _, Delivery.Cancelled _ -> forget();
+                case Delivery.End _, Delivery.Compacted _, Delivery.Large _ -> forget();
                 case Delivery.Again _, Delivery.Progress _, Delivery.ProgressOfAll _ -> {}
                 case Delivery.Idle _ -> {
                     return;

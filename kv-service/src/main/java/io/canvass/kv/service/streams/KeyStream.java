@@ -88,7 +88,7 @@ final class KeyStream implements Waiting {
                     out.change(revision);
                     bytes += WatchGroup.heapOf(revision);
                 }
-            } else if (next instanceof Delivery.Cancelled(Watcher _, Delivery.Compacted(long compactRevision))) {
+            } else if (next instanceof Delivery.Compacted(Watcher _, long compactRevision)) {
                 throw new RevisionCompactedException(group.through(watcher) + 1, compactRevision);
             } else if (next instanceof Delivery.End end) {
                 return end(end);
@@ -108,6 +108,7 @@ final class KeyStream implements Waiting {
         switch (end) {
             case COMPACTED -> out.compacted(queries.compactRevision());
             case LAGGING -> out.lagging(group.through(watcher));
+            case REVOKED -> out.goodbye(StreamEvents.Goodbye.REVOKED);
             case SHUTDOWN, DAMAGED -> monitor.goodbye(end);
         }
         out.flush();

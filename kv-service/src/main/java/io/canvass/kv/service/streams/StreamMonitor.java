@@ -10,6 +10,7 @@ import io.canvass.kv.service.Refusal;
 import io.canvass.kv.service.Wait;
 import io.canvass.kv.service.streams.StreamEvents.Goodbye;
 import io.canvass.kv.watch.Delivery;
+import io.canvass.kv.watch.WatchHub;
 
 /** Sends a stream's progress events, and decides when it sleeps and when it ends. Not thread-safe. */
 final class StreamMonitor {
@@ -21,16 +22,18 @@ final class StreamMonitor {
     private final Watches.StreamOptions options;
     private final Wait wait;
     private final ReadBarrier reads;
+    private final WatchHub hub;
     private final long leaderlessNanos;
     private long progressNanos = System.nanoTime();
     private long leaderSeenNanos = System.nanoTime();
 
     /** @param leaderless how long a stream that requires a leader continues without one */
-    StreamMonitor(StreamEvents out, Watches.StreamOptions options, Wait wait, ReadBarrier reads, Duration leaderless) {
+    StreamMonitor(StreamEvents out, Watches.StreamOptions options, Wait wait, ReadBarrier reads, WatchHub hub, Duration leaderless) {
         this.out = out;
         this.options = options;
         this.wait = wait;
         this.reads = reads;
+        this.hub = hub;
         this.leaderlessNanos = leaderless.toNanos();
     }
 
@@ -103,6 +106,9 @@ final class StreamMonitor {
     }
 
     private void goodbye(Goodbye reason) throws IOException {
+        if (reason != Goodbye.SHUTDOWN && reason != Goodbye.DAMAGED) {
+            hub.countGoodbye(reason);
+        }
         out.goodbye(reason);
         out.flush();
     }

@@ -1,7 +1,6 @@
 package io.canvass.kv.service.streams;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -108,18 +107,17 @@ public final class WatcherStream {
 
     /** See {@link WatchGroup#poll}. Send each delivery before the next call, which gives its memory back. */
     public synchronized Delivery poll() {
-        request.releaseResult();
+        request.releaseMessage();
         request.madeProgress();
-        boolean inRevision = group.isInRevision();
-        if (!inRevision) {
+        if (!group.isInRevision()) {
             doDueWork();
         }
         Delivery next = pollGroup();
         countPage();
-        if (!inRevision && next instanceof Delivery.Events events && !isAllowed(events.watcher())) {
-            group.cancel(events.watcher(), new Delivery.Revoked());
-            countPage();
-            return new Delivery.Again();
+        if ((next instanceof Delivery.Events events && !isAllowed(events.watcher()))
+                || (next instanceof Delivery.Large large && !isAllowed(large.watcher()))) {
+            group.endWith(Delivery.End.REVOKED);
+            return Delivery.End.REVOKED;
         }
         return next;
     }
@@ -127,10 +125,10 @@ public final class WatcherStream {
     private void doDueWork() {
         if (rightsDue) {
             rightsDue = false;
-            List<Watcher> revoked = group.watchers().stream().filter(watcher -> !isAllowed(watcher)).toList();
-            revoked.forEach(watcher -> group.cancel(watcher, new Delivery.Revoked()));
+            if (!group.watchers().stream().allMatch(this::isAllowed)) {
+                group.endWith(Delivery.End.REVOKED);
+            }
             hasWatchers = !group.watchers().isEmpty();
-            countPage();
         }
         if (progressDue) {
             progressDue = false;

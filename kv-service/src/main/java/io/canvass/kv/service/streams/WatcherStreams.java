@@ -8,7 +8,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 import io.canvass.kv.service.Admitted;
-import io.canvass.kv.service.Budgets;
 import io.canvass.kv.service.Waits;
 import io.canvass.kv.store.KvQueries.FeedPage;
 import io.canvass.kv.watch.WatchGroup;
@@ -20,23 +19,17 @@ import org.springframework.stereotype.Component;
 public final class WatcherStreams {
     private static final long CHECK_NANOS = Duration.ofSeconds(1).toNanos();
 
-    // The bounds for a revision in one piece. Within them, the limit is the budget for results.
-    private static final long LEAST_EVENT_BYTES = 8L << 20;
-    private static final long MOST_EVENT_BYTES = 1L << 30;
-
     private final WatchHub hub;
     private final Watches watches;
     private final Waits waits;
-    private final long maxEventBytes;
     private final long intervalNanos;
     private final Set<WatcherStream> open = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean checking = new AtomicBoolean();
 
-    WatcherStreams(WatchHub hub, Watches watches, Waits waits, Budgets budgets) {
+    WatcherStreams(WatchHub hub, Watches watches, Waits waits) {
         this.hub = hub;
         this.watches = watches;
         this.waits = waits;
-        this.maxEventBytes = Math.clamp(budgets.results.budget().maxBytes(), LEAST_EVENT_BYTES, MOST_EVENT_BYTES);
         this.intervalNanos = hub.limits().progressInterval().toNanos();
     }
 
@@ -47,7 +40,7 @@ public final class WatcherStreams {
      */
     public WatcherStream open(Runnable ready) {
         Admitted request = Admitted.current().orElseThrow();
-        WatchGroup group = hub.group(WatchGroup.Mode.MULTIPLEXED, new Meter(request, maxEventBytes), ready);
+        WatchGroup group = hub.group(WatchGroup.Mode.MULTIPLEXED, new Meter(request), ready);
         WatcherStream stream = new WatcherStream(group, request, waits, watches, ready);
         open.add(stream);
         request.onClose(() -> {
@@ -57,6 +50,13 @@ public final class WatcherStreams {
         });
         scheduleCheck();
         return stream;
+    }
+
+    /** Counts and logs a stream that its transport has ended, unless {@link WatcherStream#end} was the cause. */
+    public void countEnd(WatcherStream stream, Enum<?> reason) {
+        if (stream.end().isEmpty()) {
+            hub.countGoodbye(reason);
+        }
     }
 
     private void scheduleCheck() {
@@ -79,16 +79,19 @@ public final class WatcherStreams {
      * Only a large revision waits for the budget for results, so that large reads cannot starve the watchers. Other deliveries
      * are in memory for one turn, of which there are few, unless the stream keeps them.
      */
-    private record Meter(Admitted request, long maxBytes) implements WatchGroup.Meter {
+    private record Meter(Admitted request) implements WatchGroup.Meter {
         @Override
+        @SuppressWarnings("ThreadPriorityCheck") // Virtual threads are not preempted, and a large revision has many pages.
         public FeedPage read(Supplier<FeedPage> page) {
+            Thread.yield();
+            request.madeProgress();
             return request.scan(page, _ -> 0);
         }
 
         @Override
         public void reserve(long bytes) {
             if (bytes > WatchGroup.PART_BYTES) {
-                request.holdResult(bytes);
+                request.holdMessage(bytes);
             }
         }
     }

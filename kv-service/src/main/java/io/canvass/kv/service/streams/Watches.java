@@ -167,7 +167,7 @@ public final class Watches {
     }
 
     private StreamMonitor monitor(StreamEvents out, StreamOptions options, Wait wait) {
-        return new StreamMonitor(out, options, wait, reads, leaderless);
+        return new StreamMonitor(out, options, wait, reads, hub, leaderless);
     }
 
     /**

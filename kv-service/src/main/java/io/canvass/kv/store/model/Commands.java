@@ -161,6 +161,8 @@ public final class Commands {
             case PUT -> isLong(command.getPut().getKey());
             case TXN -> deletesMoreOrPutsLongKeys(command.getTxn());
             case MIGRATION -> command.getMigration().getLongKeys();
+            case COMPACT -> command.getCompact().getAutomatic();
+            case LEASE_EXPIRE -> command.getLeaseExpire().getSeparately();
             case PRINCIPAL_PUT -> command.getPrincipalPut().getCertificate().startsWith(AuthValidity.COMMON_NAME);
             default -> false;
         };

@@ -20,8 +20,10 @@ import io.canvass.kv.security.Security;
 import io.canvass.kv.service.Admission;
 import io.canvass.kv.service.Admitted;
 import io.canvass.kv.service.Client;
+import io.canvass.kv.service.Refusal;
 import io.canvass.kv.service.streams.WatcherStreams;
 import io.canvass.kv.store.model.Right;
+import io.canvass.kv.watch.Hubs;
 import io.canvass.proto.etcd.ResponseHeader;
 import io.canvass.proto.etcd.WatchRequest;
 import io.canvass.proto.etcd.WatchResponse;
@@ -76,9 +78,10 @@ class WatchCallTest {
     }
 
     /** Runs the stream's steps on the test's thread. It is ready for as many messages as the test allows. */
-    private final class Transport implements Calls.Stream<WatchResponse>, Headers {
+    private final class Transport implements Calls.Stream<Object>, Headers {
         private final Admitted request;
-        private final WatchCall call = new WatchCall(this, this, SERVER.bean(WatcherStreams.class));
+        private final List<Refusal> refusals = new ArrayList<>();
+        private final WatchCall call = new WatchCall(this, this, SERVER.bean(WatcherStreams.class), refusals::add);
         private final Queue<Runnable> steps = new ConcurrentLinkedQueue<>();
         private final Deque<WatchRequest> unread = new ArrayDeque<>();
         private final List<String> sent = new ArrayList<>();
@@ -146,10 +149,10 @@ class WatchCallTest {
         }
 
         @Override
-        public void send(WatchResponse message) {
+        public void send(Object message) {
             assertThat(window--).as("messages that the client is ready for").isPositive();
             usedAtLastSend = results.usedBytes();
-            sent.add(WatchClient.word(message, revision -> revision - base));
+            sent.add(WatchClient.word((WatchResponse) message, revision -> revision - base));
         }
 
         @Override
@@ -194,15 +197,19 @@ class WatchCallTest {
     }
 
     @Test
-    void aWatcherWithoutTheRightIsRefusedAndOneThatLosesItIsCancelled() {
+    void aWatcherWithoutTheRightIsRefusedAndOneThatLosesItEndsTheStream() {
         transport.write(creating(key("c")), creating(WatchClient.range("a", "c")), creating(key("a1")), creating(key("a2")), creating(key("b")));
         assertThat(transport.read(5)).containsExactly(
                 "-1: created canceled " + DENIED, "-1: created canceled " + DENIED, "0: created", "1: created", "2: created");
 
+        long goodbyes = Hubs.goodbyes(SERVER.hub());
         rights.role("reader", Rights.grant(Right.READ, "b"));
         put("a1", "secret");
         put("b", "x");
-        assertThat(transport.read(3)).containsExactlyInAnyOrder("0: canceled " + DENIED, "1: canceled " + DENIED, "2: 2=x");
+        assertThat(transport.read(3)).isEmpty();
+        assertThat(transport.end).map(status -> status.getCode() + " " + status.getDescription())
+                .contains("UNAVAILABLE canvass: A watcher has lost its permission. Resume the other watchers.");
+        assertThat(Hubs.goodbyes(SERVER.hub())).isEqualTo(goodbyes + 1);
     }
 
     @Test
@@ -259,6 +266,7 @@ class WatchCallTest {
         assertThat(transport.read(limit + 1).subList(limit - 1, limit + 1)).satisfiesExactly(
                 last -> assertThat(last).isEqualTo(limit - 1 + ": created"),
                 refused -> assertThat(refused).startsWith("-1: created canceled canvass: ").contains("kv.watch.max-streams"));
+        assertThat(transport.refusals).hasSize(1);
         transport.write(cancel(0), creating(key("b")));
         assertThat(transport.read(2)).containsExactly("0: canceled", limit + ": created");
         put("a1", "x");

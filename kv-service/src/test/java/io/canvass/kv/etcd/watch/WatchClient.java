@@ -35,7 +35,7 @@ final class WatchClient implements AutoCloseable {
     private final CompletableFuture<Status> end = new CompletableFuture<>();
 
     WatchClient(Channel channel) {
-        call = channel.newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
+        call = channel.newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT.withMaxInboundMessageSize(Integer.MAX_VALUE));
         call.start(new ClientCall.Listener<>() {
             @Override
             public void onMessage(WatchResponse response) {

@@ -1,13 +1,22 @@
 package io.canvass.kv.etcd.watch;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.etcd.EtcdNode;
+import io.canvass.kv.store.KvQueries.Change;
+import io.canvass.kv.store.KvStore;
+import io.canvass.kv.watch.Delivery;
+import io.canvass.kv.watch.Hubs;
 import io.canvass.kv.watch.WatchHub;
 import io.canvass.proto.etcd.CompactionRequest;
 import io.canvass.proto.etcd.DeleteRangeRequest;
@@ -18,11 +27,14 @@ import io.canvass.proto.etcd.PutRequest;
 import io.canvass.proto.etcd.WatchCreateRequest.FilterType;
 import io.canvass.proto.etcd.WatchRequest;
 import io.canvass.proto.etcd.WatchResponse;
+import io.canvass.raft.core.Bytes;
 import io.grpc.Channel;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.canvass.kv.etcd.watch.WatchClient.PROGRESS;
 import static io.canvass.kv.etcd.watch.WatchClient.cancel;
@@ -30,6 +42,7 @@ import static io.canvass.kv.etcd.watch.WatchClient.creating;
 import static io.canvass.kv.etcd.watch.WatchClient.key;
 import static io.canvass.kv.etcd.watch.WatchClient.range;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** The Watch service of a real node, over gRPC. */
@@ -235,5 +248,65 @@ class WatchServiceTest {
         int open = hub.openCount();
         client.close();
         await().until(() -> hub.openCount() <= open - watchers / 10);
+    }
+
+    /** The smaller revision comes from the queue, and the larger exceeds all buffers. */
+    @ParameterizedTest
+    @ValueSource(ints = {5, 70})
+    void aWatcherWithoutFragmentGetsALargeRevisionInOneResponseAndContinues(int megabytes) throws Exception {
+        for (int i = 0; i < megabytes; i++) {
+            put(a + i, "x".repeat(1_000_000));
+        }
+        client.ask(creating(range(a, b).setPrevKv(true)));
+        delete(a, b);
+        put(a, "next");
+
+        WatchResponse response = client.next();
+        assertThat(response.getFragment()).isFalse();
+        assertThat(response.getEventsList().stream().map(event -> event.getPrevKv().getValue().size())).hasSize(megabytes).containsOnly(1_000_000);
+        assertThat(next()).endsWith("=next");
+    }
+
+    private static List<String> sendPages(long maxBytes, int measured, int left) {
+        Iterator<Integer> pages = List.of(measured, left).iterator();
+        Delivery.Event event = new Delivery.Event(1, new Change.Delete(Bytes.ofUtf8("k"), Optional.empty()));
+        Delivery.Large large = new Delivery.Large(
+                Hubs.watcher(EtcdNode.shared().bean(WatchHub.class)), 1, sink -> Collections.nCopies(pages.next(), List.of(event)).forEach(sink));
+        List<String> sent = new ArrayList<>();
+        new LargeResponse(large, WatchResponse.getDefaultInstance()).send(maxBytes, response -> {
+            response.forEachItem(response.outline(), _ -> sent.add("event"));
+            sent.add(((WatchResponse) response.outline()).getFragment() ? "more" : "end");
+        });
+        return sent;
+    }
+
+    @Test
+    void aRevisionThatExceedsAnyMessageIsSentInFragments() {
+        assertThat(sendPages(22, 2, 2)).containsExactly("event", "event", "end");
+        assertThat(sendPages(21, 2, 2)).containsExactly("event", "more", "event", "end");
+    }
+
+    @Test
+    void aRevisionThatShrinksWhileItIsSentEndsTheStreamAsUnavailable() {
+        assertThatThrownBy(() -> sendPages(22, 2, 1)).hasMessageStartingWith("UNAVAILABLE: canvass: Revision 1 was not sent.");
+    }
+
+    @Test
+    void aQuietPrefixResumesAfterTheNodesOwnCompactionButNotAfterAClients() throws Exception {
+        try (EtcdNode node = EtcdNode.start("--kv.history.max-revisions=100", "--kv.history.interval=100ms");
+                WatchClient resumed = new WatchClient(node.channel())) {
+            KVGrpc.KVBlockingStub own = KVGrpc.newBlockingStub(node.channel());
+            ToLongFunction<String> put = key -> own.put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build()).getHeader().getRevision();
+            long from = put.applyAsLong(a) + 1;
+            IntStream.range(0, 110).forEach(_ -> put.applyAsLong("other"));
+            await().until(() -> node.bean(KvStore.class).compactRevision() > from);
+            long changed = put.applyAsLong(b);
+
+            resumed.ask(creating(range(a, end).setStartRevision(from)));
+            assertThat(resumed.next().getEventsList()).map(event -> event.getKv().getModRevision()).containsExactly(changed);
+            own.compact(CompactionRequest.newBuilder().setRevision(changed - 1).build());
+            resumed.ask(creating(range(a, end).setStartRevision(from)));
+            assertThat(resumed.next().getCompactRevision()).isEqualTo(changed - 1);
+        }
     }
 }
