@@ -65,10 +65,6 @@ final class CatchUp {
         behind.add(watcher);
     }
 
-    boolean isEmpty() {
-        return behind.isEmpty();
-    }
-
     /** Whether {@link #next} must be called before anything else is delivered. */
     boolean isDelivering() {
         return batch != null || large != null;
@@ -79,14 +75,15 @@ final class CatchUp {
         return pageBytes;
     }
 
-    /** Lets the watchers that need nothing up to the group's position use its queue, and forgets those that were removed. */
-    void promote(long through) {
+    /** Lets the watchers that need nothing up to the group's position use its queue. Returns true if none is left. */
+    boolean promote(long through) {
         behind.removeIf(watcher -> {
             if (watcher.state() == Watcher.State.BEHIND && watcher.next() > through && watcher.next() >= watcher.from()) {
                 watcher.become(Watcher.State.LIVE);
             }
             return watcher.state() != Watcher.State.BEHIND;
         });
+        return behind.isEmpty();
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.canvass.kv.watch;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,12 +20,15 @@ final class GroupQueue {
     /** A revision is counted once for all queues, but each of them needs an entry. */
     private static final int ENTRY_BYTES = 32;
 
+    final WatchGroup.Mode mode;
+
     private final WatchHub hub;
-    private final WatchGroup.Mode mode;
     private final Runnable ready;
 
     // Guarded by this.
-    private ArrayDeque<Entry> waiting = new ArrayDeque<>(1);
+    private @Nullable Entry head;
+    private @Nullable Entry tail;
+    private int entries;
     /** The size of the changes that concern the group. */
     private long bytes;
     /** The batch that is being delivered. Its revisions stay queued, so that they are counted and can be dropped. */
@@ -60,6 +62,7 @@ final class GroupQueue {
         private final int first;
         private int last = -1;
         private int bytes;
+        private @Nullable Entry next;
 
         Entry(Shared shared, int first) {
             this.shared = shared;
@@ -83,7 +86,7 @@ final class GroupQueue {
         if (end.isPresent() || (gap != null && shared.revision() <= gap.through())) {
             return;
         }
-        Entry entry = waiting.peekLast();
+        Entry entry = tail;
         if (entry == null || entry.shared != shared) {
             // One large revision does not show that the client is slow.
             boolean continues = entry != null && entry.shared.revision() == shared.revision();
@@ -93,7 +96,13 @@ final class GroupQueue {
                 return;
             }
             entry = new Entry(shared, change);
-            waiting.add(entry);
+            if (tail == null) {
+                head = entry;
+            } else {
+                tail.next = entry;
+            }
+            tail = entry;
+            entries++;
             hub.addBuffered(ENTRY_BYTES + (shared.holders().getAndIncrement() == 0 ? shared.bytes() : 0));
             hub.wakeOnAdvance(this);
         }
@@ -108,27 +117,27 @@ final class GroupQueue {
     private boolean isFull(WatchGroup.Mode limitsOf) {
         KvProperties.Watch limits = hub.limits();
         return switch (limitsOf) {
-            case SINGLE -> bytes >= limits.bufferSize().toBytes() || waiting.size() >= limits.bufferRevisions();
+            case SINGLE -> bytes >= limits.bufferSize().toBytes() || entries >= limits.bufferRevisions();
             case MULTIPLEXED -> bytes >= Math.max(limits.bufferSize().toBytes(), limits.maxBufferedSize().toBytes() / 2);
         };
     }
 
     /** Whether the queue is more than half way to ending its group. */
     synchronized boolean isLagging() {
-        return overflowEnds && (bytes > hub.limits().bufferSize().toBytes() / 2 || waiting.size() > hub.limits().bufferRevisions() / 2);
+        return overflowEnds && (bytes > hub.limits().bufferSize().toBytes() / 2 || entries > hub.limits().bufferRevisions() / 2);
     }
 
     /** Call it when no watcher is behind. Returns false if the queue waits for the hub to finish a revision. */
     synchronized boolean markCaughtUp() {
-        boolean empty = gap == null && waiting.isEmpty();
+        boolean empty = gap == null && head == null;
         overflowEnds |= empty && mode == WatchGroup.Mode.SINGLE;
         return empty;
     }
 
     /** Frees the queue, because all queues together are too large. */
     synchronized void evict() {
-        if (!waiting.isEmpty()) {
-            overflow(waiting.getLast().shared.revision());
+        if (tail != null) {
+            overflow(tail.shared.revision());
         }
     }
 
@@ -153,27 +162,26 @@ final class GroupQueue {
 
     /** Frees the queued revisions without recording a gap. */
     synchronized void clear() {
-        release(waiting.size());
+        release(entries);
     }
 
     private void release(int count) {
         long freed = 0;
-        for (int i = 0; i < count; i++) {
-            Entry entry = waiting.remove();
+        for (int i = 0; i < count && head != null; i++) {
+            Entry entry = head;
+            head = entry.next;
+            entries--;
             bytes -= entry.bytes;
             freed += ENTRY_BYTES + (entry.shared.holders().decrementAndGet() == 0 ? entry.shared.bytes() : 0);
         }
         hub.addBuffered(-freed);
         batch = null;
-        if (waiting.isEmpty() && count > 1) {
-            // A deque never shrinks.
-            waiting = new ArrayDeque<>(1);
-        }
+        tail = head == null ? null : tail;
     }
 
     /** {@link Long#MAX_VALUE} if nothing is queued. */
     synchronized long oldest() {
-        return waiting.isEmpty() ? Long.MAX_VALUE : waiting.getFirst().shared.revision();
+        return head == null ? Long.MAX_VALUE : head.shared.revision();
     }
 
     /** Call it only if no batch is being delivered. */
@@ -202,7 +210,7 @@ final class GroupQueue {
         long size = 0;
         long first = oldest();
         batched = 0;
-        for (Entry entry : waiting) {
+        for (Entry entry = head; entry != null; entry = entry.next) {
             size += entry.bytes;
             List<Event> more = entry.shared.events().subList(entry.first, entry.last + 1);
             boolean fits = entry.shared.complete() && size <= mode.batchBytes && events.size() + more.size() <= mode.batchChanges;

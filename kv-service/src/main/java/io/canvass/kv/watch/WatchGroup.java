@@ -43,7 +43,8 @@ public final class WatchGroup implements AutoCloseable {
     private final Meter meter;
 
     private final SubscriptionIndex<Watcher> watchers = new SubscriptionIndex<>();
-    private final CatchUp catchUp;
+    /** Null while nothing is read from history. */
+    private @Nullable CatchUp catchUp;
     /** Null until progress is asked for. */
     private @Nullable GroupProgress progress;
 
@@ -98,7 +99,6 @@ public final class WatchGroup implements AutoCloseable {
         this.queries = queries;
         this.queue = new GroupQueue(hub, mode, ready);
         this.meter = meter;
-        this.catchUp = new CatchUp(queries, watchers, meter, mode);
     }
 
     /** The estimated heap of a page. */
@@ -125,8 +125,8 @@ public final class WatchGroup implements AutoCloseable {
         long revision = hub.attach(watcher, options.from().isEmpty() && askedAt >= compactRevision - 1 ? askedAt : Long.MAX_VALUE);
         watchers.add(watcher);
         if (watcher.next() < Math.max(compactRevision, watcher.from())) {
-            catchUp.add(watcher);
-            catchUp.compacted(watcher, compactRevision);
+            catchUp().add(watcher);
+            catchUp().compacted(watcher, compactRevision);
         }
         return new Added(watcher, revision);
     }
@@ -152,7 +152,7 @@ public final class WatchGroup implements AutoCloseable {
         hub.vacate(before - places(weight));
         if (watchers.isEmpty()) {
             queue.clear();
-            catchUp.discard();
+            catchUp = null;
             progress = null;
         }
     }
@@ -221,24 +221,26 @@ public final class WatchGroup implements AutoCloseable {
             queue.end(End.COMPACTED);
             return;
         }
-        catchUp.compacted(compactRevision);
+        catchUp().compacted(compactRevision);
     }
 
     private Delivery next() {
         Optional<Batch> live = queue.batch();
         if (unfinished != null && live.isEmpty()) {
-            return catchUp.readAlone(unfinished, unfinished.next());
+            return catchUp().readAlone(unfinished, unfinished.next());
         }
-        if (unfinished == null && catchUp.isOvertaken()) {
+        if (unfinished == null && catchUp != null && catchUp.isOvertaken()) {
             return catchUp.passCompacted();
         }
-        if (catchUp.isDelivering()) {
+        if (catchUp != null && catchUp.isDelivering()) {
             return catchUp.next();
         }
         if (live.isPresent()) {
             return deliver(live.get());
         }
-        catchUp.promote(through);
+        if (catchUp != null && catchUp.promote(through)) {
+            catchUp = null;
+        }
         return owedProgress().orElseGet(this::nextBatch);
     }
 
@@ -248,12 +250,12 @@ public final class WatchGroup implements AutoCloseable {
             return Optional.empty();
         }
         Optional<Delivery> ofOne = progress.ofIdleWatcher(through);
-        return ofOne.isEmpty() && catchUp.isEmpty() ? progress.ofAll(through, queries.revision()) : ofOne;
+        return ofOne.isEmpty() && catchUp == null ? progress.ofAll(through, queries.revision()) : ofOne;
     }
 
     private Delivery nextBatch() {
         historysTurn = !historysTurn;
-        if (historysTurn && catchUp.read(through)) {
+        if (historysTurn && catchUp != null && catchUp.read(through)) {
             return catchUp.next();
         }
         return switch (queue.next()) {
@@ -261,13 +263,13 @@ public final class WatchGroup implements AutoCloseable {
             case GroupQueue.Gap gap -> fallBehind(gap);
             case GroupQueue.Empty empty -> {
                 through = Math.max(through, empty.through());
-                yield catchUp.read(through) ? catchUp.next() : owedProgress().orElseGet(() -> idle(empty.hubPosition()));
+                yield catchUp != null && catchUp.read(through) ? catchUp.next() : owedProgress().orElseGet(() -> idle(empty.hubPosition()));
             }
         };
     }
 
     private Delivery idle(long hubPosition) {
-        if (!catchUp.isEmpty() || !queue.markCaughtUp() || (progress != null && progress.isOwed())) {
+        if (catchUp != null || !queue.markCaughtUp() || (progress != null && progress.isOwed())) {
             hub.wakeOnAdvance(queue);
             if (hub.through() > hubPosition) {
                 return Delivery.AGAIN;
@@ -290,7 +292,7 @@ public final class WatchGroup implements AutoCloseable {
         for (Watcher watcher : watchers.all()) {
             if (watcher.state() == Watcher.State.LIVE && watcher.offered() >= Math.max(gap.from(), watcher.next())) {
                 watcher.skipTo(Math.max(gap.from(), through + 1));
-                catchUp.add(watcher);
+                catchUp().add(watcher);
             }
         }
         through = Math.max(through, gap.through());
@@ -309,12 +311,12 @@ public final class WatchGroup implements AutoCloseable {
 
     /** The size of the page of history that is kept for further watchers. It is 0 between two pages. */
     public long pageBytes() {
-        return catchUp.pageBytes();
+        return catchUp == null ? 0 : catchUp.pageBytes();
     }
 
     /** Frees that page. The watchers that have not got it yet read it again. */
     public void dropPage() {
-        if (catchUp.pageBytes() > 0) {
+        if (catchUp != null && catchUp.pageBytes() > 0) {
             catchUp.discard();
         }
     }
@@ -330,6 +332,11 @@ public final class WatchGroup implements AutoCloseable {
     /** Asks for a {@link Delivery.Progress} for each watcher that wants it, and has had no event since the last call. */
     public void endProgressInterval() {
         progress().endInterval(queries.revision());
+    }
+
+    private CatchUp catchUp() {
+        catchUp = catchUp != null ? catchUp : new CatchUp(queries, watchers, meter, queue.mode);
+        return catchUp;
     }
 
     private GroupProgress progress() {
