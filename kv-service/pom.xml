@@ -113,6 +113,11 @@
       <artifactId>picocli</artifactId>
     </dependency>
     <dependency>
+      <!-- bcrypt, for the passwords of etcd's users. This module has no dependencies, and does not turn on Spring Security. -->
+      <groupId>org.springframework.security</groupId>
+      <artifactId>spring-security-crypto</artifactId>
+    </dependency>
+    <dependency>
       <!-- For kv.request.max-rate: thread-safe token buckets, and a bounded cache of them by client address. -->
       <groupId>com.bucket4j</groupId>
       <artifactId>bucket4j_jdk17-core</artifactId>

@@ -467,6 +467,7 @@ paths:
       summary: Apply one step of a migration from etcd
       description: For `kvctl migrate-etcd`. The body is a `MigrationStep` of `migration.proto`. Safe to repeat.
         The step `keys` only reads. Its body is a key that is too long for a URL, and it returns the `MigrationPage` after that key.
+        The steps `users` and `check-users` take an `AuthEdit` of `command.proto`, and return an `AuthCopied`.
       operationId: applyMigrationStep
       parameters:
         - {name: step, in: path, required: true, description: The kind of the step in the body, schema: {type: string}}
@@ -539,7 +540,7 @@ paths:
       requestBody:
         required: true
         content:
-          application/json: {schema: {type: object, required: [rights], additionalProperties: false, properties: {rights: {type: array, maxItems: 64, items: {type: object, required: [right], additionalProperties: false, properties: {right: {type: string, enum: [read, write, lock, monitor, backup, admin]}, prefix: {type: string}, prefix64: {type: string}}}}}}}
+          application/json: {schema: {type: object, required: [rights], additionalProperties: false, properties: {rights: {type: array, maxItems: 64, items: {type: object, required: [right], additionalProperties: false, properties: {right: {type: string, enum: [read, write, lock, monitor, backup, admin]}, prefix: {type: string}, prefix64: {type: string}, key: {type: string}, key64: {type: string}, start: {type: string}, start64: {type: string}, end: {type: string}, end64: {type: string}}}}}}}
       responses:
         "200":
           description: Changed; 201 if it is new

@@ -15,7 +15,7 @@ public final class Auth {
      * A right that a role grants.
      *
      * @param name {@code read}, {@code write}, {@code lock}, {@code monitor}, {@code backup} or {@code admin}
-     * @param prefix the keys or names that it covers; absent for a right on the cluster
+     * @param prefix the keys or names that it covers; absent for a right on the cluster, on one key or on a range
      */
     public record Right(String name, Optional<String> prefix) {
         public static Right read(String prefix) {

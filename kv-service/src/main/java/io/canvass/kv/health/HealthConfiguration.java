@@ -17,6 +17,7 @@ import io.canvass.kv.replica.PeerAccess;
 import io.canvass.kv.replica.RaftAccess;
 import io.canvass.kv.replica.Reporter;
 import io.canvass.kv.replica.WriteOutcomes;
+import io.canvass.kv.security.Security;
 import io.canvass.kv.store.KvReader;
 import io.canvass.raft.runtime.RaftListener;
 import io.micrometer.core.instrument.Gauge;
@@ -149,12 +150,12 @@ public class HealthConfiguration {
 
     /** Always UP, because neither a restart nor a failover fixes an insecure configuration. */
     @Bean
-    HealthIndicator securityHealthIndicator(Exposure exposure) {
-        Health.Builder health = Health.up()
-                .withDetail("authentication", exposure.authentication() ? "on" : "off");
-        Health result = exposure.allowsAnonymousRemoteAccess()
-                ? health.withDetail("warning", "Anyone who can reach this node has full access (kv.security.insecure=true).").build()
-                : health.build();
-        return () -> result;
+    HealthIndicator securityHealthIndicator(Exposure exposure, Security security) {
+        return () -> {
+            Health.Builder health = Health.up().withDetail("authentication", security.isOn() ? "on" : "off");
+            return exposure.allowsAnonymousRemoteAccess() && !security.isOn()
+                    ? health.withDetail("warning", "Anyone who can reach this node has full access (kv.security.insecure=true).").build()
+                    : health.build();
+        };
     }
 }

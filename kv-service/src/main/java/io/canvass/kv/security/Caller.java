@@ -47,11 +47,12 @@ public sealed interface Caller {
      * @param since distinguishes principals that had the same name at different times
      * @param secret the hash of the presented secret, which can expire before the principal does; empty for a
      *     certificate
+     * @param name the kind of principal and its name
+     * @param sharesLeases whether etcd's rules for other principals' leases apply
      */
-    record Known(String principal, long since, Optional<Bytes> secret) implements Caller {
-        @Override
-        public String name() {
-            return (secret.isEmpty() ? "certificate:" : "token:") + principal;
+    record Known(String principal, long since, Optional<Bytes> secret, String name, boolean sharesLeases) implements Caller {
+        public Known onEtcdPort() {
+            return new Known(principal, since, secret, name, true);
         }
     }
 }

@@ -1,16 +1,19 @@
 package io.canvass.kv.security;
 
+import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 import io.canvass.kv.security.DeniedException.Why;
 import io.canvass.kv.store.model.AuthState;
 import io.canvass.kv.store.model.CommandNeeds;
+import io.canvass.kv.store.model.Commands;
 import io.canvass.kv.store.model.Principal;
 import io.canvass.kv.store.model.RequiredPermission;
 import io.canvass.kv.store.model.Right;
@@ -27,15 +30,15 @@ public final class Security {
     private static final String BEARER = "bearer ";
     private static final String UNDONE = " Nothing was done.";
 
-    private final boolean on;
+    private final boolean alwaysOn;
     private final Supplier<AuthState> auth;
     private final AdminFile file;
     private final LongSupplier clockMillis;
     private final AuditLog audit;
 
     private Security(
-            boolean on, Supplier<AuthState> auth, AdminFile file, LongSupplier clockMillis, AuditLog audit) {
-        this.on = on;
+            boolean alwaysOn, Supplier<AuthState> auth, AdminFile file, LongSupplier clockMillis, AuditLog audit) {
+        this.alwaysOn = alwaysOn;
         this.auth = auth;
         this.file = file;
         this.clockMillis = clockMillis;
@@ -43,12 +46,12 @@ public final class Security {
     }
 
     /**
-     * Grants full access to every caller.
+     * Grants full access to every caller, unless {@link AuthState#isRequired}.
      *
      * @param auth the applied roles and principals, which can be set up before authentication is enabled
      */
-    public static Security off(Supplier<AuthState> auth, AuditLog audit) {
-        return new Security(false, auth, AdminFile.none(), System::currentTimeMillis, audit);
+    public static Security off(Supplier<AuthState> auth, AdminFile file, AuditLog audit) {
+        return new Security(false, auth, file, System::currentTimeMillis, audit);
     }
 
     /**
@@ -61,7 +64,12 @@ public final class Security {
     }
 
     public boolean isOn() {
-        return on;
+        return alwaysOn || auth.get().isRequired();
+    }
+
+    /** Whether this node's settings require authentication. */
+    public boolean isAlwaysOn() {
+        return alwaysOn;
     }
 
     /** The roles and principals that this node has applied. */
@@ -76,7 +84,7 @@ public final class Security {
      * @param certificates the client's chain, leaf first
      */
     public Caller identify(Optional<String> authorization, List<X509Certificate> certificates) {
-        if (!on) {
+        if (!isOn()) {
             return new Caller.Anybody();
         }
         if (authorization.isPresent()) {
@@ -109,7 +117,12 @@ public final class Security {
             state.ofCertificate(identity).ifPresent(principal -> found.put(principal.name(), principal));
         }
         if (found.isEmpty()) {
-            return new Caller.Nobody("The client certificate matches no principal of this cluster.");
+            // Users come last, so that a new user cannot make a registered certificate ambiguous.
+            return Certificates.commonName(certificate)
+                    .flatMap(state::principal)
+                    .filter(principal -> principal.credential() instanceof Principal.Credential.User)
+                    .map(user -> known(user, Optional.empty()))
+                    .orElseGet(() -> new Caller.Nobody("The client certificate matches no principal of this cluster."));
         }
         return found.size() > 1
                 ? new Caller.Nobody("The client certificate matches several principals: "
@@ -121,21 +134,27 @@ public final class Security {
     private boolean accepts(Principal principal, Optional<Bytes> hash) {
         return switch (principal.credential()) {
             case Principal.Credential.Certificate _ -> hash.isEmpty();
+            case Principal.Credential.User user -> hash.isEmpty() || MessageDigest.isEqual(hash.get().array(), user.sha256().array());
             case Principal.Credential.Token token ->
                 hash.filter(shown -> token.accepts(shown, clockMillis.getAsLong())).isPresent();
         };
     }
 
     private Caller known(Principal principal, Optional<Bytes> hash) {
+        String kind = switch (principal.credential()) {
+            case Principal.Credential.Certificate _ -> "certificate:";
+            case Principal.Credential.User _ -> "user:";
+            case Principal.Credential.Token _ -> "token:";
+        };
         return principal.isExpired(clockMillis.getAsLong())
                 ? new Caller.Nobody("The principal '" + principal.name() + "' has expired.")
-                : new Caller.Known(principal.name(), principal.since(), hash);
+                : new Caller.Known(principal.name(), principal.since(), hash, kind + principal.name(), false);
     }
 
     /** Whether the caller currently has the permission. */
     public boolean may(Caller caller, RequiredPermission need) {
         return switch (caller) {
-            case Caller.Anybody _ -> !on;
+            case Caller.Anybody _ -> !isOn();
             case Caller.Nobody _ -> false;
             case Caller.FileAdmin _ -> file.isPresent();
             case Caller.Known known -> {
@@ -166,7 +185,7 @@ public final class Security {
      */
     public void requireKnown(Call call) {
         boolean known = switch (call.caller()) {
-            case Caller.Anybody _ -> !on;
+            case Caller.Anybody _ -> !isOn();
             case Caller.Nobody _ -> false;
             case Caller.FileAdmin _ -> file.isPresent();
             case Caller.Known caller -> principal(auth.get(), caller).isPresent();
@@ -229,32 +248,40 @@ public final class Security {
     public Call current() {
         return Call.CURRENT.isBound()
                 ? Call.CURRENT.get()
-                : Call.of(on ? Caller.Nobody.SILENT : new Caller.Anybody());
+                : Call.of(isOn() ? Caller.Nobody.SILENT : new Caller.Anybody());
     }
 
     /**
      * Authorizes a command and attaches the current caller, so that permissions are checked again when it is applied.
      *
+     * @param supported whether all members support a protocol version
      * @throws DeniedException if the caller lacks a permission
      */
-    public Command onBehalf(Command command) {
-        if (!on) {
+    public Command onBehalf(Command command, IntPredicate supported) {
+        if (!isOn()) {
             return command;
         }
         Call call = current();
-        CommandNeeds.of(command).forEach(need -> require(call, need));
-        return call.caller() instanceof Caller.Known known
+        Command signed = call.caller() instanceof Caller.Known known
                 ? command.toBuilder()
                         .setAuthority(Authority.newBuilder()
                                 .setPrincipal(known.principal())
-                                .setAuthRevision(known.since()))
+                                .setAuthRevision(known.since())
+                                .setSharesLeases(known.sharesLeases() && supported.test(Commands.ETCD_USERS_VERSION)))
                         .build()
-                : command;
+                : trusted(command);
+        CommandNeeds.of(signed).forEach(need -> require(call, need));
+        return signed;
+    }
+
+    /** Lets a command run without a principal. */
+    public Command trusted(Command command) {
+        return auth.get().isRequired() ? command.toBuilder().setTrusted(true).build() : command;
     }
 
     /** Whether all requests will be rejected, because there is no principal and no admin token file. */
     public boolean isLockedOut() {
-        return on && auth.get().principals().isEmpty() && !file.isPresent();
+        return isOn() && auth.get().principals().isEmpty() && !file.isPresent();
     }
 
     public boolean isAdmin() {

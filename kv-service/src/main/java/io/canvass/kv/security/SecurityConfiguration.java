@@ -55,7 +55,7 @@ class SecurityConfiguration {
     Security security(KvProperties properties, AdminFile file, KvStore store, AuditLog audit) {
         return properties.security().authentication()
                 ? Security.on(store::auth, file, System::currentTimeMillis, audit)
-                : Security.off(store::auth, audit);
+                : Security.off(store::auth, file, audit);
     }
 
     @Bean
@@ -67,11 +67,15 @@ class SecurityConfiguration {
     record Warnings(Exposure exposure, Security security) {
         @EventListener(ApplicationReadyEvent.class)
         void warn() {
-            if (exposure.allowsAnonymousRemoteAccess()) {
+            if (security.isOn() && !security.isAlwaysOn()) {
+                LOG.info("Authentication is on, because of 'etcdctl auth enable'");
+            } else if (exposure.allowsAnonymousRemoteAccess()) {
                 LOG.warn("Anyone who can reach this node has full access: it listens on {} without authentication"
                         + " (kv.security.insecure=true).", String.join(" and ", exposure.listensBeyond()));
             } else if (!exposure.authentication()) {
-                LOG.info("Authentication is off: all local users have full access. Other machines cannot reach the HTTP API");
+                LOG.info("Authentication is off: {}", exposure.admitsCertificates()
+                        ? "every client with a trusted certificate has full access"
+                        : "all local users have full access. Other machines cannot reach the HTTP API");
             }
             if (security.isLockedOut()) {
                 LOG.warn("All requests will be rejected: authentication is on, but this node has no token,"

@@ -11,7 +11,8 @@ import io.canvass.raft.core.Bytes;
 
 /**
  * The token format: {@code cvt_}, the principal's name, a dot, and 256 random bits in base64url. The name is public and
- * selects the stored hash. One round of SHA-256 is enough, because the secret is random and never a password.
+ * selects the stored hash. One round of SHA-256 is enough, because the secret is random, or comes from a slow
+ * hash of a password.
  */
 public final class Tokens {
     /** Lets secret scanners recognize a leaked token. */
@@ -36,6 +37,10 @@ public final class Tokens {
     public static Minted mint(String principal, SecureRandom random) {
         byte[] bits = new byte[SECRET_BYTES];
         random.nextBytes(bits);
+        return of(principal, bits);
+    }
+
+    static Minted of(String principal, byte[] bits) {
         String secret = Base64.getUrlEncoder().withoutPadding().encodeToString(bits);
         return new Minted(PREFIX + principal + "." + secret, sha256(secret));
     }

@@ -30,17 +30,20 @@ public final class ClusterOperations {
     private final ClusterAdmin admin;
     private final ClusterAlarms alarms;
     private final Surveys surveys;
+    private final Writes writes;
     private final Duration timeout;
 
-    ClusterOperations(ClusterAdmin admin, ClusterAlarms alarms, Surveys surveys, KvProperties settings) {
+    ClusterOperations(ClusterAdmin admin, ClusterAlarms alarms, Surveys surveys, Writes writes, KvProperties settings) {
         this.admin = admin;
         this.alarms = alarms;
         this.surveys = surveys;
+        this.writes = writes;
         this.timeout = settings.request().timeout();
     }
 
     /** Returns the leader's reply, which may decline the request. */
     public AdminReply ask(AdminRequest request) {
+        writes.requireStillOpen();
         AdminReply reply;
         try {
             reply = admin.ask(request, timeout);

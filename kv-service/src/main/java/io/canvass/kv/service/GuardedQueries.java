@@ -31,7 +31,8 @@ import io.canvass.raft.core.Bytes;
 
 /**
  * The only way for an API to read the store. Every read, including each page, is checked against the current caller's
- * permissions, and a large result is counted against the memory budget. Another principal's lease is reported as not found.
+ * permissions, and a large result is counted against the memory budget. On {@code /v1}, another principal's lease is reported
+ * as not found.
  */
 public final class GuardedQueries implements KvQueries {
     private static final long TURN_NANOS = 1_000_000;
@@ -131,10 +132,21 @@ public final class GuardedQueries implements KvQueries {
 
     @Override
     public Optional<LeaseInfo> lease(long id) {
-        return queries.lease(id).filter(this::isUsable);
+        return queries.lease(id).filter(lease -> sharesLeases() || isUsable(lease));
     }
 
-    boolean isUsable(LeaseInfo lease) {
+    private boolean sharesLeases() {
+        return security.current().caller() instanceof Caller.Known known && known.sharesLeases();
+    }
+
+    /** Whether the lease is the caller's, or the caller may read its keys and use its locks. */
+    boolean isListed(LeaseInfo lease) {
+        Caller caller = security.current().caller();
+        return isUsable(lease) || (sharesLeases() && scan(() -> queries.mayEnd(lease.getId(), need -> security.may(
+                caller, need.anyOf().contains(Right.WRITE) ? RequiredPermission.on(Right.READ, need.span()) : need)), _ -> 0));
+    }
+
+    private boolean isUsable(LeaseInfo lease) {
         return !security.isOn()
                 || (security.current().caller() instanceof Caller.Known known
                         && security.principal(security.auth(), known)
@@ -149,18 +161,20 @@ public final class GuardedQueries implements KvQueries {
         return everyonesLeases(after, limit);
     }
 
-    /** Checks no right. Return only the leases that pass {@link #isUsable}. */
+    /** Checks no right. Return only the leases that pass {@link #isListed}. */
     LeasePage everyonesLeases(long after, int limit) {
         return scan(() -> queries.leases(after, limit), ResultBytes::of);
     }
 
     @Override
     public List<Bytes> leaseKeys(long id, Optional<Bytes> after, int limit) {
-        List<Bytes> keys = lease(id).isPresent() ? scan(() -> queries.leaseKeys(id, after, limit), ResultBytes::ofKeys) : List.of();
+        Optional<LeaseInfo> lease = lease(id);
+        boolean own = lease.filter(this::isUsable).isPresent();
+        List<Bytes> keys = lease.isPresent() ? scan(() -> queries.leaseKeys(id, after, limit), ResultBytes::ofKeys) : List.of();
         Caller caller = security.current().caller();
         if (security.isOn()
                 && !keys.stream().allMatch(key -> security.may(caller, RequiredPermission.on(Right.READ, key))
-                        || security.may(caller, RequiredPermission.on(Right.WRITE, key)))) {
+                        || (own && security.may(caller, RequiredPermission.on(Right.WRITE, key))))) {
             throw security.forbidden("The lease has keys that the principal may neither read nor write.");
         }
         return keys;

@@ -2,18 +2,18 @@ package io.canvass.kv.service;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.stream.LongStream;
 
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.lease.LeaseDeadlines;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.model.RequiredPermission;
-import io.canvass.kv.store.model.Right;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.LeaseGrant;
 import io.canvass.proto.kv.v1.LeaseInfo;
@@ -25,7 +25,7 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.stereotype.Component;
 
 /**
- * The operations on leases that take several reads or writes. All are linearizable, see only the current caller's leases, and
+ * The operations on leases that take several reads or writes. All are linearizable, check the current caller's rights, and
  * may block. Thread-safe.
  */
 @Lazy
@@ -38,7 +38,6 @@ public final class LeaseOperations {
     private static final long FIRST_RANDOM_ID = 1L << 44;
     private static final long RANDOM_IDS_END = 1L << 46;
 
-    private static final RequiredPermission HOLDERS = RequiredPermission.of(Right.WRITE, Right.LOCK);
     private static final int PAGE_ITEMS = 1000;
     private static final long LISTED_LEASE_BYTES = 64;
 
@@ -118,7 +117,7 @@ public final class LeaseOperations {
 
     /** Returns a lease with its remaining time, or empty if there is none. */
     public Optional<Timed> timed(long id) {
-        security.requireCurrent(HOLDERS);
+        security.requireCurrent(RequiredPermission.SHARED_LEASES);
         long startNanos = System.nanoTime();
         while (true) {
             reads.awaitFreshness(Consistency.LINEARIZABLE);
@@ -149,26 +148,34 @@ public final class LeaseOperations {
         return keys;
     }
 
-    /** Returns the IDs of the caller's leases, in unsigned order. An admin gets all. */
+    /** Returns the IDs of the leases that the caller may see, in the order in which they expire. */
     public long[] ids() {
-        security.requireCurrent(HOLDERS);
+        security.requireCurrent(RequiredPermission.SHARED_LEASES);
         reads.awaitFreshness(Consistency.LINEARIZABLE);
-        LongStream.Builder ids = LongStream.builder();
-        long count = 0;
+        record Listed(long id, long endMillis, long renewals) {}
+        List<Listed> listed = new ArrayList<>();
+        long startNanos = System.nanoTime();
+        LeaseDeadlines.Whom whom = LeaseDeadlines.Whom.LEADER;
         long after = 0;
         KvQueries.LeasePage page;
         do {
-            page = queries.everyonesLeases(after, PAGE_ITEMS);
-            for (LeaseInfo lease : page.leases()) {
-                after = lease.getId();
-                if (queries.isUsable(lease)) {
-                    ids.add(after);
-                    count++;
-                }
+            page = queries.everyonesLeases(after, LeaseDeadlines.MAX_LEASES);
+            after = page.leases().isEmpty() ? after : page.leases().getLast().getId();
+            List<LeaseInfo> shown = page.leases().stream().filter(queries::isListed).toList();
+            Map<Long, Long> left = deadlines.remainingMillis(shown.stream().map(LeaseInfo::getId).toList(), whom);
+            if (left.isEmpty() && !shown.isEmpty()) {
+                // Do not wait for a silent leader again. Its successor starts every TTL from the beginning.
+                whom = LeaseDeadlines.Whom.THIS_NODE;
             }
-            hold(count * LISTED_LEASE_BYTES);
+            long nowMillis = Duration.ofNanos(System.nanoTime() - startNanos).toMillis();
+            for (LeaseInfo lease : shown) {
+                listed.add(new Listed(lease.getId(), nowMillis + left.getOrDefault(lease.getId(), lease.getTtlMillis()), lease.getRenewals()));
+            }
+            hold(listed.size() * LISTED_LEASE_BYTES);
         } while (page.more());
-        return ids.build().toArray();
+        // The renewal count starts at the grant's log index, which orders the grants of one millisecond.
+        listed.sort(Comparator.comparingLong(Listed::endMillis).thenComparingLong(Listed::renewals));
+        return listed.stream().mapToLong(Listed::id).toArray();
     }
 
     private static void hold(long bytes) {

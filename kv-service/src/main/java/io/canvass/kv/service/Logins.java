@@ -5,23 +5,36 @@ import java.util.Optional;
 
 import io.canvass.kv.security.Call;
 import io.canvass.kv.security.Caller;
+import io.canvass.kv.security.DeniedException;
+import io.canvass.kv.security.Passwords;
 import io.canvass.kv.security.Security;
-import io.canvass.kv.security.Tokens;
+import io.canvass.kv.store.model.Principal.Credential;
+import io.canvass.kv.store.model.Role;
+import io.github.bucket4j.TimeMeter;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.stereotype.Component;
 
-/** Checks a name and a token, for clients that log in before they send requests. Thread-safe. */
+/** Checks a name and a password or token, for clients that log in before they send requests. Thread-safe. */
+@Lazy
 @Component
 public final class Logins {
     private final Security security;
     private final ReadBarrier reads;
+    private final PasswordHashes hashes;
+    private final LoginLimits limits = new LoginLimits(TimeMeter.SYSTEM_NANOTIME);
 
-    Logins(Security security, ReadBarrier reads) {
+    Logins(Security security, ReadBarrier reads, PasswordHashes hashes) {
         this.security = security;
         this.reads = reads;
+        this.hashes = hashes;
     }
 
-    /** Whether authentication is on. */
+    /** Whether authentication is on. May block. */
     public boolean areRequired() {
+        if (!security.isOn() && security.auth().principal(Role.ROOT.name()).isPresent()) {
+            // It may just have been turned on through another node, and clients remember the answer.
+            reads.awaitFreshness(Consistency.LINEARIZABLE);
+        }
         return security.isOn();
     }
 
@@ -31,26 +44,58 @@ public final class Logins {
     }
 
     /**
-     * Requires a valid token of the named principal. The token in the admin token file has no principal, so it accepts any name.
-     * Call this inside a request.
+     * Returns the token for a user's password. A principal's token also counts as its password. The token in the admin token file
+     * has no principal, so it accepts any name. Call this inside a request.
      *
-     * @throws io.canvass.kv.security.DeniedException if the login fails; the denial is audited
+     * @throws DeniedException if the login fails; the denial is audited
+     * @throws Refusal if there are too many logins, or if no leader confirms that the password is current
      */
-    public void verify(String name, String token) {
-        Caller caller = identify(token);
-        if (caller instanceof Caller.Nobody && token.startsWith(Tokens.PREFIX)) {
-            // The token may be new. Clients give up after one failed login.
-            reads.awaitFreshness(Consistency.LINEARIZABLE);
-            caller = identify(token);
-        }
-        if (caller instanceof Caller.Known known && !known.principal().equals(name)) {
-            caller = new Caller.Nobody("The token belongs to '" + known.principal() + "', but the login has another name.");
+    public String logIn(String name, String password) {
+        // A token that was read from a file may end in a line break, which no header can carry.
+        String token = password.strip();
+        if (isTokenOf(name, token)) {
+            return token;
         }
         Call request = security.current();
-        security.requireKnown(new Call(caller, request.method(), request.path(), request.remote(), request.id()));
+        // Invented names share one limit, so that they cannot push the others out of memory.
+        String user = security.auth().principal(name).isPresent() ? name : "";
+        limits.admit(request.remote(), user);
+        // The password or token may be new. Clients give up after one failed login.
+        reads.awaitFreshness(Consistency.LINEARIZABLE);
+        limits.admit(request.remote(), user);
+        try {
+            String derived = ofPassword(name, password, request.remote()).orElse(token);
+            if (!isTokenOf(name, derived)) {
+                // An unknown name is not audited, because it may be a password in the wrong field.
+                Caller nobody = new Caller.Nobody(
+                        user.isEmpty() ? "The login has an unknown name." : "The login as '" + user + "' has a wrong password or token.");
+                security.requireKnown(new Call(nobody, request.method(), request.path(), request.remote(), request.id()));
+            }
+            return derived;
+        } catch (DeniedException | Refusal e) {
+            // A refused hash counts too, because it shows that the guess is not a recently used password.
+            limits.failed(request.remote(), user);
+            throw e;
+        }
     }
 
-    private Caller identify(String token) {
-        return security.identify(Optional.of("Bearer " + token), List.of());
+    /** Whether the user was added with etcd's option {@code no_password}. */
+    public boolean isCertificateOnly(String name) {
+        return user(name).filter(Credential.User::certificateOnly).isPresent();
+    }
+
+    private Optional<String> ofPassword(String name, String password, String address) {
+        return user(name)
+                .filter(user -> user.hasPassword() && Passwords.fits(password))
+                .map(user -> hashes.token(name, password, user.salt(), () -> limits.admitHash(address)).text());
+    }
+
+    private Optional<Credential.User> user(String name) {
+        return security.auth().principal(name).map(principal -> principal.credential() instanceof Credential.User user ? user : null);
+    }
+
+    private boolean isTokenOf(String name, String token) {
+        Caller caller = security.identify(Optional.of("Bearer " + token), List.of());
+        return caller instanceof Caller.FileAdmin || (caller instanceof Caller.Known known && known.principal().equals(name));
     }
 }

@@ -61,6 +61,12 @@ public final class Migrations {
     /** Replicates the step. It is safe to repeat. */
     public Result apply(MigrationStep step) {
         Command command = Command.newBuilder().setMigration(step.toBuilder().setLongKeys(Commands.hasLongKeys(step))).build();
+        requireKnown(command);
+        return writes.write(command, Repeat.SAFE);
+    }
+
+    /** Refuses a command from a client that this release cannot apply. */
+    static void requireKnown(Command command) {
         try {
             // A field from a newer kvctl would halt every replica.
             Commands.parse(Bytes.wrap(command.toByteArray()));
@@ -68,6 +74,5 @@ public final class Migrations {
             throw Refusal.of(Refusal.Kind.INVALID, "The step is not valid: " + e.getMessage() + ". Nothing was done. Use the kvctl"
                     + " of the cluster's release.");
         }
-        return writes.write(command, Repeat.SAFE);
     }
 }

@@ -21,7 +21,6 @@ import io.canvass.kv.replica.ReplicationException.Reason;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.service.ClusterRefusals.Attempt;
 import io.canvass.kv.store.model.ApplyLimits;
-import io.canvass.proto.kv.v1.Authority;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.LeaseKeepAlives;
 import io.canvass.proto.kv.v1.Refused;
@@ -58,7 +57,7 @@ public final class Renewals {
     private final AtomicInteger unanswered = new AtomicInteger();
 
     /** The principals that have an entry in flight or are pausing. Guarded by this. */
-    private final Map<Authority, Lane> lanes = new HashMap<>();
+    private final Map<Command, Lane> lanes = new HashMap<>();
 
     /**
      * @param revision the store's revision at the renewal; 0 for the ID 0, which no lease has
@@ -70,13 +69,15 @@ public final class Renewals {
 
     /** The fields are guarded by the enclosing instance. */
     private static final class Lane {
-        final Authority principal;
+        /** A command without leases, which says who renews them. */
+        final Command principal;
+
         final Deque<Renewal> waiting = new ArrayDeque<>();
 
         /** Null while an entry is in flight. */
         @Nullable Object pause;
 
-        Lane(Authority principal) {
+        Lane(Command principal) {
             this.principal = principal;
         }
     }
@@ -95,7 +96,7 @@ public final class Renewals {
      * @throws Refusal if too many renewals are waiting
      */
     public List<CompletableFuture<Renewed>> renew(List<Long> leases) {
-        Authority principal = security.onBehalf(command(leases)).getAuthority();
+        Command principal = security.onBehalf(command(List.of()), replication::supports);
         if (unanswered.get() + leases.size() > MAX_WAITING) {
             throw Budgets.overloaded(MAX_WAITING + " lease renewals are waiting on this node", "lease renewals", MAX_WAITING);
         }
@@ -117,7 +118,7 @@ public final class Renewals {
         return answers;
     }
 
-    private void enqueue(Authority principal, List<Renewal> renewals) {
+    private void enqueue(Command principal, List<Renewal> renewals) {
         Lane lane;
         List<Renewal> batch;
         synchronized (this) {
@@ -151,10 +152,7 @@ public final class Renewals {
         }
         Map<Long, Integer> positions = new LinkedHashMap<>();
         batch.forEach(renewal -> positions.putIfAbsent(renewal.lease(), positions.size()));
-        Command.Builder command = command(positions.keySet()).toBuilder();
-        if (!lane.principal.equals(Authority.getDefaultInstance())) {
-            command.setAuthority(lane.principal);
-        }
+        Command.Builder command = command(positions.keySet()).toBuilder().mergeFrom(lane.principal);
         long leftNanos = Math.max(batch.getFirst().deadlineNanos() - System.nanoTime(), MAX_PAUSE_NANOS);
         // The result arrives on a replica thread, which must not send the responses.
         CompletableFuture<?> _ = propose(command.build(), Duration.ofNanos(leftNanos)).whenCompleteAsync((result, failure) -> {
@@ -186,7 +184,11 @@ public final class Renewals {
         unanswered.addAndGet(-batch.size());
         for (Renewal renewal : batch) {
             long ttlMillis = result.getLeasesRenewed().getTtlMillis(positions.getOrDefault(renewal.lease(), -1));
-            renewal.answer().complete(new Renewed(result.getRevision(), ttlMillis));
+            if (ttlMillis == 0 && result.getLeasesRenewed().getForbiddenList().contains(renewal.lease())) {
+                renewal.answer().completeExceptionally(Refusal.of(Refusal.Kind.FORBIDDEN, "The principal may not renew this lease."));
+            } else {
+                renewal.answer().complete(new Renewed(result.getRevision(), ttlMillis));
+            }
         }
     }
 

@@ -156,6 +156,9 @@ public final class Writes {
             return Pending.of(Result.newBuilder().setRefused(invalid.get()).build());
         }
         protection.check(command);
+        if (command.hasCompact()) {
+            requireStillOpen();
+        }
         Command authorized = authorized(command);
         if (command.hasLeaseRevoke()) {
             requireMayEnd(command.getLeaseRevoke().getLease());
@@ -193,17 +196,29 @@ public final class Writes {
 
     /** Removes a waiter from its queue. Skips authorization, because a caller that has lost its right must still leave. */
     public Result withdraw(LockRelease place) {
-        return replicate(Command.newBuilder().setLockRelease(place).build(), Repeat.SAFE).get();
+        return replicate(security.trusted(Command.newBuilder().setLockRelease(place).build()), Repeat.SAFE).get();
     }
 
     /** Like {@link #withdraw(LockRelease)}, for a waiter that is a key. */
     public Result withdraw(Txn deletion, Optional<Duration> within) {
-        return await(propose(Command.newBuilder().setTxn(deletion).build(), within.orElse(timeout)), Attempt.REPEATABLE_WRITE);
+        Command command = security.trusted(Command.newBuilder().setTxn(deletion).build());
+        return await(propose(command, within.orElse(timeout)), Attempt.REPEATABLE_WRITE);
+    }
+
+    /**
+     * Guards a change that the state machine accepts without a principal. Until a node has caught up, it may not know that
+     * authentication was turned on.
+     */
+    void requireStillOpen() {
+        if (!security.isOn() && replication.staleness().lag().isEmpty()) {
+            reads.awaitFreshness(Consistency.LINEARIZABLE);
+            security.requireKnown(security.current());
+        }
     }
 
     private Command authorized(Command command) {
         try {
-            return security.onBehalf(command);
+            return security.onBehalf(command, replication::supports);
         } catch (DeniedException e) {
             throw Refusal.from(e).orElseThrow();
         }

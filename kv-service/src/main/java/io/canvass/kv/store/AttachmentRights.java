@@ -3,7 +3,6 @@ package io.canvass.kv.store;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 
 import io.canvass.kv.store.model.AuthState;
@@ -16,8 +15,8 @@ import io.canvass.kv.store.model.Role;
 import io.canvass.raft.core.Bytes;
 
 /**
- * Checks that a principal may delete everything that is attached to a lease. One seek skips all attachments under a granted
- * prefix, so the cost depends on the number of grants, not on the number of attachments.
+ * Checks that a principal may delete everything that is attached to a lease. One seek skips all attachments under one
+ * grant, so the cost depends on the number of grants, not on the number of attachments.
  */
 final class AttachmentRights {
     /** The length of the terminator that follows an escaped name. */
@@ -28,42 +27,40 @@ final class AttachmentRights {
 
     AttachmentRights(ApplyBatch batch, AuthState auth, Principal principal) {
         this.batch = batch;
-        this.grants = principal.roles().stream()
-                .map(auth.roles()::get)
-                .filter(Objects::nonNull)
-                .flatMap(role -> role.grants().stream())
-                .toList();
+        this.grants = auth.grantsOf(principal);
     }
 
     boolean coverAll(long lease) {
         KeySpan rest = Leases.attachments(lease);
         for (List<byte[]> next = batch.rowsIn(rest, 1); !next.isEmpty(); next = batch.rowsIn(rest, 1)) {
-            Optional<byte[]> granted = grantedRows(lease, next.getFirst());
+            Optional<byte[]> granted = endOfGranted(lease, next.getFirst());
             if (granted.isEmpty()) {
                 return false;
             }
-            rest = new KeySpan(Bytes.wrap(KeySpan.endOf(granted.get()).orElseThrow()), rest.end(), 0);
+            rest = new KeySpan(Bytes.wrap(granted.get()), rest.end(), 0);
         }
         return true;
     }
 
-    /** The common prefix of the rows that one grant covers together with this row. Empty if no grant covers the row. */
-    private Optional<byte[]> grantedRows(long lease, byte[] row) {
+    /** The end of the rows that one grant covers together with this row. Empty if no grant covers the row. */
+    private Optional<byte[]> endOfGranted(long lease, byte[] row) {
         byte[] what = SystemLayout.attached(row);
         if (SystemLayout.attachmentKind(row) == SystemLayout.ATTACHED_KEY) {
-            return grantedPrefix(Right.WRITE, what).map(prefix -> SystemLayout.attachment(lease, SystemLayout.ATTACHED_KEY, prefix));
+            return granted(Right.WRITE, what).map(span -> span.end()
+                    .map(end -> SystemLayout.attachment(lease, SystemLayout.ATTACHED_KEY, end.array()))
+                    .orElseGet(() -> SystemLayout.attachment(lease, SystemLayout.ATTACHED_TICKET, new byte[0])));
         }
         LockName lock = SystemLayout.lockOf(what);
-        return grantedPrefix(Right.LOCK, lock.name()).map(prefix -> {
-            byte[] escaped = KeyLayout.terminated(prefix, 0);
+        return granted(Right.LOCK, lock.name()).map(prefix -> {
+            byte[] escaped = KeyLayout.terminated(prefix.start().array(), 0);
             byte[] start = ByteBuffer.allocate(1 + escaped.length).put(lock.space()).put(escaped).array();
             return SystemLayout.attachment(
                     lease, SystemLayout.ATTACHED_TICKET, Arrays.copyOf(start, start.length - TERMINATOR_BYTES));
-        });
+        }).flatMap(KeySpan::endOf);
     }
 
-    private Optional<byte[]> grantedPrefix(Right right, byte[] name) {
+    private Optional<KeySpan> granted(Right right, byte[] name) {
         RequiredPermission need = RequiredPermission.on(right, Bytes.wrap(name));
-        return grants.stream().filter(grant -> grant.covers(need)).findFirst().map(grant -> grant.prefix().array());
+        return grants.stream().filter(grant -> grant.covers(need)).findFirst().map(Role.Grant::span);
     }
 }

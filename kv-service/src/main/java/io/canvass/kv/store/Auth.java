@@ -2,12 +2,16 @@ package io.canvass.kv.store;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.kv.store.model.AuthState;
+import io.canvass.kv.store.model.Branches;
 import io.canvass.kv.store.model.CommandNeeds;
 import io.canvass.kv.store.model.CommandRefusals;
 import io.canvass.kv.store.model.Principal;
@@ -18,7 +22,9 @@ import io.canvass.kv.store.model.Role;
 import io.canvass.proto.kv.v1.AuthChanged;
 import io.canvass.proto.kv.v1.Authority;
 import io.canvass.proto.kv.v1.Command;
+import io.canvass.proto.kv.v1.Operation;
 import io.canvass.proto.kv.v1.PrincipalPut;
+import io.canvass.proto.kv.v1.Put;
 import io.canvass.proto.kv.v1.Refused;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.proto.kv.v1.RolePut;
@@ -44,10 +50,13 @@ final class Auth {
         return state;
     }
 
-    /** Why the command's principal may not run it; empty if it may, or if the command has no principal. */
+    /** Why the command's principal may not run it; empty if it may. */
     Optional<Refused> problem(Command command) {
         if (!command.hasAuthority()) {
-            return Optional.empty();
+            // A node that is behind may not know yet that authentication is required.
+            return !state.isRequired() || command.getTrusted() || isUpkeep(command)
+                    ? Optional.empty()
+                    : Optional.of(forbidden("Authentication is now required."));
         }
         Optional<Principal> author = author(command.getAuthority());
         if (author.isEmpty()) {
@@ -59,7 +68,11 @@ final class Auth {
                         "The principal '" + author.get().name() + "' lacks " + need.describe() + "."));
             }
         }
-        return command.getLeaseRevoke().getCheckRights() && !mayRevoke(command, author.get())
+        boolean shares = command.getAuthority().getSharesLeases();
+        if (shares && namedLeases(command).anyMatch(leasesOf(command)::isForbidden)) {
+            return Optional.of(forbidden("The principal may not change the keys or locks of another principal's lease."));
+        }
+        return (shares ? command.hasLeaseRevoke() : command.getLeaseRevoke().getCheckRights()) && !mayRevoke(command, author.get())
                 ? Optional.of(forbidden("Revoking the lease would delete keys or locks that the principal may not change."))
                 : Optional.empty();
     }
@@ -67,9 +80,26 @@ final class Auth {
     /** A lease that the principal cannot use is reported as missing, so its attachments do not matter. */
     private boolean mayRevoke(Command command, Principal author) {
         long id = command.getLeaseRevoke().getLease();
+        return leasesOf(command).find(id).isEmpty() || new AttachmentRights(batch, state, author).coverAll(id);
+    }
+
+    private static boolean isUpkeep(Command command) {
+        return command.hasCompact() || command.hasLeaseExpire() || command.hasRaiseRevision() || command.hasFirstRevision();
+    }
+
+    private static LongStream namedLeases(Command command) {
+        Stream<Put> puts = command.hasTxn()
+                ? Branches.everyOperation(command.getTxn()).stream().map(Operation::getPut)
+                : Stream.of(command.getPut());
+        return command.hasLeaseRevoke()
+                ? LongStream.of(command.getLeaseRevoke().getLease())
+                : puts.filter(Put::hasLease).mapToLong(Put::getLease).distinct();
+    }
+
+    private Leases leasesOf(Command command) {
         Leases leases = new Leases(batch);
         leases.at(0, leaseAuthor(command));
-        return leases.find(id).isEmpty() || new AttachmentRights(batch, state, author).coverAll(id);
+        return leases;
     }
 
     private Optional<Principal> author(Authority authority) {
@@ -82,8 +112,19 @@ final class Auth {
             return Leases.Author.ANYBODY;
         }
         Principal author = author(command.getAuthority()).orElseThrow();
-        return new Leases.Author(
-                author.leaseOwner(), owner -> author.owns(owner) || state.grants(author, RequiredPermission.of(Right.ADMIN)));
+        boolean shares = command.getAuthority().getSharesLeases();
+        return new Leases.Author(author.leaseOwner(), (id, lease) -> state.grants(author, RequiredPermission.of(Right.ADMIN))
+                || (shares ? mayShare(author, id, lease) : author.owns(lease.owner())));
+    }
+
+    /** The IDs that {@code /v1} gives out are easy to guess, so such a lease stays private while no attachment protects it. */
+    private boolean mayShare(Principal author, long id, LeaseRecord lease) {
+        if (lease.owner().equals(author.leaseOwner())) {
+            return true;
+        }
+        boolean isPrivate = lease.attached() == 0 && lease.renewals() < Leases.CHOSEN_RENEWALS;
+        return state.grants(author, RequiredPermission.LEASES)
+                && (author.owns(lease.owner()) || (!isPrivate && new AttachmentRights(batch, state, author).coverAll(id)));
     }
 
     private static Refused forbidden(String detail) {
@@ -91,7 +132,7 @@ final class Auth {
     }
 
     Result.Builder put(RolePut put) throws RocksDBException {
-        Role role = new Role(put.getName(), put.getGrantList().stream().map(Auth::grant).toList());
+        Role role = Role.of(put);
         boolean existed = state.roles().containsKey(role.name());
         if (!existed && state.roles().size() >= ApplyLimits.MAX_ROLES) {
             return refused(CommandRefusals.bound(
@@ -103,10 +144,30 @@ final class Auth {
         return changed(state.with(role), HashChain.Event.ROLE_PUT, role.name(), row, existed);
     }
 
-    private static Role.Grant grant(io.canvass.proto.kv.v1.Grant grant) {
-        Right right = Right.of(grant.getRight())
-                .orElseThrow(() -> new IllegalStateException("An unknown right passed validation"));
-        return new Role.Grant(right, Bytes.wrap(grant.getPrefix().toByteArray()));
+    /** Deletes a role and takes it from its principals, in one auth revision. */
+    Result.Builder removeRole(String name) throws RocksDBException {
+        Map<String, Principal> principals = new TreeMap<>(state.principals());
+        for (Principal before : state.principals().values()) {
+            if (before.roles().contains(name)) {
+                Principal after = before.withRoles(before.roles().stream().filter(role -> !role.equals(name)).toList());
+                principals.put(after.name(), after);
+                batch.putRow(SystemLayout.auth(SystemLayout.PRINCIPAL, after.name()), AuthRows.encode(after));
+            }
+        }
+        state = new AuthState(state.revision(), state.roles(), principals, state.isRequired());
+        return deleteRole(name);
+    }
+
+    /** Turns {@link AuthState#isRequired} on if it is off, and off if it is on. */
+    Result.Builder toggleRequired() throws RocksDBException {
+        byte[] key = SystemLayout.auth(SystemLayout.AUTH_REQUIRED, "");
+        if (state.isRequired()) {
+            batch.deleteRow(key);
+        } else {
+            batch.putRow(key, new byte[0]);
+        }
+        AuthState after = new AuthState(state.revision() + 1, state.roles(), state.principals(), !state.isRequired());
+        return changed(after, HashChain.Event.AUTH_REQUIRED, String.valueOf(after.isRequired()), new byte[0], true);
     }
 
     Result.Builder deleteRole(String name) throws RocksDBException {
@@ -150,8 +211,8 @@ final class Auth {
     }
 
     /**
-     * An updated principal keeps its leases. Principal names cannot contain '@', so a generated lease owner name cannot clash
-     * with a principal name.
+     * An updated principal keeps its leases. A principal that owns leases by its name has no '@' in that name, so a
+     * generated lease owner name cannot clash with it.
      */
     private static Optional<String> leaseName(PrincipalPut put, Optional<Principal> before, long revision) {
         if (!put.getOwnLeases()) {
@@ -160,7 +221,7 @@ final class Auth {
         return Optional.of(before.map(Principal::leaseOwner).orElse(put.getName() + "@" + revision));
     }
 
-    private Result.Builder put(Principal principal, boolean existed) throws RocksDBException {
+    Result.Builder put(Principal principal, boolean existed) throws RocksDBException {
         byte[] row = AuthRows.encode(principal);
         batch.putRow(SystemLayout.auth(SystemLayout.PRINCIPAL, principal.name()), row);
         return changed(state.with(principal), HashChain.Event.PRINCIPAL_PUT, principal.name(), row, existed);
@@ -199,7 +260,7 @@ final class Auth {
                 .toList();
     }
 
-    private Optional<Refused> whyNot(PrincipalPut put) {
+    Optional<Refused> whyNot(PrincipalPut put) {
         Optional<Principal> before = state.principal(put.getName());
         if (before.isPresent() && put.getMustBeNew()) {
             return Optional.of(CommandRefusals.of(
@@ -226,7 +287,7 @@ final class Auth {
                 : Optional.empty();
     }
 
-    private static Refused missing(String role) {
+    static Refused missing(String role) {
         return CommandRefusals.of(Refused.Reason.ROLE_NOT_FOUND, "There is no role '" + role + "'.").build();
     }
 
@@ -251,7 +312,7 @@ final class Auth {
                         .setExisted(existed));
     }
 
-    private static Result.Builder refused(Refused refused) {
+    static Result.Builder refused(Refused refused) {
         return Result.newBuilder().setRefused(refused);
     }
 }

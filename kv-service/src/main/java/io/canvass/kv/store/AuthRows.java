@@ -1,5 +1,6 @@
 package io.canvass.kv.store;
 
+import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -12,6 +13,7 @@ import java.util.function.BiConsumer;
 
 import io.canvass.kv.store.model.AuthState;
 import io.canvass.kv.store.model.AuthValidity;
+import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.Principal;
 import io.canvass.kv.store.model.Principal.Credential;
 import io.canvass.kv.store.model.Right;
@@ -24,17 +26,25 @@ import org.rocksdb.ReadOptions;
  * Encodes roles and principals as rows. Each variable-length field has a 2-byte length prefix, and strings are UTF-8.
  *
  * <ul>
- *   <li>Role: for each grant, the right's number (1 byte) and the prefix.
+ *   <li>Role: for each grant, the right's number (1 byte) and the prefix. For a range (from format 8), 64 is added to
+ *       the number, and the start and the end follow. An empty end means no bound.
  *   <li>Principal: the kind (1 byte: 1 for a token, 2 for a certificate), the hash or certificate name, the expiry
  *       time, creation time and auth revision (8 bytes each), and the role names.
  *   <li>Principal with a lease owner name (from format 4): the kind is 3 or 4, and two fields precede the role names.
  *       The first is the lease owner name. The second lists the previous secrets, each a hash (32 bytes) and an expiry
  *       time (8 bytes).
+ *   <li>User (from format 8): the kind is 5, or 6 if it never gets a password. The salt takes the place of the previous secrets.
  * </ul>
  */
 final class AuthRows {
     private static final byte TOKEN = 1;
     private static final byte CERTIFICATE = 2;
+
+    // A user always has a lease owner name, so these numbers are never stored as they are.
+    private static final byte USER = 3;
+    private static final byte CERTIFICATE_USER = 4;
+
+    private static final int RANGE = 64;
     /** A flag in the kind byte: the row also contains a lease owner name and previous secrets. */
     private static final byte WITH_LEASE_NAME = 2;
     private static final int LENGTH_BYTES = 2;
@@ -46,7 +56,8 @@ final class AuthRows {
         Map<String, Principal> principals = new TreeMap<>();
         rows(database, options, SystemLayout.ROLE, (name, row) -> roles.put(name, role(name, row)));
         rows(database, options, SystemLayout.PRINCIPAL, (name, row) -> principals.put(name, principal(name, row)));
-        return new AuthState(revision, roles, principals);
+        boolean required = database.get(database.system(), options, SystemLayout.auth(SystemLayout.AUTH_REQUIRED, "")).isPresent();
+        return new AuthState(revision, roles, principals, required);
     }
 
     private static void rows(Database database, ReadOptions options, byte kind, BiConsumer<String, byte[]> use) {
@@ -58,12 +69,19 @@ final class AuthRows {
     }
 
     static byte[] encode(Role role) {
-        ByteBuffer row = ByteBuffer.allocate(
-                role.grants().stream().mapToInt(grant -> 1 + LENGTH_BYTES + grant.prefix().size()).sum());
+        ByteArrayOutputStream row = new ByteArrayOutputStream();
         for (Role.Grant grant : role.grants()) {
-            put(row.put((byte) grant.right().wire().getNumber()), grant.prefix().array());
+            row.write(grant.right().wire().getNumber() + (grant.isPrefix() ? 0 : RANGE));
+            row.writeBytes(field(grant.span().start()));
+            if (!grant.isPrefix()) {
+                row.writeBytes(field(grant.span().end().orElse(Bytes.EMPTY)));
+            }
         }
-        return row.array();
+        return row.toByteArray();
+    }
+
+    private static byte[] field(Bytes bytes) {
+        return put(ByteBuffer.allocate(LENGTH_BYTES + bytes.size()), bytes.array()).array();
     }
 
     private static Role role(String name, byte[] row) {
@@ -71,9 +89,12 @@ final class AuthRows {
             List<Role.Grant> grants = new ArrayList<>();
             while (in.hasRemaining()) {
                 byte number = in.get();
-                Right right = Right.of(io.canvass.proto.kv.v1.Right.forNumber(number))
+                Right right = Right.of(io.canvass.proto.kv.v1.Right.forNumber(number & ~RANGE))
                         .orElseThrow(() -> StoreException.damaged("a role grants the unknown right " + number));
-                grants.add(new Role.Grant(right, Bytes.wrap(get(in))));
+                Bytes start = Bytes.wrap(get(in));
+                grants.add(new Role.Grant(right, (number & RANGE) == 0
+                        ? KeySpan.prefix(start)
+                        : new KeySpan(start, Optional.of(Bytes.wrap(get(in))).filter(end -> end.size() > 0), 0)));
             }
             return new Role(name, grants);
         });
@@ -83,15 +104,19 @@ final class AuthRows {
         byte kind = switch (principal.credential()) {
             case Credential.Token _ -> TOKEN;
             case Credential.Certificate _ -> CERTIFICATE;
+            case Credential.User user -> user.certificateOnly() ? CERTIFICATE_USER : USER;
         };
         byte[] credential = switch (principal.credential()) {
             case Credential.Token token -> token.sha256().array();
+            case Credential.User user -> user.sha256().array();
             case Credential.Certificate(String identity) -> identity.getBytes(StandardCharsets.UTF_8);
         };
         List<byte[]> texts = new ArrayList<>();
         principal.leaseName().ifPresent(name -> {
             texts.add(name.getBytes(StandardCharsets.UTF_8));
-            texts.add(previous(principal.credential()));
+            texts.add(principal.credential() instanceof Credential.User user
+                    ? user.salt().getBytes(StandardCharsets.UTF_8)
+                    : previous(principal.credential()));
         });
         principal.roles().forEach(role -> texts.add(role.getBytes(StandardCharsets.UTF_8)));
         int bytes = texts.stream().mapToInt(text -> LENGTH_BYTES + text.length).sum();
@@ -131,9 +156,11 @@ final class AuthRows {
             long since = in.getLong();
             Optional<String> leaseName =
                     withLeaseName ? Optional.of(new String(get(in), StandardCharsets.UTF_8)) : Optional.empty();
-            List<Principal.Previous> previous = withLeaseName ? previous(get(in)) : List.of();
+            byte[] more = withLeaseName ? get(in) : new byte[0];
             Credential known = switch (withLeaseName ? kind - WITH_LEASE_NAME : kind) {
-                case TOKEN -> new Credential.Token(Bytes.wrap(credential), previous);
+                case TOKEN -> new Credential.Token(Bytes.wrap(credential), previous(more));
+                case USER -> new Credential.User(new String(more, StandardCharsets.UTF_8), Bytes.wrap(credential), false);
+                case CERTIFICATE_USER -> new Credential.User("", Bytes.EMPTY, true);
                 case CERTIFICATE -> new Credential.Certificate(new String(credential, StandardCharsets.UTF_8));
                 default -> throw StoreException.damaged("a principal has the unknown credential kind " + kind);
             };

@@ -14,6 +14,7 @@ import io.canvass.kv.store.model.KeyState;
 import io.canvass.kv.store.model.StoreException;
 import io.canvass.kv.store.model.StoreState;
 import io.canvass.kv.store.model.Validity;
+import io.canvass.proto.kv.v1.Authority;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Compact;
 import io.canvass.proto.kv.v1.Compacted;
@@ -215,7 +216,7 @@ final class CommandBatch implements AutoCloseable {
             case ADD -> counters.add(command.getAdd());
             case LEASE_GRANT -> grant(command.getLeaseGrant());
             case LEASE_KEEP_ALIVE -> keepAlive(command.getLeaseKeepAlive().getLease());
-            case LEASE_KEEP_ALIVES -> keepAlive(command.getLeaseKeepAlives());
+            case LEASE_KEEP_ALIVES -> keepAlive(command.getLeaseKeepAlives(), command.getAuthority());
             case LEASE_REVOKE -> expiry.revoke(command.getLeaseRevoke().getLease());
             case LEASE_EXPIRE -> expiry.expire(command.getLeaseExpire(), entry.epoch());
             case LOCK_ACQUIRE -> locks.acquire(command.getLockAcquire());
@@ -225,6 +226,7 @@ final class CommandBatch implements AutoCloseable {
             case PRINCIPAL_PUT -> auth.put(command.getPrincipalPut());
             case PRINCIPAL_DELETE -> auth.deletePrincipal(command.getPrincipalDelete().getName());
             case TOKEN_ROTATE -> auth.rotate(command.getTokenRotate());
+            case AUTH_EDIT -> new AuthEdits(auth, batch).apply(command.getAuthEdit());
             case KIND_NOT_SET -> throw new AssertionError("A command without a kind passed parsing");
         };
     }
@@ -335,10 +337,14 @@ final class CommandBatch implements AutoCloseable {
                 .setLease(leases.renew(id, lease.get(), lease.get().ttlMillis()).info(id));
     }
 
-    private Result.Builder keepAlive(LeaseKeepAlives many) throws RocksDBException {
+    private Result.Builder keepAlive(LeaseKeepAlives many, Authority authority) throws RocksDBException {
         LeasesRenewed.Builder renewed = LeasesRenewed.newBuilder();
         for (long id : many.getLeaseList()) {
-            renewed.addTtlMillis(keepAlive(id).getLease().getTtlMillis());
+            long ttlMillis = keepAlive(id).getLease().getTtlMillis();
+            renewed.addTtlMillis(ttlMillis);
+            if (ttlMillis == 0 && authority.getSharesLeases() && leases.isForbidden(id)) {
+                renewed.addForbidden(id);
+            }
         }
         return Result.newBuilder().setLeasesRenewed(renewed);
     }

@@ -57,7 +57,8 @@ final class HashChain {
         CLAIMS_CHANGED(18),
         SERIES_RENEWED(19),
         LARGE_RESULT_DROPPED(20),
-        MIGRATION_CHANGED(21);
+        MIGRATION_CHANGED(21),
+        AUTH_REQUIRED(30);
 
         private final int code;
 

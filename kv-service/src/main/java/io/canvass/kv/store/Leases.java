@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedSet;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 
 import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.kv.store.model.CommandRefusals;
@@ -31,11 +31,11 @@ final class Leases {
      * The principal that a command runs as.
      *
      * @param name the owner of any lease that the command grants; empty for no owner
-     * @param uses whether the command may use leases with a given owner
+     * @param uses whether the command may use a lease, given with its ID
      */
-    record Author(String name, Predicate<String> uses) {
+    record Author(String name, BiPredicate<Long, LeaseRecord> uses) {
         /** Used when authentication is off, and for a node's own commands. */
-        static final Author ANYBODY = new Author("", _ -> true);
+        static final Author ANYBODY = new Author("", (_, _) -> true);
     }
 
     Leases(ApplyBatch batch) {
@@ -50,7 +50,12 @@ final class Leases {
 
     /** Returns the lease if it is usable. One that is ending or belongs to another principal is treated as missing. */
     Optional<LeaseRecord> find(long id) {
-        return stored(id).filter(lease -> !lease.ending() && author.uses().test(lease.owner()));
+        return stored(id).filter(lease -> !lease.ending() && author.uses().test(id, lease));
+    }
+
+    /** Whether the lease is live, but the command may not use it. */
+    boolean isForbidden(long id) {
+        return stored(id).filter(lease -> !lease.ending() && !author.uses().test(id, lease)).isPresent();
     }
 
     Optional<LeaseRecord> stored(long id) {

@@ -49,7 +49,7 @@ final class Migration {
         // A compaction cannot pass the store's own revision, which is not above the copy's.
         return switch (command.getKindCase()) {
             case MIGRATION, RAISE_REVISION, FIRST_REVISION, COMPACT, ROLE_PUT, ROLE_DELETE, PRINCIPAL_PUT, PRINCIPAL_DELETE,
-                    TOKEN_ROTATE ->
+                    TOKEN_ROTATE, AUTH_EDIT ->
                 Optional.empty();
             case PUT, DELETE, DELETE_RANGE, TXN, ADD, LEASE_GRANT, LEASE_KEEP_ALIVE, LEASE_KEEP_ALIVES, LEASE_REVOKE, LEASE_EXPIRE,
                     LOCK_ACQUIRE, LOCK_RELEASE, KIND_NOT_SET ->

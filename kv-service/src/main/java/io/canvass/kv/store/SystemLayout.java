@@ -37,6 +37,7 @@ import io.canvass.raft.core.Bytes;
  *   <tr><td>13 large result</td><td>number</td><td>{@link LargeResults}: time, result</td></tr>
  *   <tr><td>14 migration</td><td>none</td><td>a {@code MigrationState} message, from format 7</td></tr>
  *   <tr><td>15 migrated part</td><td>number</td><td>some changes of an incomplete revision, as in {@code changes}</td></tr>
+ *   <tr><td>20 authentication is required</td><td>none</td><td>empty, from format 8</td></tr>
  *   <tr><td>24 automatic compaction</td><td>none</td><td>{@link QuietCheck}: first and last revision, from format 8</td></tr>
  * </table>
  */
@@ -56,6 +57,7 @@ final class SystemLayout {
     static final byte LARGE_RESULT = 13;
     static final byte MIGRATION = 14;
     static final byte MIGRATED_PART = 15;
+    static final byte AUTH_REQUIRED = 20;
     static final byte AUTOMATIC_COMPACTION = 24;
 
     static final byte ATTACHED_KEY = 1;

@@ -12,6 +12,7 @@ import io.canvass.kv.config.Capacity;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.lease.QueueWatch;
 import io.canvass.kv.replica.ResultMemory;
+import io.canvass.kv.security.AdminFile;
 import io.canvass.kv.security.AuditLog;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.server.tomcat.fast.FastPath;
@@ -100,7 +101,7 @@ public final class TestServer {
     }
 
     private static TestServer start(KvProperties limits, Backups backups, List<Object> beans, String... settings) {
-        return start(limits, backups, beans, (store, audit) -> Security.off(() -> store.store().auth(), audit), settings);
+        return start(limits, backups, beans, (store, audit) -> Security.off(() -> store.store().auth(), AdminFile.none(), audit), settings);
     }
 
     private static TestServer start(

@@ -4,6 +4,7 @@ import java.util.List;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.mock.env.MockEnvironment;
 
@@ -47,5 +48,26 @@ class ExposureTest {
                 .allowsAnonymousRemoteAccess()).isFalse();
         assertThat(Exposure.of(settings(false, false), at("127.0.0.1").withProperty("management.server.port", "-1"))
                 .allowsAnonymousRemoteAccess()).isFalse();
+    }
+
+    private static MockEnvironment needingCertificates() {
+        return at("0.0.0.0").withProperty("server.ssl.client-auth", "need").withProperty("server.ssl.bundle", "http")
+                .withProperty("spring.ssl.bundle.pem.http.truststore.certificate", "ca.crt")
+                .withProperty("management.server.port", "9090");
+    }
+
+    @Test
+    void requiredClientCertificatesProtectThePorts() {
+        assertThat(Exposure.of(settings(false, false), needingCertificates()).allowsAnonymousRemoteAccess()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "server.ssl.client-auth, want", "server.ssl.enabled, false", "spring.ssl.bundle.pem.http.truststore.certificate, ''",
+        "management.server.ssl.enabled, false", "management.server.ssl.bundle, http"
+    })
+    void certificatesThatAStrangerCanAvoidOrObtainProtectNothing(String setting, String value) {
+        assertThatExceptionOfType(InvalidSettingException.class)
+                .isThrownBy(() -> Exposure.of(settings(false, false), needingCertificates().withProperty(setting, value)));
     }
 }

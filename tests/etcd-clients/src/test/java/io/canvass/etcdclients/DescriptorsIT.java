@@ -10,6 +10,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
+import io.canvass.proto.etcd.AuthProto;
 import io.canvass.proto.etcd.ClusterProto;
 import io.canvass.proto.etcd.ElectionProto;
 import io.canvass.proto.etcd.HeaderProto;
@@ -17,9 +18,11 @@ import io.canvass.proto.etcd.KvProto;
 import io.canvass.proto.etcd.LeaseProto;
 import io.canvass.proto.etcd.LockProto;
 import io.canvass.proto.etcd.MvccProto;
+import io.canvass.proto.etcd.PermissionProto;
 import io.canvass.proto.etcd.WatchProto;
 import io.etcd.jetcd.api.CampaignRequest;
 import io.etcd.jetcd.api.KeyValue;
+import io.etcd.jetcd.api.Permission;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.lock.LockRequest;
 import org.junit.jupiter.api.Tag;
@@ -32,10 +35,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 class DescriptorsIT {
     private final Map<String, String> ours = definitions(
             HeaderProto.getDescriptor(), MvccProto.getDescriptor(), KvProto.getDescriptor(), WatchProto.getDescriptor(),
-            LeaseProto.getDescriptor(), ClusterProto.getDescriptor(), LockProto.getDescriptor(), ElectionProto.getDescriptor());
+            LeaseProto.getDescriptor(), ClusterProto.getDescriptor(), LockProto.getDescriptor(), ElectionProto.getDescriptor(),
+            AuthProto.getDescriptor(), PermissionProto.getDescriptor());
     private final Map<String, String> theirs = definitions(
             KeyValue.getDescriptor().getFile(), RangeRequest.getDescriptor().getFile(), LockRequest.getDescriptor().getFile(),
-            CampaignRequest.getDescriptor().getFile());
+            CampaignRequest.getDescriptor().getFile(), Permission.getDescriptor().getFile());
 
     @Test
     void weDifferFromJetcdOnlyInWhatEtcdAddedLater() {
@@ -45,6 +49,10 @@ class DescriptorsIT {
                 "AuthStatusResponse.header 1 ResponseHeader",
                 "AuthStatusResponse.enabled 2 BOOL",
                 "AuthStatusResponse.authRevision 3 UINT64",
+                "AuthUserAddRequest.options 3 authpb.UserAddOptions",
+                "AuthUserAddRequest.hashedPassword 4 STRING",
+                "AuthUserChangePasswordRequest.hashedPassword 3 STRING",
+                "authpb.UserAddOptions.no_password 1 BOOL",
                 "Compare.CompareTarget.LEASE 4",
                 "Compare.lease 8 INT64 in target_union",
                 "KV.RangeStream RangeRequest -> stream RangeStreamResponse",
@@ -69,7 +77,7 @@ class DescriptorsIT {
         // Only jetcd declares this method. etcd does not have it.
         ofOurTypes.remove("etcdserverpb.Watch.Progress");
         assertThat(onlyIn(ofOurTypes, ours)).allSatisfy(definition -> assertThat(definition)
-                .matches("(Auth\\.(AuthEnable|AuthDisable|User|Role)|Cluster\\.Member(Add|Remove|Update|Promote)|Maintenance\\.Hash).*"));
+                .matches("(Cluster\\.Member(Add|Remove|Update|Promote)|Maintenance\\.Hash).*"));
     }
 
     private static List<String> onlyIn(Map<String, String> these, Map<String, String> others) {

@@ -3,9 +3,12 @@ package io.canvass.kv.etcd.call;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
 
+import com.google.protobuf.Message;
 import io.canvass.kv.security.Caller;
 import io.canvass.kv.security.Security;
+import io.canvass.kv.store.model.AuthValidity;
 import io.grpc.Metadata;
 import io.grpc.Status;
 
@@ -18,11 +21,15 @@ final class Credentials {
     private Credentials() {}
 
     /** @param denial etcd's answer if the caller is not, or is no longer, authenticated */
-    record Identity(Caller caller, Status denial) {}
+    record Identity(Caller caller, Status denial) {
+        Identity {
+            caller = caller instanceof Caller.Known known ? known.onEtcdPort() : caller;
+        }
+    }
 
     static Identity identify(Metadata metadata, Link link, Security security) {
         if (!security.isOn()) {
-            return new Identity(new Caller.Anybody(), EtcdError.INVALID_TOKEN.status());
+            return new Identity(new Caller.Anybody(), EtcdError.NO_USER.status());
         }
         Set<String> tokens = tokens(metadata, TOKEN);
         if (tokens.isEmpty()) {
@@ -49,5 +56,16 @@ final class Credentials {
         }
         tokens.remove("");
         return tokens;
+    }
+
+    /** The user and role of a request as a query, for the audit log. It never has a password. */
+    static String namesIn(Message request) {
+        StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
+        request.getAllFields().forEach((field, value) -> {
+            if (Set.of("name", "user", "role").contains(field.getName()) && value instanceof String name && AuthValidity.isUserName(name)) {
+                query.add(field.getName() + "=" + name);
+            }
+        });
+        return query.toString();
     }
 }

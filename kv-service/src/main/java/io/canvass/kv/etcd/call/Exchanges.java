@@ -23,6 +23,8 @@ import io.canvass.kv.service.ReadBarrier;
 import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.kv.tasks.GuardedScheduler;
 import io.canvass.kv.tracing.Spans;
+import io.canvass.proto.etcd.AuthGrpc;
+import io.canvass.proto.etcd.AuthenticateRequest;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
@@ -123,6 +125,9 @@ public final class Exchanges implements AutoCloseable {
 
     /** Adds the request's key to the path, if the audit log may show the call. */
     Call naming(Call call, Object request) {
+        if (request instanceof Message auth && call.path().startsWith("/" + AuthGrpc.SERVICE_NAME) && !(auth instanceof AuthenticateRequest)) {
+            return new Call(call.caller(), call.method(), call.path() + Credentials.namesIn(auth), call.remote(), call.id());
+        }
         if (!(request instanceof Message message) || !(security.isOn() || admission.isAudited(Admission.Effect.WRITE))) {
             return call;
         }

@@ -25,6 +25,14 @@ public final class StoreRefusals {
             case LEASE_EXISTS -> EtcdError.LEASE_EXISTS.exception();
             case REVISION_COMPACTED -> EtcdError.COMPACTED.exception();
             case REVISION_IN_FUTURE -> EtcdError.FUTURE_REVISION.exception();
+            case PRINCIPAL_EXISTS -> EtcdError.USER_EXISTS.exception();
+            case PRINCIPAL_NOT_FOUND -> EtcdError.USER_NOT_FOUND.exception();
+            case ROLE_EXISTS -> EtcdError.ROLE_EXISTS.exception();
+            case ROLE_NOT_FOUND -> EtcdError.ROLE_NOT_FOUND.exception();
+            case ROLE_NOT_GRANTED -> EtcdError.ROLE_NOT_GRANTED.exception();
+            case PERMISSION_NOT_GRANTED -> EtcdError.PERMISSION_NOT_GRANTED.exception();
+            case NO_ROOT_USER -> EtcdError.NO_ROOT_USER.exception();
+            case NO_ROOT_ROLE -> EtcdError.NO_ROOT_ROLE.exception();
             case FORBIDDEN -> EtcdError.PERMISSION_DENIED.exception();
             case INVALID -> own(Status.INVALID_ARGUMENT, refused.getDetail());
             case TOO_MANY_KEYS -> tooLarge("deleted keys", refused);

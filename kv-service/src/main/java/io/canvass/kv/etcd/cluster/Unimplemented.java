@@ -23,12 +23,6 @@ public final class Unimplemented {
         add(all, "Cluster", "Use 'kvctl member promote'.", "MemberPromote");
         add(all, "Maintenance", "The nodes compare their data by themselves. 'kvctl alarms' shows a difference.", "Hash", "HashKV");
         add(all, "Maintenance", "To keep a rollback possible, set kv.raft.protocol-version before an upgrade.", "Downgrade");
-        add(all, "Auth", "Set kv.security.authentication on every node.", "AuthEnable", "AuthDisable");
-        add(all, "Auth", "Use /v1/auth/tokens or /v1/auth/certificates on the HTTP port.",
-                "UserAdd", "UserGet", "UserList", "UserDelete", "UserGrantRole", "UserRevokeRole");
-        add(all, "Auth", "Use POST /v1/auth/tokens/{name}/rotate on the HTTP port.", "UserChangePassword");
-        add(all, "Auth", "Use /v1/auth/roles on the HTTP port.",
-                "RoleAdd", "RoleGet", "RoleList", "RoleDelete", "RoleGrantPermission", "RoleRevokePermission");
         return Map.copyOf(all);
     }
 

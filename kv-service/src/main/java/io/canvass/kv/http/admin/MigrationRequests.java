@@ -18,13 +18,16 @@ import io.canvass.kv.http.request.RequestBody;
 import io.canvass.kv.http.request.RequestHeaders;
 import io.canvass.kv.service.Migrations;
 import io.canvass.kv.service.ReadBarrier;
+import io.canvass.kv.service.Users;
 import io.canvass.kv.store.KvQueries.Migrated;
 import io.canvass.kv.store.model.Right;
+import io.canvass.proto.kv.v1.AuthEdit;
 import io.canvass.proto.kv.v1.MigrationStep;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.raft.core.Bytes;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
 
@@ -37,10 +40,12 @@ final class MigrationRequests implements Endpoints {
 
     private final Migrations migrations;
     private final ReadBarrier reads;
+    private final ObjectProvider<Users> users;
 
-    MigrationRequests(Migrations migrations, ReadBarrier reads) {
+    MigrationRequests(Migrations migrations, ReadBarrier reads, ObjectProvider<Users> users) {
         this.migrations = migrations;
         this.reads = reads;
+        this.users = users;
     }
 
     @Override
@@ -77,6 +82,14 @@ final class MigrationRequests implements Endpoints {
             return;
         }
         RequestHeaders.requireContentType(request, MediaType.APPLICATION_PROTOBUF);
+        if (RawPath.of(request).equals(PATH + "/users")) {
+            send(request, response, users.getObject().copy(authEdit(request)));
+            return;
+        }
+        if (RawPath.of(request).equals(PATH + "/check-users")) {
+            send(request, response, users.getObject().checkCopy(authEdit(request)));
+            return;
+        }
         MigrationStep step;
         try {
             step = MigrationStep.parseFrom(RequestBody.bounded(request, migrations.maxStepBytes()).readAllBytes());
@@ -92,6 +105,14 @@ final class MigrationRequests implements Endpoints {
             throw WriteRefusals.of(result.getRefused());
         }
         send(request, response, result.getMigration());
+    }
+
+    private AuthEdit authEdit(HttpServletRequest request) throws IOException {
+        try {
+            return AuthEdit.parseFrom(RequestBody.bounded(request, migrations.maxStepBytes()).readAllBytes());
+        } catch (InvalidProtocolBufferException _) {
+            throw QueryParameters.invalid("The body is not an AuthEdit.");
+        }
     }
 
     private void send(HttpServletRequest request, HttpServletResponse response, Message body) throws IOException {

@@ -15,6 +15,8 @@ import io.canvass.kv.http.request.PercentDecoding;
 import io.canvass.kv.http.request.RequestBody;
 import io.canvass.kv.http.request.RequestHeaders;
 import io.canvass.kv.store.model.ApplyLimits;
+import io.canvass.kv.store.model.AuthValidity;
+import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.Principal;
 import io.canvass.kv.store.model.Right;
 import io.canvass.kv.store.model.Role;
@@ -81,16 +83,20 @@ final class AuthJson {
     private static Role.Grant grant(JsonReader json) {
         List<Right> right = new ArrayList<>();
         List<Bytes> prefix = new ArrayList<>();
-        json.object(List.of("right", "prefix", "prefix64"), member -> {
+        List<Bytes> start = new ArrayList<>();
+        List<Bytes> end = new ArrayList<>();
+        List<Bytes> key = new ArrayList<>();
+        json.object(List.of("right", "prefix", "prefix64", "key", "key64", "start", "start64", "end", "end64"), member -> {
             switch (member) {
                 case "right" -> {
                     String word = json.text();
                     right.add(Right.ofWord(word).orElseThrow(() ->
                             json.invalid("must be read, write, lock, monitor, backup or admin")));
                 }
-                case "prefix" -> prefix.add(json.utf8());
-                default -> prefix.add(Base64Url.decode(json.text())
-                        .orElseThrow(() -> json.invalid("is not base64url (RFC 4648, section 5)")));
+                case "prefix", "prefix64" -> prefix.add(bytes(json, member));
+                case "key", "key64" -> key.add(bytes(json, member));
+                case "start", "start64" -> start.add(bytes(json, member));
+                default -> end.add(bytes(json, member));
             }
         });
         if (right.isEmpty()) {
@@ -99,10 +105,23 @@ final class AuthJson {
         if (prefix.size() > 1) {
             throw json.invalid("has both prefix and prefix64");
         }
+        if (prefix.size() + key.size() + start.size() > 1 || end.size() > start.size()) {
+            throw json.invalid("must have one prefix, one key, or one start with an optional end");
+        }
+        if (!key.isEmpty() || !start.isEmpty()) {
+            return new Role.Grant(
+                    right.getFirst(), key.isEmpty() ? new KeySpan(start.getFirst(), end.stream().findFirst(), 0) : KeySpan.only(key.getFirst()));
+        }
         if (prefix.isEmpty() && right.getFirst().isOnNames()) {
             throw json.invalid("names no prefix; use \"\" for all keys");
         }
         return new Role.Grant(right.getFirst(), prefix.isEmpty() ? Bytes.EMPTY : prefix.getFirst());
+    }
+
+    private static Bytes bytes(JsonReader json, String member) {
+        return member.endsWith("64")
+                ? Base64Url.decode(json.text()).orElseThrow(() -> json.invalid("is not base64url (RFC 4648, section 5)"))
+                : json.utf8();
     }
 
     private interface Reading {
@@ -130,24 +149,33 @@ final class AuthJson {
         for (Role.Grant grant : grants) {
             json.writeStartObject();
             json.writeStringProperty("right", grant.right().word());
-            if (grant.right().isOnNames()) {
-                Optional<String> text = PercentDecoding.utf8(grant.prefix().array());
-                if (text.isPresent()) {
-                    json.writeStringProperty("prefix", text.get());
-                } else {
-                    json.writeStringProperty("prefix64", Base64Url.encode(grant.prefix()));
-                }
+            KeySpan span = grant.span();
+            if (span.isOnly()) {
+                write(json, "key", span.start());
+            } else if (!grant.isPrefix()) {
+                write(json, "start", span.start());
+                span.end().ifPresent(end -> write(json, "end", end));
+            } else if (grant.right().isOnNames()) {
+                write(json, "prefix", span.start());
             }
             json.writeEndObject();
         }
         json.writeEndArray();
     }
 
-    /** Never writes the token's hash. */
+    private static void write(JsonGenerator json, String member, Bytes bytes) {
+        PercentDecoding.utf8(bytes.array()).ifPresentOrElse(
+                text -> json.writeStringProperty(member, text), () -> json.writeStringProperty(member + "64", Base64Url.encode(bytes)));
+    }
+
+    /** Never writes a hash or salt. */
     static void principal(JsonGenerator json, Principal principal) {
         json.writeStringProperty("name", principal.name());
         if (principal.credential() instanceof Principal.Credential.Certificate(String identity)) {
             json.writeStringProperty("certificate", identity);
+        } else if (principal.credential() instanceof Principal.Credential.User user) {
+            json.writeStringProperty("certificate", AuthValidity.COMMON_NAME + principal.name());
+            json.writeBooleanProperty("hasPassword", user.hasPassword());
         }
         json.writeArrayPropertyStart("roles");
         principal.roles().forEach(json::writeString);

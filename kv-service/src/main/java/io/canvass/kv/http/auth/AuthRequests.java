@@ -43,7 +43,6 @@ import io.canvass.kv.store.model.Right;
 import io.canvass.kv.store.model.Role;
 import io.canvass.kv.store.model.Validity;
 import io.canvass.proto.kv.v1.Command;
-import io.canvass.proto.kv.v1.Grant;
 import io.canvass.proto.kv.v1.PrincipalDelete;
 import io.canvass.proto.kv.v1.PrincipalPut;
 import io.canvass.proto.kv.v1.Refused;
@@ -144,11 +143,7 @@ final class AuthRequests implements Endpoints {
             json.writeStringProperty("principal", caller.name());
             json.writeBooleanProperty("authentication", security.isOn());
             List<Role.Grant> all = List.of(new Role.Grant(Right.ADMIN, Bytes.EMPTY));
-            AuthJson.rights(json, principal.map(found -> found.roles().stream()
-                            .flatMap(role -> Stream.ofNullable(state.roles().get(role)))
-                            .flatMap(role -> role.grants().stream())
-                            .distinct()
-                            .toList())
+            AuthJson.rights(json, principal.map(found -> state.grantsOf(found).stream().distinct().toList())
                     .orElse(caller instanceof Caller.Known ? List.of() : all));
             principal.ifPresent(found -> AuthJson.expiry(json, found.expiresMillis()));
         };
@@ -241,12 +236,7 @@ final class AuthRequests implements Endpoints {
     private void putRole(HttpServletRequest request, HttpServletResponse response) throws IOException {
         String name = name(request, ROLES);
         QueryParameters.parse(request.getQueryString(), List.of());
-        RolePut.Builder put = RolePut.newBuilder().setName(name);
-        for (Role.Grant grant : AuthJson.grants(request)) {
-            put.addGrant(Grant.newBuilder()
-                    .setRight(grant.right().wire())
-                    .setPrefix(ByteString.copyFrom(grant.prefix().array())));
-        }
+        RolePut put = new Role(name, AuthJson.grants(request)).wire();
         AuthState before = security.auth();
         Result result = change(Command.newBuilder().setRolePut(put).build(), Repeat.SAFE);
         response.setStatus(result.getAuthChanged().getExisted()
@@ -407,6 +397,11 @@ final class AuthRequests implements Endpoints {
 
     private static String name(HttpServletRequest request, String root) {
         String name = RawPath.of(request).substring(root.length() + 1);
+        // Users are listed with the certificates, and their names may have two more characters.
+        String user = name.replaceAll("%3[Aa]", ":").replace("%40", "@");
+        if (root.equals(CERTIFICATES) && AuthValidity.isUserName(user)) {
+            return user;
+        }
         requireName(name);
         return name;
     }

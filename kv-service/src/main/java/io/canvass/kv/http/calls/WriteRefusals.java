@@ -59,7 +59,8 @@ public final class WriteRefusals {
             case TOO_MANY_ROLES, TOO_MANY_PRINCIPALS -> Problem.of(ProblemType.TOO_MANY_PRINCIPALS, detail)
                     .withMembers(json -> bound(json, refused));
             case LOCK_HELD, QUEUE_FULL, NOT_HOLDER, FORBIDDEN, IDEMPOTENCY_KEY_REUSED, RESULT_DISCARDED, DEADLINE_PASSED,
-                    SINCE_UNKNOWN, PART_TOO_EARLY, PART_TOO_LATE, KEY_NOT_FOUND, LEASE_EXISTS, REVISION_COMPACTED, UNKNOWN, UNRECOGNIZED ->
+                    SINCE_UNKNOWN, PART_TOO_EARLY, PART_TOO_LATE, KEY_NOT_FOUND, LEASE_EXISTS, REVISION_COMPACTED, ROLE_EXISTS,
+                    ROLE_NOT_GRANTED, PERMISSION_NOT_GRANTED, NO_ROOT_USER, NO_ROOT_ROLE, UNKNOWN, UNRECOGNIZED ->
                 throw new IllegalStateException("The store refused a write for an unexpected reason: " + refused.getReason());
         };
     }

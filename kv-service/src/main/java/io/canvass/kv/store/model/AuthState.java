@@ -1,6 +1,7 @@
 package io.canvass.kv.store.model;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -9,26 +10,28 @@ import java.util.TreeMap;
 /** The roles and principals at one auth revision. Immutable. */
 public final class AuthState {
     /** The state before any role or principal is created. */
-    public static final AuthState EMPTY = new AuthState(0, new TreeMap<>(), new TreeMap<>());
+    public static final AuthState EMPTY = new AuthState(0, new TreeMap<>(), new TreeMap<>(), false);
 
     private final long revision;
     private final SortedMap<String, Role> roles;
     private final SortedMap<String, Principal> principals;
     private final SortedMap<String, Principal> certificates;
+    private final boolean required;
 
-    public AuthState(long revision, Map<String, Role> roles, Map<String, Principal> principals) {
-        this(revision, new TreeMap<>(roles), new TreeMap<>(principals), new TreeMap<>());
+    public AuthState(long revision, Map<String, Role> roles, Map<String, Principal> principals, boolean required) {
+        this(revision, new TreeMap<>(roles), new TreeMap<>(principals), new TreeMap<>(), required);
         principals.values().forEach(principal -> certificateOf(principal).ifPresent(identity -> certificates.put(identity, principal)));
     }
 
     /** The maps never change afterwards, so successive states share those that a command leaves alone. */
     private AuthState(
             long revision, SortedMap<String, Role> roles, SortedMap<String, Principal> principals,
-            SortedMap<String, Principal> certificates) {
+            SortedMap<String, Principal> certificates, boolean required) {
         this.revision = revision;
         this.roles = roles;
         this.principals = principals;
         this.certificates = certificates;
+        this.required = required;
     }
 
     private static Optional<String> certificateOf(Principal principal) {
@@ -59,11 +62,26 @@ public final class AuthState {
         return Optional.ofNullable(certificates.get(identity));
     }
 
+    /** Whether etcd's {@code auth enable} has turned authentication on for all nodes. */
+    public boolean isRequired() {
+        return required;
+    }
+
+    /** A stored role, or else {@link Role#ROOT}. */
+    public Optional<Role> grantable(String name) {
+        Role stored = roles.get(name);
+        return stored == null && name.equals(Role.ROOT.name()) ? Optional.of(Role.ROOT) : Optional.ofNullable(stored);
+    }
+
+    public List<Role.Grant> grantsOf(Principal principal) {
+        return principal.roles().stream().flatMap(name -> grantable(name).stream()).flatMap(role -> role.grants().stream()).toList();
+    }
+
     /** Whether one of the principal's roles grants {@code need}. Does not check whether the principal has expired. */
     public boolean grants(Principal principal, RequiredPermission need) {
         for (String name : principal.roles()) {
-            Role role = roles.get(name);
-            if (role != null && role.covers(need)) {
+            Optional<Role> role = grantable(name);
+            if (role.isPresent() && role.get().covers(need)) {
                 return true;
             }
         }
@@ -76,11 +94,11 @@ public final class AuthState {
     }
 
     public AuthState with(Role role) {
-        return new AuthState(revision + 1, changed(roles, role.name(), Optional.of(role)), principals, certificates);
+        return new AuthState(revision + 1, changed(roles, role.name(), Optional.of(role)), principals, certificates, required);
     }
 
     public AuthState withoutRole(String name) {
-        return new AuthState(revision + 1, changed(roles, name, Optional.empty()), principals, certificates);
+        return new AuthState(revision + 1, changed(roles, name, Optional.empty()), principals, certificates, required);
     }
 
     public AuthState with(Principal principal) {
@@ -98,7 +116,7 @@ public final class AuthState {
         SortedMap<String, Principal> taken = after.flatMap(AuthState::certificateOf)
                 .map(identity -> changed(freed, identity, after))
                 .orElse(freed);
-        return new AuthState(revision + 1, roles, changed(principals, name, after), taken);
+        return new AuthState(revision + 1, roles, changed(principals, name, after), taken, required);
     }
 
     /** Copying a sorted map takes linear time and compares no keys. */

@@ -7,8 +7,10 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 import com.google.protobuf.ByteString;
+import io.canvass.proto.kv.v1.AuthEdit;
 import io.canvass.proto.kv.v1.Authority;
 import io.canvass.proto.kv.v1.Grant;
+import io.canvass.proto.kv.v1.KeyRange;
 import io.canvass.proto.kv.v1.PrincipalPut;
 import io.canvass.proto.kv.v1.Refused;
 import io.canvass.proto.kv.v1.RolePut;
@@ -25,13 +27,24 @@ public final class AuthValidity {
     private static final Pattern NAME =
             Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0," + (ApplyLimits.MAX_AUTH_NAME_BYTES - 1) + "}");
 
+    /** A user's name is also the common name of its certificates, which often has ':' or '@'. */
+    private static final Pattern USER_NAME =
+            Pattern.compile("[A-Za-z0-9][A-Za-z0-9._:@-]{0," + (ApplyLimits.MAX_AUTH_NAME_BYTES - 1) + "}");
+
+    /** The cost is at most 12, which bounds the time of a login. */
+    private static final Pattern SALT = Pattern.compile("\\$2a\\$1[0-2]\\$[./A-Za-z0-9]{22}");
+
     private AuthValidity() {}
 
     public static boolean isName(String name) {
         return NAME.matcher(name).matches();
     }
 
-    static Optional<Refused> ofRole(RolePut put) {
+    public static boolean isUserName(String name) {
+        return USER_NAME.matcher(name).matches();
+    }
+
+    public static Optional<Refused> ofRole(RolePut put) {
         return ofName(put.getName()).or(() -> ofGrants(put.getGrantList()));
     }
 
@@ -48,7 +61,10 @@ public final class AuthValidity {
             if (!right.get().isOnNames() && !grant.getPrefix().isEmpty()) {
                 return invalid("The right '" + right.get().word() + "' applies to the whole cluster and must not have a prefix.");
             }
-            bytes += grant.getPrefix().size();
+            if (grant.hasRange() && !(grant.getPrefix().isEmpty() && right.get().isOnKeys() && hasKeys(grant.getRange()))) {
+                return invalid("Only 'read' and 'write' can have a range instead of a prefix, and the range must not be empty.");
+            }
+            bytes += grant.getPrefix().size() + grant.getRange().getStart().size() + grant.getRange().getEnd().size();
         }
         return bytes > ApplyLimits.MAX_ROLE_BYTES
                 ? invalid("The prefixes of a role must not exceed " + ApplyLimits.MAX_ROLE_BYTES + " bytes in total.")
@@ -84,6 +100,41 @@ public final class AuthValidity {
                         : Optional.empty());
     }
 
+    /** A name that is only looked up needs no check. */
+    static Optional<Refused> ofEdit(AuthEdit edit) {
+        return switch (edit.getKindCase()) {
+            case ADD_ROLE -> edit.getAddRole().getGrantCount() == 0 ? ofName(edit.getAddRole().getName()) : ofRole(edit.getAddRole());
+            case PERMIT -> Validity.ofRange(edit.getPermit().getRange());
+            case ADD_USER -> ofUserName(edit.getAddUser().getName())
+                    .or(() -> ofPassword(edit.getAddUser().getPassword()))
+                    .or(() -> ofRoles(edit.getAddUser().getRoleList()));
+            case SET_PASSWORD -> ofPassword(edit.getSetPassword().getPassword());
+            case REMOVE_ROLE, GRANT_ROLE, REVOKE_ROLE, REQUIRE -> Optional.empty();
+            case KIND_NOT_SET -> invalid("The change has no kind.");
+        };
+    }
+
+    private static boolean hasKeys(KeyRange range) {
+        return Validity.ofRange(range).isEmpty() && !Validity.span(range).isEmpty();
+    }
+
+    public static Optional<Refused> ofRoles(List<String> roles) {
+        return roles.size() > ApplyLimits.MAX_PRINCIPAL_ROLES || new TreeSet<>(roles).size() < roles.size()
+                ? invalid("A user can have at most " + ApplyLimits.MAX_PRINCIPAL_ROLES + " distinct roles.")
+                : Optional.empty();
+    }
+
+    private static Optional<Refused> ofPassword(AuthEdit.Password password) {
+        if (password.getSalt().isEmpty() && password.getTokenHash().isEmpty()) {
+            return Optional.empty();
+        }
+        return SALT.matcher(password.getSalt()).matches() ? ofHash(password.getTokenHash()) : invalid("The password's salt is not valid.");
+    }
+
+    static Optional<Refused> ofUserName(String name) {
+        return isUserName(name) ? Optional.empty() : ofName(name);
+    }
+
     private static Optional<Refused> ofHash(ByteString hash) {
         return hash.size() == HASH_BYTES
                 ? Optional.empty()
@@ -100,7 +151,7 @@ public final class AuthValidity {
     }
 
     static Optional<Refused> ofAuthority(Authority authority) {
-        return ofName(authority.getPrincipal());
+        return ofUserName(authority.getPrincipal());
     }
 
     static Optional<Refused> ofName(String name) {

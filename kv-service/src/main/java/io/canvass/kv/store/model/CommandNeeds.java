@@ -40,9 +40,10 @@ public final class CommandNeeds {
             }
             case LOCK_ACQUIRE -> needs.add(lock(command.getLockAcquire().getName()));
             case LOCK_RELEASE -> needs.add(lock(command.getLockRelease().getName()));
-            case LEASE_GRANT, LEASE_KEEP_ALIVE, LEASE_KEEP_ALIVES, LEASE_REVOKE -> needs.add(RequiredPermission.LEASES);
+            case LEASE_GRANT, LEASE_KEEP_ALIVE, LEASE_KEEP_ALIVES, LEASE_REVOKE ->
+                needs.add(command.getAuthority().getSharesLeases() ? RequiredPermission.SHARED_LEASES : RequiredPermission.LEASES);
             case COMPACT, RAISE_REVISION, FIRST_REVISION, LEASE_EXPIRE, ROLE_PUT, ROLE_DELETE, PRINCIPAL_PUT, PRINCIPAL_DELETE,
-                    TOKEN_ROTATE, MIGRATION ->
+                    TOKEN_ROTATE, AUTH_EDIT, MIGRATION ->
                 needs.add(RequiredPermission.of(Right.ADMIN));
             case KIND_NOT_SET -> throw new IllegalArgumentException("the command has no kind");
         }

@@ -14,6 +14,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Compare;
+import io.canvass.proto.kv.v1.Grant;
 import io.canvass.proto.kv.v1.Idempotency;
 import io.canvass.proto.kv.v1.MigrationStep;
 import io.canvass.proto.kv.v1.Operation;
@@ -93,7 +94,7 @@ public final class Commands {
             case KIND_NOT_SET -> throw new IllegalArgumentException("the command has no kind");
             case COMPACT, DELETE_RANGE, TXN, ADD, LEASE_GRANT, LEASE_KEEP_ALIVE, LEASE_REVOKE, LEASE_EXPIRE,
                     LOCK_ACQUIRE, LOCK_RELEASE, ROLE_PUT, ROLE_DELETE, PRINCIPAL_PUT, PRINCIPAL_DELETE, TOKEN_ROTATE,
-                    FIRST_REVISION, LEASE_KEEP_ALIVES, MIGRATION ->
+                    FIRST_REVISION, LEASE_KEEP_ALIVES, MIGRATION, AUTH_EDIT ->
                 requireAllKnown(command);
         }
         if (command.hasIdempotency()) {
@@ -119,7 +120,7 @@ public final class Commands {
 
     /** Like {@link #requiredVersion}, but ignores the tag, which leaves no trace in the state. */
     public static int versionOfEffect(Command command) {
-        if (hasEtcdUsersOptions(command)) {
+        if (command.getTrusted() || command.getAuthority().getSharesLeases() || hasEtcdUsersOptions(command)) {
             return ETCD_USERS_VERSION;
         }
         if (hasEtcdOptions(command)) {
@@ -143,6 +144,7 @@ public final class Commands {
                 command.getPrincipalPut().getOwnLeases() ? RaftConfig.PRINCIPALS_VERSION : RaftConfig.SECURITY_VERSION;
             case TOKEN_ROTATE -> RaftConfig.PRINCIPALS_VERSION;
             case FIRST_REVISION, LEASE_KEEP_ALIVES, MIGRATION -> ETCD_VERSION;
+            case AUTH_EDIT -> ETCD_USERS_VERSION;
             case KIND_NOT_SET -> throw new IllegalArgumentException("the command has no kind");
         };
         Idempotency once = command.getIdempotency();
@@ -164,6 +166,7 @@ public final class Commands {
             case COMPACT -> command.getCompact().getAutomatic();
             case LEASE_EXPIRE -> command.getLeaseExpire().getSeparately();
             case PRINCIPAL_PUT -> command.getPrincipalPut().getCertificate().startsWith(AuthValidity.COMMON_NAME);
+            case ROLE_PUT -> command.getRolePut().getGrantList().stream().anyMatch(Grant::hasRange);
             default -> false;
         };
     }

@@ -27,6 +27,10 @@ public record Principal(
         roles = List.copyOf(roles);
     }
 
+    public Principal withRoles(List<String> others) {
+        return new Principal(name, credential, others, expiresMillis, createdMillis, since, leaseName);
+    }
+
     public boolean isExpired(long nowMillis) {
         return expiresMillis != 0 && nowMillis >= expiresMillis;
     }
@@ -63,6 +67,19 @@ public record Principal(
 
         /** @param identity the name that the certificate must have, prefixed with its kind */
         record Certificate(String identity) implements Credential {}
+
+        /**
+         * A user of etcd's API. It has a password, or a certificate whose common name is the principal's name.
+         *
+         * @param salt empty if there is no password
+         * @param sha256 the hash of the token's secret that the password gives with this salt; empty if there is no password
+         * @param certificateOnly whether the user never gets a password
+         */
+        record User(String salt, Bytes sha256, boolean certificateOnly) implements Credential {
+            public boolean hasPassword() {
+                return !salt.isEmpty();
+            }
+        }
     }
 
     /**

@@ -14,7 +14,10 @@ import io.canvass.raft.core.Bytes;
  */
 public record RequiredPermission(List<Right> anyOf, KeySpan span, boolean isSomewhere) {
     /** Required for lease operations. Ownership is checked separately, when the lease is looked up. */
-    static final RequiredPermission LEASES = of(Right.WRITE, Right.LOCK);
+    public static final RequiredPermission LEASES = of(Right.WRITE, Right.LOCK);
+
+    /** Like {@link #LEASES}, on the etcd port. */
+    public static final RequiredPermission SHARED_LEASES = of(Right.READ, Right.WRITE, Right.LOCK);
 
     private static final int SHOWN_CHARACTERS = 80;
 

@@ -32,6 +32,11 @@ public enum Right {
         return onNames;
     }
 
+    /** Whether this right can also apply to one key or a range of keys. */
+    public boolean isOnKeys() {
+        return this == READ || this == WRITE;
+    }
+
     /** The name used in the API. */
     public String word() {
         return name().toLowerCase(Locale.ROOT);

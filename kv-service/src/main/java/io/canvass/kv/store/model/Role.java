@@ -2,12 +2,27 @@ package io.canvass.kv.store.model;
 
 import java.util.List;
 
+import com.google.protobuf.ByteString;
+import io.canvass.proto.kv.v1.KeyRange;
+import io.canvass.proto.kv.v1.RolePut;
 import io.canvass.raft.core.Bytes;
 
 /** A named set of rights. Immutable. */
 public record Role(String name, List<Grant> grants) {
+    /** etcd's role for admins. A user can have it before a role of this name is created. */
+    public static final Role ROOT = new Role("root", List.of(new Grant(Right.ADMIN, Bytes.EMPTY)));
+
     public Role {
         grants = List.copyOf(grants);
+    }
+
+    /** @param put a role that passed {@link Validity} */
+    public static Role of(RolePut put) {
+        return new Role(put.getName(), put.getGrantList().stream().map(Grant::of).toList());
+    }
+
+    public RolePut wire() {
+        return RolePut.newBuilder().setName(name).addAllGrant(grants.stream().map(Grant::wire).toList()).build();
     }
 
     boolean covers(RequiredPermission need) {
@@ -19,13 +34,44 @@ public record Role(String name, List<Grant> grants) {
         return false;
     }
 
-    /** @param prefix a prefix of keys or names; empty matches all, and is required for a cluster-wide right */
-    public record Grant(Right right, Bytes prefix) {
+    /** @param span the keys or names; all of them for a cluster-wide right, and a prefix for locks */
+    public record Grant(Right right, KeySpan span) {
+        public Grant {
+            // A prefix equals the range of the same keys.
+            span = new KeySpan(span.start(), span.end(), 0);
+        }
+
+        public Grant(Right right, Bytes prefix) {
+            this(right, KeySpan.prefix(prefix));
+        }
+
+        private static Grant of(io.canvass.proto.kv.v1.Grant grant) {
+            Right right = Right.of(grant.getRight()).orElseThrow(() -> new IllegalStateException("An unknown right passed validation"));
+            return grant.hasRange()
+                    ? new Grant(right, Validity.span(grant.getRange()))
+                    : new Grant(right, Bytes.wrap(grant.getPrefix().toByteArray()));
+        }
+
+        private io.canvass.proto.kv.v1.Grant wire() {
+            var grant = io.canvass.proto.kv.v1.Grant.newBuilder().setRight(right.wire());
+            ByteString start = ByteString.copyFrom(span.start().array());
+            if (isPrefix()) {
+                return grant.setPrefix(start).build();
+            }
+            KeyRange.Builder range = KeyRange.newBuilder().setStart(start).setUnbounded(true);
+            span.end().ifPresent(end -> range.setEnd(ByteString.copyFrom(end.array())));
+            return grant.setRange(range).build();
+        }
+
+        public boolean isPrefix() {
+            return span.end().equals(KeySpan.prefix(span.start()).end());
+        }
+
         /** Whether this grant alone satisfies {@code need}. */
         public boolean covers(RequiredPermission need) {
             return right == Right.ADMIN
                     || (need.anyOf().contains(right)
-                            && (need.isSomewhere() || KeySpan.prefix(prefix).covers(need.span())));
+                            && (need.isSomewhere() || span.covers(need.span())));
         }
     }
 }

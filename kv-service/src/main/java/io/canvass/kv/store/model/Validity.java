@@ -42,8 +42,9 @@ public final class Validity {
             case ROLE_PUT -> AuthValidity.ofRole(command.getRolePut());
             case ROLE_DELETE -> AuthValidity.ofName(command.getRoleDelete().getName());
             case PRINCIPAL_PUT -> AuthValidity.ofPrincipal(command.getPrincipalPut());
-            case PRINCIPAL_DELETE -> AuthValidity.ofName(command.getPrincipalDelete().getName());
+            case PRINCIPAL_DELETE -> AuthValidity.ofUserName(command.getPrincipalDelete().getName());
             case TOKEN_ROTATE -> AuthValidity.ofRotation(command.getTokenRotate());
+            case AUTH_EDIT -> AuthValidity.ofEdit(command.getAuthEdit());
             case MIGRATION -> MigrationValidity.of(command.getMigration());
             case KIND_NOT_SET -> Optional.of(CommandRefusals.invalid("The command has no kind."));
         };
@@ -129,7 +130,7 @@ public final class Validity {
         return !name.isEmpty() && name.size() <= ApplyLimits.MAX_NAME_BYTES;
     }
 
-    private static Optional<Refused> ofRange(KeyRange range) {
+    static Optional<Refused> ofRange(KeyRange range) {
         return unless(
                 range.hasEnd() || (range.hasUnbounded() && range.getUnbounded())
                         || (range.hasPrefix() && range.getPrefix()),

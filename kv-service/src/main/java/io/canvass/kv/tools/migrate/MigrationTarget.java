@@ -21,6 +21,8 @@ import io.canvass.kv.tools.cli.ClusterClient;
 import io.canvass.kv.tools.cli.Credentials;
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.tools.cli.ToolException;
+import io.canvass.proto.kv.v1.AuthCopied;
+import io.canvass.proto.kv.v1.AuthEdit;
 import io.canvass.proto.kv.v1.MigratedKey;
 import io.canvass.proto.kv.v1.MigratedLease;
 import io.canvass.proto.kv.v1.MigrationPage;
@@ -126,6 +128,18 @@ final class MigrationTarget implements AutoCloseable {
             throw e;
         }
         sequence++;
+    }
+
+    /** @param step {@code users} to add a role or user, or {@code check-users} to change nothing */
+    AuthCopied send(String step, AuthEdit edit) {
+        if (edit.getSerializedSize() > stepBytes()) {
+            return AuthCopied.newBuilder().setObstacle("It is too large.").build();
+        }
+        return call(
+                PATH + "/" + step,
+                request -> request.POST(HttpRequest.BodyPublishers.ofByteArray(edit.toByteArray())).header("Content-Type", PROTOBUF),
+                AuthCopied.parser(),
+                ExitStatus.UNKNOWN);
     }
 
     int stepBytes() {

@@ -230,7 +230,7 @@ class ClusterCallsTest {
     @Test
     void aMissingMethodNamesItsReplacement() {
         MethodDescriptor.Marshaller<Empty> empty = ProtoUtils.marshaller(Empty.getDefaultInstance());
-        assertThat(new Unimplemented().methods()).hasSize(22).allSatisfy(name -> {
+        assertThat(new Unimplemented().methods()).hasSize(7).allSatisfy(name -> {
             MethodDescriptor<Empty, Empty> method = MethodDescriptor.newBuilder(empty, empty)
                     .setFullMethodName(name)
                     .setType(MethodDescriptor.MethodType.UNARY)

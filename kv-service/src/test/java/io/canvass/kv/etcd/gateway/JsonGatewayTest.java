@@ -238,7 +238,7 @@ class JsonGatewayTest {
     @CsvSource({
         "cluster/member/list, 200", "auth/status, 200", "maintenance/status, 200", "maintenance/alarm, 200", "lease/leases, 200",
         "kv/lease/timetolive, 200", "lease/revoke, 404", "maintenance/transfer-leadership, 400", "auth/authenticate, 400",
-        "cluster/member/add, 501", "auth/enable, 501", "auth/user/changepw, 501", "auth/role/grant, 501"
+        "cluster/member/add, 501", "auth/enable, 400", "auth/user/changepw, 400", "auth/role/grant, 400"
     })
     void irregularPathsReachTheirMethods(String path, int status) throws IOException {
         Reply reply = http.post("/v3/" + path, "{}");

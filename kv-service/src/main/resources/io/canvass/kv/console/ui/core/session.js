@@ -6,7 +6,7 @@ const CHECK_EVERY_MS = 2000;
 const CHECK_TIMEOUT_MS = 4000;
 
 /** @typedef {'read' | 'write' | 'lock' | 'monitor' | 'backup' | 'admin'} Right */
-/** @typedef {{right: Right, prefix?: string, prefix64?: string}} Grant */
+/** @typedef {{right: Right, prefix?: string, prefix64?: string} & Partial<Record<`${'key' | 'start' | 'end'}${'' | '64'}`, string>>} Grant */
 /** @typedef {{node: string, principal: string, authentication: boolean, rights: Grant[]}} Identity */
 
 /**
@@ -42,14 +42,41 @@ export function may(right, name) {
 
 /**
  * @param {Right} right
- * @returns {Uint8Array[]} an empty prefix covers everything
+ * @returns {Uint8Array[]} an empty prefix covers everything; rights to one key or a range are left out
  */
 export function grantedPrefixes(right) {
     return identity.value.rights
         .filter((grant) => grant.right === right || grant.right === 'admin')
-        .map(({ prefix = '', prefix64 }) => prefix64 === undefined
-            ? new TextEncoder().encode(prefix)
-            : Uint8Array.from(atob(prefix64.replaceAll('-', '+').replaceAll('_', '/')), (char) => char.charCodeAt(0)));
+        .filter((grant) => !['key', 'key64', 'start', 'start64'].some((member) => member in grant))
+        .map(({ prefix, prefix64 }) => Uint8Array.from(binary(prefix, prefix64) ?? '', (char) => char.charCodeAt(0)));
+}
+
+/**
+ * Like `may`, for exactly one key, which a right to that key or to a range can also cover.
+ *
+ * @param {Right} right
+ * @param {Uint8Array} bytes
+ */
+export function mayUseKey(right, bytes) {
+    const key = String.fromCharCode(...bytes);
+    return may(right, bytes) || identity.value.rights.filter((grant) => grant.right === right).some((grant) => {
+        const start = binary(grant.start, grant.start64);
+        const end = binary(grant.end, grant.end64);
+        return start === undefined ? key === binary(grant.key, grant.key64) : start <= key && (end === undefined || key < end);
+    });
+}
+
+/**
+ * One character for each byte, so that strings compare as keys do.
+ *
+ * @param {string} [text]
+ * @param {string} [base64]
+ */
+function binary(text, base64) {
+    if (base64 !== undefined) {
+        return atob(base64.replaceAll('-', '+').replaceAll('_', '/'));
+    }
+    return text === undefined ? undefined : String.fromCharCode(...new TextEncoder().encode(text));
 }
 
 /** Resolves when the node has accepted the user for the first time. */

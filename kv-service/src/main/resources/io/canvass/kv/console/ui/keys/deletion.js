@@ -2,7 +2,7 @@
 import { toArray } from '../core/bytes.js';
 import { number } from '../core/format.js';
 import { html, nothing } from '../core/html.js';
-import { may } from '../core/session.js';
+import { mayUseKey } from '../core/session.js';
 import { State } from '../core/state.js';
 import { confirm } from '../parts/confirm.js';
 import { banner } from '../parts/states.js';
@@ -56,7 +56,7 @@ function without(key) {
 }
 
 export function deletionBanners() {
-    return failedDeletions.value.filter(({ key }) => may('write', toArray(key))).map((deletion) => {
+    return failedDeletions.value.filter(({ key }) => mayUseKey('write', toArray(key))).map((deletion) => {
         const { key, condition, unsure, reason = '' } = deletion;
         return banner('warn', unsure ? html`It is not known whether ${name(key)} was deleted` : html`${name(key)} was not deleted`, html`
             ${text(reason)} ${unsure ? `Trying again is safe: it deletes only revision ${number(condition.revision)}.` : nothing}

@@ -3,7 +3,7 @@ import { toArray } from '../core/bytes.js';
 import { number } from '../core/format.js';
 import { html, keyed, nothing } from '../core/html.js';
 import { Remote, Slot } from '../core/remote.js';
-import { may } from '../core/session.js';
+import { mayUseKey } from '../core/session.js';
 import { icon } from '../parts/icons.js';
 import { banner, empty, missingRight } from '../parts/states.js';
 import { name, whenRead } from '../parts/store.js';
@@ -128,7 +128,7 @@ export class Detail {
 
     /** @param {'read' | 'write'} right */
     #may(right) {
-        return may(right, toArray(this.#key)) && (right === 'read' || !store.isLong(this.#key));
+        return mayUseKey(right, toArray(this.#key)) && (right === 'read' || !store.isLong(this.#key));
     }
 
     /** @param {store.Entry} entry */

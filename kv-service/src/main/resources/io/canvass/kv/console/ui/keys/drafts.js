@@ -1,6 +1,6 @@
 // Unsaved edits. They outlast navigation and a reload, and end with the tab.
 import { fromText, toArray } from '../core/bytes.js';
-import { identity, may } from '../core/session.js';
+import { identity, mayUseKey } from '../core/session.js';
 
 const STORED = 'canvass.draft ';
 
@@ -29,7 +29,7 @@ const tooLarge = new WeakSet();
 export const drafts = {
     /** A draft contains the key's value, so another principal sees it only with the right to read that key. */
     all: () => [...kept.values()].filter(({ principal, key, name }) => principal === identity.value.principal
-        || may('read', toArray(name ? fromText(name.text) : key))),
+        || mayUseKey('read', toArray(name ? fromText(name.text) : key))),
     /** @param {Bytes} key */
     get: (key) => drafts.all().findLast((draft) => draft.key === key),
     /** @param {Draft} draft whether it exceeds the browser's storage, so that a reload would lose its latest changes */

@@ -3,7 +3,7 @@ import { ApiError } from '../core/api.js';
 import { fromArray, toArray } from '../core/bytes.js';
 import { bytes, number } from '../core/format.js';
 import { guard, html, nothing } from '../core/html.js';
-import { connection, identity, may } from '../core/session.js';
+import { connection, identity, mayUseKey } from '../core/session.js';
 import { confirm } from '../parts/confirm.js';
 import { icon } from '../parts/icons.js';
 import { banner, errorBanner } from '../parts/states.js';
@@ -303,7 +303,7 @@ export class Editor {
             }
             // The cluster stores refusals too, so only a write that may have been applied keeps its idempotency key.
             this.#change({ unsure, attempt: unsure && !store.isConflict(error) ? attempt : undefined });
-            if (draft.name && store.isConflict(error) && may('read', toArray(key))) {
+            if (draft.name && store.isConflict(error) && mayUseKey('read', toArray(key))) {
                 this.#taken = await store.get(key, undefined, this.#scope.signal).catch(() => undefined);
             }
             this.#events.refused();
