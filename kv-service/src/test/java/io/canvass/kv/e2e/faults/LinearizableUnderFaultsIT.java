@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 /** Checks the responses of concurrent clients while three nodes suffer kills, pauses, full restarts and slow syncs. */
 @Timeout(7200)
 @EnabledIf(value = "canCompile", disabledReason = "the library that delays syncs is compiled by cc, on Linux only")
@@ -29,6 +31,10 @@ class LinearizableUnderFaultsIT {
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration LONGEST_SYNC = ELECTION_TIMEOUT.multipliedBy(2);
     private static final Duration LONGEST_PAUSE = ELECTION_TIMEOUT.multipliedBy(4);
+
+    /** Five slow syncs in a row, a paused node, and five elections. */
+    private static final Duration LONGEST_OUTAGE = LONGEST_SYNC.multipliedBy(5).plus(LONGEST_PAUSE).plus(ELECTION_TIMEOUT.multipliedBy(5));
+
     private static final FaultySync FAULTY_SYNC = new FaultySync();
 
     @RegisterExtension
@@ -45,13 +51,16 @@ class LinearizableUnderFaultsIT {
         System.out.println("Faults for " + TIME + " with -Dcanvass.seed=" + seed);
         try (LinearizableLoad load =
                 new LinearizableLoad(cluster.urls(), Access.OPEN, CLIENTS, Pace.steady(Duration.ofMillis(10)), seed)) {
-            causeFaults(new Random(seed), load);
+            NodeFaults faults = causeFaults(new Random(seed), load);
             load.verify();
+            Duration outage = load.longestPause(faults.fullStops());
+            System.out.println("Longest time without an acknowledged write, apart from full stops: " + outage.toMillis() + " ms");
+            assertThat(outage).isLessThan(LONGEST_OUTAGE);
         }
         StoredStates.assertSame(cluster);
     }
 
-    private void causeFaults(Random random, LinearizableLoad load) throws InterruptedException {
+    private NodeFaults causeFaults(Random random, LinearizableLoad load) throws InterruptedException {
         long begunNanos = System.nanoTime();
         NodeFaults faults = new NodeFaults(cluster, random, LONGEST_PAUSE);
         try (SlowSyncs slowSyncs = new SlowSyncs(FAULTY_SYNC, cluster.nodes(), new Random(random.nextLong()), LONGEST_SYNC)) {
@@ -62,5 +71,6 @@ class LinearizableUnderFaultsIT {
             System.out.println(faults + ", " + slowSyncs.delays() + " delays of syncs");
         }
         load.awaitWrites(WRITES_BETWEEN_FAULTS);
+        return faults;
     }
 }

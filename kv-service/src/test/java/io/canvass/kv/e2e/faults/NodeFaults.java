@@ -1,9 +1,11 @@
 package io.canvass.kv.e2e.faults;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
+import io.canvass.kv.e2e.harness.ClientHistory;
 import io.canvass.kv.e2e.harness.LocalCluster;
 import io.canvass.kv.e2e.harness.LocalNode;
 
@@ -14,10 +16,10 @@ final class NodeFaults {
     private final LocalCluster cluster;
     private final Random random;
     private final Duration longestPause;
+    private final List<ClientHistory.Stop> fullStops = new ArrayList<>();
     private int rounds;
     private int kills;
     private int pauses;
-    private int fullStops;
 
     NodeFaults(LocalCluster cluster, Random random, Duration longestPause) {
         this.cluster = cluster;
@@ -40,9 +42,14 @@ final class NodeFaults {
         return rounds >= KINDS;
     }
 
+    /** Each lasts until all nodes are ready again. */
+    List<ClientHistory.Stop> fullStops() {
+        return fullStops;
+    }
+
     @Override
     public String toString() {
-        return kills + " kills, " + pauses + " pauses, " + fullStops + " full stops";
+        return kills + " kills, " + pauses + " pauses, " + fullStops.size() + " full stops";
     }
 
     /** Picks the leader, if there is one, half of the time. */
@@ -71,6 +78,7 @@ final class NodeFaults {
 
     /** Stops all nodes at the same time. */
     private void stopAll() {
+        long fromNanos = System.nanoTime();
         List<LocalNode> nodes = cluster.nodes();
         if (random.nextBoolean()) {
             System.out.println("SIGKILL of all nodes");
@@ -80,7 +88,8 @@ final class NodeFaults {
             nodes.forEach(LocalNode::beginStop);
             nodes.forEach(LocalNode::awaitExit);
         }
-        fullStops++;
         nodes.forEach(LocalNode::start);
+        nodes.forEach(LocalNode::awaitReady);
+        fullStops.add(new ClientHistory.Stop(fromNanos, System.nanoTime()));
     }
 }

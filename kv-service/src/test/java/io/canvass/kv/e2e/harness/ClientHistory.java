@@ -89,11 +89,15 @@ public final class ClientHistory {
         return Linearizability.violatedKey(judged).map(this::describe);
     }
 
-    /** The longest time without an acknowledged write. */
-    public Duration longestPause() {
+    /** A time in which the test has made writes impossible, by {@link System#nanoTime}. */
+    public record Stop(long fromNanos, long toNanos) {}
+
+    /** The longest time without an acknowledged write. The stops do not count. */
+    public Duration longestPause(List<Stop> stops) {
         List<Long> times = all.stream()
                 .filter(asked -> isAcknowledgedWrite(asked))
                 .map(asked -> asked.operation().returned())
+                .map(time -> time - stops.stream().mapToLong(stop -> Math.clamp(time, stop.fromNanos(), stop.toNanos()) - stop.fromNanos()).sum())
                 .sorted()
                 .toList();
         long longest = 0;

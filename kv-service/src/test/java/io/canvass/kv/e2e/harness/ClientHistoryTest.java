@@ -1,5 +1,6 @@
 package io.canvass.kv.e2e.harness;
 
+import java.util.List;
 import java.util.Optional;
 
 import io.canvass.raft.simulation.Operation;
@@ -115,5 +116,12 @@ class ClientHistoryTest {
         assertThat(history.violation()).isEmpty();
         read("a");
         assertThat(history.violation()).isPresent();
+    }
+
+    @Test
+    void aDeliberateStopDoesNotCountAsAPause() {
+        ClientHistory.Stop stop = new ClientHistory.Stop(history.now(), history.now());
+        write("b", writtenOver("a"));
+        assertThat(history.longestPause(List.of(stop))).isEqualTo(history.longestPause(List.of()).minusNanos(stop.toNanos() - stop.fromNanos()));
     }
 }

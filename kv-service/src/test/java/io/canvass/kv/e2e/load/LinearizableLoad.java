@@ -69,6 +69,11 @@ public final class LinearizableLoad implements AutoCloseable {
         pace.hurry(threads::join);
     }
 
+    /** See {@link ClientHistory#longestPause}. */
+    public Duration longestPause(List<ClientHistory.Stop> stops) {
+        return history.longestPause(stops);
+    }
+
     /** Stops the clients, and fails if their history is not linearizable. */
     public void verify() {
         stop();
@@ -77,7 +82,6 @@ public final class LinearizableLoad implements AutoCloseable {
         keys.created().forEach(key -> await("reading " + key).atMost(PROGRESS_LIMIT).pollDelay(Duration.ZERO)
                 .until(() -> clients.getLast().read(key)));
         System.out.println(history.summary() + "; etcd clients made " + etcdWrites + " of the writes");
-        System.out.println("Longest time without an acknowledged write: " + history.longestPause().toMillis() + " ms");
         long begunNanos = System.nanoTime();
         Optional<String> violation = history.violation();
         System.out.println((violation.isEmpty() ? "Linearizable" : "Not linearizable") + ", checked in "
