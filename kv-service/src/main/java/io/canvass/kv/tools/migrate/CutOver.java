@@ -52,8 +52,9 @@ final class CutOver {
     /**
      * @param quiet the least time for which etcd must not be written
      * @param leaseWait the longest further time for which leases are observed
+     * @param whenQuiet runs when no writer or lease holder was found, before the last check
      */
-    void run(Duration quiet, Duration leaseWait) {
+    void run(Duration quiet, Duration leaseWait, Runnable whenQuiet) {
         follower.catchUp();
         long startNanos = System.nanoTime();
         List<Long> listed = source.leaseIds();
@@ -65,6 +66,7 @@ final class CutOver {
         // A writer is reported before the long wait.
         catchUp(listed);
         holders.requireNone(leaseWait);
+        whenQuiet.run();
 
         MigrationStep.Finish finish = catchUp(listed);
         // Leases that keep expiring must not keep the migration from finishing.

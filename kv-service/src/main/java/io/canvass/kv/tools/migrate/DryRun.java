@@ -34,7 +34,7 @@ final class DryRun {
     }
 
     /** @return the exit status */
-    int run() {
+    int run(EtcdUsers users) {
         MigrationState state = target.refresh();
         MigrationPage.Target cluster = target.cluster();
         boolean resumes = state.getPhase() == MigrationState.Phase.COPYING || state.getPhase() == MigrationState.Phase.FOLLOWING;
@@ -52,6 +52,9 @@ final class DryRun {
             obstacle("The keys and values have " + bytes + " bytes, but the node that answered has " + cluster.getFreeBytes()
                     + " bytes free. Give each node a larger disk.");
         }
+        EtcdUsers.Report report = users.check(target);
+        report.obstacles().forEach(this::obstacle);
+        report.notes().forEach(out);
         out.accept("Checked " + keys + " keys with " + bytes + " bytes, and " + leases.size() + " leases. Obstacles: " + obstacles
                 + ". Nothing was changed.");
         return obstacles == 0 ? ExitStatus.DONE : ExitStatus.REFUSED;

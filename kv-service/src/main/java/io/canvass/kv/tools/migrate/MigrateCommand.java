@@ -73,7 +73,7 @@ public final class MigrateCommand {
                 MigrationTarget target = cluster.target(text)) {
             EtcdSource source = new EtcdSource(connection);
             if (dryRun) {
-                return new DryRun(source, target, text, this::print).run();
+                return new DryRun(source, target, text, this::print).run(new EtcdUsers(connection));
             }
             EtcdCopy copy = new EtcdCopy(source, target, text);
             EtcdFollower follower = new EtcdFollower(source, target, text, copy::caughtUp);
@@ -132,7 +132,7 @@ public final class MigrateCommand {
                     EtcdCopy copy = new EtcdCopy(source, target, text);
                     EtcdFollower follower = new EtcdFollower(source, target, text, copy::caughtUp);
                     copy.claim();
-                    copy.completeAnd(() -> new CutOver(source, target, follower, text).run(quiet, leaseWait));
+                    copy.completeAnd(() -> new CutOver(source, target, follower, text).run(quiet, leaseWait, () -> copyUsers(connection, target)));
                     warnOfLaterChanges(target.state(), source.revision());
                 }
             } catch (MigrationTarget.TakenOver _) {
@@ -141,6 +141,12 @@ public final class MigrateCommand {
             print(describe(target.state()));
             return ExitStatus.DONE;
         }
+    }
+
+    private void copyUsers(EtcdConnection connection, MigrationTarget target) {
+        EtcdUsers.Report report = new EtcdUsers(connection).copyTo(target);
+        report.obstacles().forEach(obstacle -> print("WARNING  " + obstacle));
+        report.notes().forEach(this::print);
     }
 
     /** A repetition succeeds, because the response to the last step may have been lost. */

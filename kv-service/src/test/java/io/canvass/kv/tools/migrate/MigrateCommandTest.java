@@ -23,12 +23,16 @@ import io.canvass.kv.api.ApiTest;
 import io.canvass.kv.api.Wire;
 import io.canvass.kv.etcd.EtcdNode;
 import io.canvass.kv.etcd.RealEtcd;
+import io.canvass.kv.etcd.auth.Script;
 import io.canvass.kv.replica.ReplicationException;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.MigrationSteps;
+import io.canvass.kv.store.model.AuthState;
 import io.canvass.kv.store.model.Commands;
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.RangeQuery;
+import io.canvass.kv.store.model.Right;
+import io.canvass.kv.store.model.Role;
 import io.canvass.kv.tools.Kvctl;
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.proto.etcd.KeyValue;
@@ -413,6 +417,46 @@ class MigrateCommandTest extends ApiTest {
             assertExit(kvctl("finish", url, ca, cert, key, "--etcd-user=root", right, AT_ONCE), ExitStatus.DONE);
             assertThat(http.get("/v1/kv/secret").text()).isEqualTo("1");
         }
+    }
+
+    @Test
+    void rolesAndUsersAreCopiedExactlyOrNamed() {
+        store.speak(Commands.ETCD_USERS_VERSION);
+        store.apply(Command.newBuilder().setRolePut(Role.ROOT.wire().toBuilder().setName("taken")).build());
+        try (RealEtcd own = RealEtcd.start("--bcrypt-cost=4")) {
+            new Script(own.channel()).setUp("-", """
+                    RoleAdd name: 'app'
+                    RoleGrantPermission name: 'app' perm { permType: READ key: 'app/' range_end: 'app0' }
+                    RoleGrantPermission name: 'app' perm { permType: WRITE key: 'one' }
+                    RoleAdd name: 'taken'
+                    UserAdd name: 'root' password: 'x'
+                    UserAdd name: 'web' password: 'x'
+                    UserAdd name: 'two words' password: 'x'
+                    UserGrantRole user: 'root' role: 'root'
+                    UserGrantRole user: 'web' role: 'app'
+                    UserGrantRole user: 'web' role: 'taken'
+                    """);
+            String[] said = {"The role 'taken' is left out", "The user 'two words' is left out", "certificate: 'root', 'web'."};
+            assertExit(kvctl("copy", "--dry-run", "--etcd=" + own.url()), ExitStatus.REFUSED, said);
+            assertThat(store.store().auth().revision()).isEqualTo(1);
+
+            store.answerWritesBy(() -> {
+                Command command = store.commands().getLast();
+                if (command.getMigration().hasFinish()) {
+                    throw new ReplicationException(ReplicationException.Reason.UNSUPPORTED, "Killed.");
+                }
+                return CompletableFuture.completedFuture(store.apply(command));
+            });
+            assertExit(kvctl("finish", "--etcd=" + own.url(), AT_ONCE), ExitStatus.REFUSED, "Killed.");
+            after(_ -> false, () -> {});
+            out.getBuffer().setLength(0);
+            assertExit(kvctl("finish", "--etcd=" + own.url(), AT_ONCE), ExitStatus.DONE, said);
+        }
+        AuthState auth = store.store().auth();
+        assertThat(auth.principals()).containsOnlyKeys("root", "web");
+        assertThat(auth.grantsOf(auth.principal("root").orElseThrow())).isEqualTo(Role.ROOT.grants());
+        assertThat(auth.grantsOf(auth.principal("web").orElseThrow())).containsExactly(
+                new Role.Grant(Right.READ, Bytes.ofUtf8("app/")), new Role.Grant(Right.WRITE, KeySpan.only(Bytes.ofUtf8("one"))));
     }
 
     private static void enableAuthentication(Wire gateway) {
