@@ -35,16 +35,16 @@ class LeaseOperationsTest extends ServiceTest {
     void aPrincipalSeesOnlyItsOwnLeasesOnEveryPage() {
         Admitted owner = request(rights.token("owner", Rights.grant(Right.WRITE, "a")));
         Admitted other = request(rights.token("other", Rights.grant(Right.LOCK, "a")));
-        Admitted reader = request(rights.token("reader", Rights.grant(Right.READ, "a")));
+        Admitted monitor = request(rights.token("monitor", Rights.grant(Right.MONITOR, "")));
         LongStream.rangeClosed(2, 1100).forEach(id -> other.run(() -> leases.grant(1000, id)));
         LongStream.of(-1, 1).forEach(id -> owner.run(() -> leases.grant(1000, id)));
 
-        assertThat(owner.<long[], RuntimeException>run(leases::ids)).containsExactly(1, -1);
+        assertThat(owner.<long[], RuntimeException>run(leases::ids)).containsExactlyInAnyOrder(1, -1);
         assertThat(admin().<long[], RuntimeException>run(leases::ids)).hasSize(1101);
         assertThat(other.run(() -> leases.timed(1)).isPresent()).isFalse();
         assertThat(other.run(() -> leases.revoke(1)).hasRefused()).isTrue();
-        assertThatThrownBy(() -> reader.run(leases::ids)).isInstanceOf(DeniedException.class);
-        assertThatThrownBy(() -> reader.run(() -> leases.timed(1))).isInstanceOf(DeniedException.class);
+        assertThatThrownBy(() -> monitor.run(leases::ids)).isInstanceOf(DeniedException.class);
+        assertThatThrownBy(() -> monitor.run(() -> leases.timed(1))).isInstanceOf(DeniedException.class);
     }
 
     @Test

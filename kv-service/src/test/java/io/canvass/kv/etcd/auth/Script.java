@@ -49,7 +49,7 @@ public record Script(Channel channel) {
         lines.lines().forEach(line -> assertThat(run(caller + " " + line)).as(line).doesNotMatch("[A-Z_]{4,}: .*"));
     }
 
-    String logIn(String login) {
+    public String logIn(String login) {
         int colon = login.indexOf(':');
         return AuthGrpc.newBlockingStub(channel)
                 .authenticate(AuthenticateRequest.newBuilder().setName(login.substring(0, colon)).setPassword(login.substring(colon + 1)).build())
