@@ -67,6 +67,7 @@ etcd:
   enabled: false
   port: 2379
   servicePort: 2379
+  metricsPort: null
   nodePort: null
   url: ""
 

@@ -3,6 +3,10 @@
 {{- if (.Values.etcd).enabled }}{{ default 2379 .Values.etcd.port | int }}{{ end -}}
 {{- end -}}
 
+{{- define "canvass.etcdMetricsPort" -}}
+{{- if and (.Values.etcd).enabled (.Values.etcd).metricsPort }}{{ int .Values.etcd.metricsPort }}{{ end -}}
+{{- end -}}
+
 {{- define "canvass.etcdServicePort" -}}
 {{- default 2379 .Values.etcd.servicePort | int -}}
 {{- end -}}
@@ -14,6 +18,11 @@
 {{- end -}}
 
 {{- define "canvass.checkEtcd" -}}
+{{- with include "canvass.etcdMetricsPort" . }}
+{{- if has (int .) (list (int $.Values.ports.http) (int $.Values.ports.peer) (include "canvass.etcdPort" $ | int)) }}
+{{- fail (printf "etcd.metricsPort and another port of the pod are both %s. Use different ports. Nothing was changed." .) }}
+{{- end }}
+{{- end }}
 {{- with include "canvass.etcdPort" . }}
 {{- range $name, $port := $.Values.ports }}
 {{- if eq (int $port) (include "canvass.etcdPort" $ | int) }}

@@ -16,6 +16,10 @@
 - name: KV_ETCD_URL
   value: {{ default (include "canvass.etcdUrl" (dict "root" $ "pod" "$(KV_NODE_ID)")) $.Values.etcd.url | quote }}
 {{- end }}
+{{- with include "canvass.etcdMetricsPort" . }}
+- name: KV_ETCD_METRICS_PORT
+  value: {{ . | quote }}
+{{- end }}
 # For kubectl exec POD -- kvctl.
 - name: KVCTL_URL
   value: $(KV_NODE_URL)

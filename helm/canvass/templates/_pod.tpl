@@ -118,6 +118,11 @@ containers:
         containerPort: {{ . }}
         protocol: TCP
       {{- end }}
+      {{- with include "canvass.etcdMetricsPort" . }}
+      - name: etcd-metrics
+        containerPort: {{ . }}
+        protocol: TCP
+      {{- end }}
     {{- if not (.Values.maintenance).enabled }}
     # A node that is replaying its log or waiting for bootstrap is live but not ready.
     startupProbe:

@@ -68,7 +68,7 @@ kv.security.admin-token-file: "/etc/canvass/admin/token"
 {{- if not (regexMatch "^[a-z][a-z0-9-]*(\\.[A-Za-z0-9_\\[\\]-]+)+$" $name) }}
 {{- fail (printf "config: %s is not the full name of a setting. Use a name such as kv.raft.election-timeout. Nothing was changed." $name) }}
 {{- end }}
-{{- range $own := list "kv.node." "kv.data-dir" "kv.cluster.voters" "kv.peer.advertise" "kv.peer.port" "kv.peer.host" "kv.peer.tls." "kv.console.enabled" "kv.etcd.port" "kv.etcd.url" "server.port" "server.ssl." "server.address" "spring.ssl." "kv.security.insecure" "kv.security.authentication" "kv.security.admin-token-file" }}
+{{- range $own := list "kv.node." "kv.data-dir" "kv.cluster.voters" "kv.peer.advertise" "kv.peer.port" "kv.peer.host" "kv.peer.tls." "kv.console.enabled" "kv.etcd.port" "kv.etcd.metrics-port" "kv.etcd.url" "server.port" "server.ssl." "server.address" "spring.ssl." "kv.security.insecure" "kv.security.authentication" "kv.security.admin-token-file" }}
 {{- if hasPrefix $own $name }}
 {{- fail (printf "config: %s is set by the chart itself. Remove it from config and use the matching value ('helm show readme' lists them). Nothing was changed." $name) }}
 {{- end }}

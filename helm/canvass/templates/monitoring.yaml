@@ -47,6 +47,16 @@ spec:
             key: ca.crt
             {{- end }}
       {{- end }}
+    {{- if include "canvass.etcdMetricsPort" $ }}
+    - port: etcd-metrics
+      interval: {{ .interval }}
+      scrapeTimeout: {{ .scrapeTimeout }}
+      # etcd's alerts select jobs whose name contains "etcd".
+      relabelings:
+        - action: replace
+          targetLabel: job
+          replacement: {{ include "canvass.fullname" $ }}-etcd
+    {{- end }}
 {{- end }}
 {{- end }}
 {{- if .Values.monitoring.prometheusRule.enabled }}

@@ -27,6 +27,10 @@ spec:
         - port: etcd
           protocol: TCP
         {{- end }}
+        {{- with include "canvass.etcdMetricsPort" . }}
+        - port: etcd-metrics
+          protocol: TCP
+        {{- end }}
       {{- with .Values.networkPolicy.httpFrom }}
       from:
         # This release's own pods: nodes, Jobs and the test pod.

@@ -33,6 +33,12 @@ spec:
       targetPort: etcd
       protocol: TCP
     {{- end }}
+    {{- with include "canvass.etcdMetricsPort" . }}
+    - name: etcd-metrics
+      port: {{ . }}
+      targetPort: etcd-metrics
+      protocol: TCP
+    {{- end }}
 ---
 # Routes clients to ready pods.
 apiVersion: v1

@@ -34,11 +34,25 @@ public record HttpAddress(String scheme, String address, int port) {
      * @throws InvalidSettingException if one of them is the etcd port
      */
     void requireFreeForEtcd(KvProperties.Etcd etcd, Map<String, Listener> others) {
-        Integer wanted = etcd.port();
+        Integer etcdPort = etcd.port();
+        Integer metricsPort = etcd.metricsPort();
+        if (etcdPort != null) {
+            requireFree("kv.etcd.port", etcdPort, others);
+        }
+        if (metricsPort != null) {
+            if (etcdPort == null) {
+                throw new InvalidSettingException("kv.etcd.metrics-port", metricsPort.toString(), "the etcd API is off", "also set kv.etcd.port");
+            }
+            requireFree("kv.etcd.metrics-port", metricsPort, others);
+            requireFree("kv.etcd.metrics-port", metricsPort, Map.of("etcd", new Listener(address, etcdPort)));
+        }
+    }
+
+    private void requireFree(String setting, int wanted, Map<String, Listener> others) {
         new TreeMap<>(others).forEach((name, other) -> {
-            if (wanted != null && wanted > 0 && wanted == other.port() && overlaps(other.host())) {
+            if (wanted > 0 && wanted == other.port() && overlaps(other.host())) {
                 throw new InvalidSettingException(
-                        "kv.etcd.port", wanted.toString(), "that is also this node's " + name + " port", "give the etcd API a port of its own");
+                        setting, Integer.toString(wanted), "that is also this node's " + name + " port", "give the etcd API a port of its own");
             }
         });
     }

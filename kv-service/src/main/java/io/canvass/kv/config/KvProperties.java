@@ -271,13 +271,7 @@ public record KvProperties(
      *     healthy and current for ten seconds
      * @param handOverWhenSlow Whether a leader hands over to a voter that would have been several times faster for ten
      *     seconds. A leader that makes no progress hands over regardless
-     * @param protocolVersion Highest peer protocol version to use. Version 1 adds Pre-Vote. Version 2 adds member
-     *     metadata. Version 3 adds commands other than put and delete. Version 4 adds roles. Version 5 lets a
-     *     transaction replace the last key of an anonymous lease. Version 6 adds idempotency keys per principal, token
-     *     rotation and counters with a TTL. Version 7 lets a lock wait give up without affecting its retries. Version 8
-     *     keeps idempotency results for a minimum time, and adds deadlines and ordered batches. Version 9 adds
-     *     what the etcd API needs, and ranges in transactions. Version 10 lets forwarded writes survive a failover.
-     *     Version 11 adds etcd's users, its rules for leases, and its sizes
+     * @param protocolVersion Highest peer protocol version to use. A cap on one node keeps a rollback possible
      * @param maxAppendSize Maximum size of one append request to a peer
      * @param maxInFlightAppends Maximum number of append requests in flight to one peer
      * @param maxInFlightSize Maximum bytes in flight to one peer
@@ -418,6 +412,8 @@ public record KvProperties(
     /**
      * @param port Port for etcd's v3 API, usually 2379. It uses the address and TLS settings of the HTTP port. The API is
      *     off until this is set
+     * @param metricsPort Port that serves only etcd's /metrics and probes, without TLS or credentials, usually 2381. It needs
+     *     kv.etcd.port
      * @param url URL of this node's etcd port in etcd's member list. By default, the host of its HTTP URL with the etcd port
      * @param maxRequestSize Maximum size of one write on the etcd port. A larger size also raises kv.value.max-size and
      *     kv.request.max-size, if they have their defaults
@@ -428,6 +424,8 @@ public record KvProperties(
     public record Etcd(
             @Min(value = 0, message = "must be from 0 to 65535") @Max(value = 65_535, message = "must be from 0 to 65535")
                     @Nullable Integer port,
+            @Min(value = 1, message = "must be from 1 to 65535") @Max(value = 65_535, message = "must be from 1 to 65535")
+                    @Nullable Integer metricsPort,
             @DefaultValue("") String url,
             @DataSizeBetween(min = "1KB", max = "64MB") @DefaultValue("1536KB") DataSize maxRequestSize,
             @Min(value = 1, message = "must be from 1 to 10000") @Max(value = 10_000, message = "must be from 1 to 10000")

@@ -29,6 +29,8 @@ final class HttpPorts {
         InetSocketAddress api = api(environment);
         if (!api.isUnresolved()) {
             requireFree("kv.etcd.port", new InetSocketAddress(api.getAddress(), etcdPort));
+            int metricsPort = environment.getProperty("kv.etcd.metrics-port", Integer.class, 0);
+            requireFree("kv.etcd.metrics-port", new InetSocketAddress(api.getAddress(), metricsPort));
         }
     }
 

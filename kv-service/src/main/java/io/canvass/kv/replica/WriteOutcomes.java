@@ -30,6 +30,10 @@ public final class WriteOutcomes {
         return applied.sum();
     }
 
+    public long countFailed() {
+        return failed.values().stream().mapToLong(LongAdder::sum).sum();
+    }
+
     long count(Reason reason) {
         return adder(reason).sum();
     }

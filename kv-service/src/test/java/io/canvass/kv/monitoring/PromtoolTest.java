@@ -64,7 +64,7 @@ class PromtoolTest {
         return output;
     }
 
-    private static Process start(Path directory, List<String> arguments) throws IOException {
+    static Process start(Path directory, List<String> arguments) throws IOException {
         Optional<Path> tool = Arrays.stream(System.getenv("PATH").split(File.pathSeparator))
                 .map(folder -> Path.of(folder, "promtool"))
                 .filter(Files::isExecutable)

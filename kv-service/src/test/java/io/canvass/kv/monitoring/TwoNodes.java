@@ -89,12 +89,16 @@ final class TwoNodes implements AutoCloseable {
     }
 
     HttpResponse<String> callEtcd(int node, String path) throws IOException, InterruptedException {
-        URI uri = URI.create("http://127.0.0.1:" + contexts.get(node).getBean(EtcdPort.class).port() + path);
+        URI uri = URI.create("http://127.0.0.1:" + etcdPort(node) + path);
         return send(node, HttpRequest.newBuilder(uri).POST(HttpRequest.BodyPublishers.noBody()).build());
     }
 
     HttpResponse<String> send(int node, HttpRequest request) throws IOException, InterruptedException {
         return http.send(request, HttpResponse.BodyHandlers.ofString());
+    }
+
+    int etcdPort(int node) {
+        return contexts.get(node).getBean(EtcdPort.class).port();
     }
 
     URI uri(int node, String path) {

@@ -46,6 +46,7 @@ final class ProgressWatch implements RaftListener {
     private final Timing timing;
     private final Transport transport;
     private final LongSupplier clock;
+    private final RaftListener events;
     private final PeerVitals peers;
     private final SelfCheck selfCheck;
     private final HandoverPolicy policy;
@@ -64,11 +65,12 @@ final class ProgressWatch implements RaftListener {
     private @Nullable Attempt attempt;
 
     /** @param clock the core's clock */
-    ProgressWatch(RaftNodeConfig config, long starts, Transport transport, LongSupplier clock) {
+    ProgressWatch(RaftNodeConfig config, long starts, Transport transport, LongSupplier clock, RaftListener events) {
         this.self = config.raft().self();
         this.timing = new Timing(config.raft().electionTimeoutNanos(), config.diskStallLimit().toNanos());
         this.transport = transport;
         this.clock = clock;
+        this.events = events;
         this.peers = new PeerVitals(timing);
         this.selfCheck = new SelfCheck(timing, starts, peers);
         this.policy = new HandoverPolicy(self.nodeId(), timing);
@@ -104,8 +106,15 @@ final class ProgressWatch implements RaftListener {
         // The probes go first, so that the voters know the reason before the handover reaches them.
         Vitals report = attempt == null ? vitals : vitals.with(attempt.decision().reason());
         own = report;
+        var connections = transport.peers();
         for (ReplicaKey voter : others(core.configuration().voters())) {
             peers.asked(voter, now);
+            var connection = connections.get(voter.nodeId());
+            if (connection != null && connection.connected()) {
+                events.probeSent(voter.nodeId());
+            } else {
+                events.probeDropped(voter.nodeId());
+            }
             transport.probe(voter, now, report);
         }
         return request;
@@ -200,6 +209,7 @@ final class ProgressWatch implements RaftListener {
         long now = clock.getAsLong();
         peers.heard(from, vitals, now);
         peers.answered(from, sentAtNanos, now);
+        events.probeAnswered(from.nodeId(), now - sentAtNanos);
     }
 
     void use(HandoverSettings other) {

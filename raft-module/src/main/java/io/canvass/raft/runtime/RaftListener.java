@@ -58,6 +58,15 @@ public interface RaftListener {
     /** A request or response was passed to the transport. The parts of snapshots do not count. */
     default void messageSent() {}
 
+    /** A probe was passed to the transport. Each other voter gets about four in an election timeout. */
+    default void probeSent(String voter) {}
+
+    /** A probe found no connection to this voter. */
+    default void probeDropped(String voter) {}
+
+    /** A voter answered a probe after {@code nanos}. */
+    default void probeAnswered(String voter, long nanos) {}
+
     /** The current configuration changed. Also called at startup. */
     default void membersChanged(Configuration configuration) {}
 

@@ -66,6 +66,21 @@ final class RaftListeners implements RaftListener {
     }
 
     @Override
+    public void probeSent(String voter) {
+        all.forEach(listener -> listener.probeSent(voter));
+    }
+
+    @Override
+    public void probeDropped(String voter) {
+        all.forEach(listener -> listener.probeDropped(voter));
+    }
+
+    @Override
+    public void probeAnswered(String voter, long nanos) {
+        all.forEach(listener -> listener.probeAnswered(voter, nanos));
+    }
+
+    @Override
     public void membersChanged(Configuration configuration) {
         all.forEach(each -> each.membersChanged(configuration));
     }

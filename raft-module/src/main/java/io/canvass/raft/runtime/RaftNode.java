@@ -94,7 +94,7 @@ public final class RaftNode<R> implements AutoCloseable {
         long applied = machine.appliedIndex();
         StoredState stored = store.recovered(applied);
         this.starts = stored.boot();
-        this.progress = new ProgressWatch(config, starts, transport, this::now);
+        this.progress = new ProgressWatch(config, starts, transport, this::now, events);
         RaftListener listener = RaftListener.ofAll(List.of(progress, events));
         this.core = new RaftCore(config.raft(), stored, host.random(), 0);
         this.connections = new Connections(transport, store.bootstrap(), config.addresses(), listener);

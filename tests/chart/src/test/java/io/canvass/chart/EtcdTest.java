@@ -62,9 +62,24 @@ class EtcdTest {
                 .containsEntry("KV_ETCD_URL", "http://" + POD + ".example.net:443");
     }
 
+    @Test
+    void theMetricsPortIsScrapedButNotOnTheClientService() {
+        Map<String, String> values = Map.of("etcd.metricsPort", "2381");
+        Manifests manifests = Manifests.of("everything", values);
+        assertThat(manifests.environmentOf(POD)).containsEntry("KV_ETCD_METRICS_PORT", "2381");
+        assertThat(manifests.node().getPorts()).extracting(ContainerPort::getName, ContainerPort::getContainerPort)
+                .contains(tuple("etcd-metrics", 2381));
+        assertThat(manifests.headless().getSpec().getPorts()).extracting(ServicePort::getName).contains("etcd-metrics");
+        assertThat(manifests.client().getSpec().getPorts()).extracting(ServicePort::getName).doesNotContain("etcd-metrics");
+        assertThat(manifests.one(NetworkPolicy.class).getSpec().getIngress().getLast().getPorts())
+                .extracting(port -> port.getPort().getStrVal()).contains("etcd-metrics");
+        assertThat(Chart.manifests("everything", Chart.KUBERNETES, values)).contains("replacement: kv-canvass-etcd");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "etcd.port, 9080, etcd.port and ports.peer are both 9080.",
+        "etcd.metricsPort, 2379, etcd.metricsPort and another port of the pod are both 2379.",
         "etcd.servicePort, 8080, etcd.servicePort and service.port are both 8080.",
         "etcd.url, example.net:2379, at '/etcd/url'",
         "etcd.url, https://etcd.example.net, at '/etcd/url'",

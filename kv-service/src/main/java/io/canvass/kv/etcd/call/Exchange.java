@@ -409,7 +409,7 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
     private void report(Status.Code code) {
         String method = getMethodDescriptor().getFullMethodName();
         long nanos = System.nanoTime() - startNanos;
-        node.meters.record(method, code, nanos);
+        node.meters.record(getMethodDescriptor(), code, nanos);
         if (span != null) {
             span.tag("status", code.name()).end();
         }

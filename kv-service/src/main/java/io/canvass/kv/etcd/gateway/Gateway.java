@@ -124,7 +124,7 @@ public final class Gateway {
         HttpMethod verb = request.method().equals(HttpMethod.HEAD) ? HttpMethod.GET : request.method();
         HttpMethod allowed = method.isPresent() ? HttpMethod.POST : HttpMethod.GET;
         if (method.isEmpty() && !Probes.PATHS.contains(path)) {
-            send(http, Answer.plain(404, "Not Found. This port serves etcd's v3 API. /v1 and metrics are on the HTTP port."));
+            send(http, Answer.plain(404, "Not Found. This port serves etcd's v3 API. /v1 is on the HTTP port."));
         } else if (!verb.equals(allowed)) {
             Answer refusal = Answer.plain(405, "Method Not Allowed. Use " + allowed + ".");
             HttpResponse head = Conversation.head(refusal.status(), refusal.type());

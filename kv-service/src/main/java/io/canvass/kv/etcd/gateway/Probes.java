@@ -6,17 +6,19 @@ import java.util.concurrent.CompletableFuture;
 import io.canvass.kv.etcd.call.Shedding;
 import io.canvass.kv.etcd.cluster.NodeChecks;
 import io.canvass.kv.etcd.cluster.NodeReports;
+import io.canvass.kv.health.EtcdMetrics;
 import io.canvass.kv.service.ReadBarrier;
 import org.springframework.stereotype.Component;
 
 /** The paths that need no credentials. Thread-safe, and never blocks. */
 @Component
 final class Probes {
-    static final Set<String> PATHS = Set.of("/version", "/health", "/livez", "/readyz");
+    static final Set<String> PATHS = Set.of("/version", "/health", "/livez", "/readyz", "/metrics");
 
     private final NodeChecks checks;
     private final ReadBarrier reads;
     private final Shedding shedding;
+    private final EtcdMetrics metrics;
 
     record Answer(int status, String type, String text) {
         static Answer plain(int status, String line) {
@@ -24,10 +26,11 @@ final class Probes {
         }
     }
 
-    Probes(NodeChecks checks, ReadBarrier reads, Shedding shedding) {
+    Probes(NodeChecks checks, ReadBarrier reads, Shedding shedding, EtcdMetrics metrics) {
         this.checks = checks;
         this.reads = reads;
         this.shedding = shedding;
+        this.metrics = metrics;
     }
 
     /** @param path one of {@link #PATHS} */
@@ -36,6 +39,9 @@ final class Probes {
             case "/version" -> now(json(200, "{\"etcdserver\":\"%1$s\",\"etcdcluster\":\"%1$s\"}".formatted(NodeReports.VERSION)));
             case "/livez" -> now(checks.isLive() ? Answer.plain(200, "ok") : Answer.plain(503, "not live"));
             case "/readyz" -> now(checks.isReady() ? Answer.plain(200, "ok") : Answer.plain(503, "not ready"));
+            case "/metrics" -> metrics.scrape().handle((text, failure) -> failure == null
+                    ? new Answer(200, "text/plain; version=0.0.4; charset=utf-8", text)
+                    : Answer.plain(503, "The metrics could not be read."));
             default -> health(query);
         };
     }
@@ -66,7 +72,7 @@ final class Probes {
         return new Answer(status, "application/json", text);
     }
 
-    private static CompletableFuture<Answer> now(Answer answer) {
+    static CompletableFuture<Answer> now(Answer answer) {
         return CompletableFuture.completedFuture(answer);
     }
 }
