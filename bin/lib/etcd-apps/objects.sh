@@ -3,19 +3,25 @@
 
 readonly WIDGETS=/apis/example.test/v1/namespaces/default/widgets WIDGET_COUNT=300 PAGE_SIZE=70
 
-create_objects() {
-    local n
+define_widgets() {
     kubectl create -f - <<END
 ---
 { apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: { name: widgets.example.test },
   spec: { group: example.test, scope: Namespaced, names: { kind: Widget, plural: widgets }, versions: [{ name: v1,
   served: true, storage: true, schema: { openAPIV3Schema: { type: object, x-kubernetes-preserve-unknown-fields: true } } }] } }
+END
+    kubectl wait --for condition=Established crd/widgets.example.test
+}
+
+create_objects() {
+    local n
+    define_widgets
+    kubectl create -f - <<END
 ---
 { apiVersion: apps/v1, kind: Deployment, metadata: { name: web }, spec: { replicas: 2, selector: { matchLabels: { app: web } },
   template: { metadata: { labels: { app: web } }, spec: { automountServiceAccountToken: false, terminationGracePeriodSeconds: 0,
   containers: [{ name: web, image: "busybox:local", imagePullPolicy: Never }] } } } }
 END
-    kubectl wait --for condition=Established crd/widgets.example.test
     for n in $(seq "$WIDGET_COUNT"); do widget "w$n"; done | kubectl create --validate=false -f - >/dev/null
     head -c 1048576 /dev/urandom >largest
     kubectl create configmap largest --from-file largest
