@@ -388,6 +388,17 @@ class MigrateCommandTest extends ApiTest {
     }
 
     @Test
+    void comparesSeveralPagesOfTheLongestKeys() {
+        store.speak(Commands.ETCD_USERS_VERSION);
+        for (int i = 10; i < 60; i++) {
+            source.put("k".repeat(32_766) + i, "v", 0);
+        }
+
+        assertExit(finish(), ExitStatus.DONE);
+        assertMigrated();
+    }
+
+    @Test
     void usesTlsAndAPasswordAndRefusesAnotherEtcd(@TempDir Path folder) throws IOException {
         TestAuthority authority = new TestAuthority("etcd");
         TestAuthority.Issued own = authority.issue("localhost");

@@ -65,7 +65,7 @@ class WayBackTest {
         for (int i = 0; i < LARGE_VALUES; i++) {
             canvass.put("large/" + i, "v".repeat(1 << 20), 0);
         }
-        canvass.put("long/" + "\0".repeat(1024 - 5), "", canvass.grant(LEASE, 900));
+        canvass.put("long/" + "\0".repeat(32_768 - 5), "", canvass.grant(LEASE, 900));
         Random random = new Random(1);
         List<Long> held = new ArrayList<>();
         for (int i = 0; i < 200; i++) {
