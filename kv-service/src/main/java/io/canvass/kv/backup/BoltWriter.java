@@ -17,6 +17,7 @@ import io.canvass.kv.store.CopyReader.Visitor;
  * <p>A node fills one or more pages. It has a header (page number, type, number of elements, number of further pages), a table with
  * the offset and sizes of each element, and then the keys and values.
  */
+@SuppressWarnings("ByteBufferBackingArray") // Every buffer is allocated here.
 final class BoltWriter {
     private static final int PAGE_BYTES = 4096;
     private static final int HEADER_BYTES = 16;
