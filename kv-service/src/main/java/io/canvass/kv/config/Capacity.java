@@ -13,7 +13,7 @@ package io.canvass.kv.config;
  * @param connections open connections on the HTTP port; always more than can wait
  * @param slowClientBytes incomplete headers, and output that clients have not taken
  * @param logBytes uncommitted log entries on a leader, and forwarded writes in flight on a follower
- * @param responseBytes responses that are too large for the heap, and wait in direct buffers until they are sent
+ * @param responseBytes the part of {@code resultBytes} for lists that are read while their clients take them
  * @param http2Streams the streams that HTTP/2 connections may reserve; 0 if HTTP/2 is off
  * @param files how the file descriptors are divided
  */
@@ -145,18 +145,19 @@ public record Capacity(
         long largest = Math.max(settings.value().maxSize().toBytes(), settings.request().maxSize().toBytes());
         long bodyBytes = Math.max(percent(rest, BODY_PERCENT) / BODY_COPIES, 2 * largest);
         long active = Math.max(percent(usable, ACTIVE_PERCENT) / port.activeBytes(), LEAST_ACTIVE_REQUESTS);
+        long resultBytes = Math.max(percent(rest, RESULT_PERCENT) / RESULT_COPIES, 2 * largest);
         KvProperties.Watch watch = settings.watch();
         return new Capacity(
                 watches,
                 waiters,
                 bodyBytes,
-                Math.max(percent(rest, RESULT_PERCENT) / RESULT_COPIES, 2 * largest),
+                resultBytes,
                 Math.clamp(percent(rest, WATCH_BUFFER_PERCENT), watch.bufferSize().toBytes(), watch.maxBufferedSize().toBytes()),
                 (int) Math.min(active, open),
                 connections,
                 percent(usable, SLOW_CLIENT_PERCENT),
                 LOG_PER_BODY * bodyBytes,
-                responseBytes(resources.heapBytes()),
+                resultBytes / 2,
                 (int) (http2Bytes / STREAM_BYTES),
                 files);
     }
@@ -169,14 +170,6 @@ public record Capacity(
 
     private static long sharedBytes(Resources resources) {
         return Math.max(resources.heapBytes() - BASE_BYTES, LEAST_SHARED_BYTES);
-    }
-
-    /**
-     * The JVM allows as much direct memory as heap, and the peers need a part of it. A container has only a small reserve for it,
-     * so the share is lower for a larger heap. A gRPC message must be smaller than 2 GiB.
-     */
-    private static long responseBytes(long heapBytes) {
-        return Math.min(percent(heapBytes, 60), Math.clamp(heapBytes / 4, 160 * MIB, 2000 * MIB));
     }
 
     private static long percent(long bytes, int share) {

@@ -30,6 +30,8 @@ public final class Budgets implements MeterBinder {
 
     /** How long a client may neither send nor read while others wait for its memory or thread. */
     private static final Duration PATIENCE = Duration.ofSeconds(2);
+    /** A client with many lists pauses one while it decodes the others, and only other lists wait for it. */
+    private static final Duration LIST_PATIENCE = Duration.ofSeconds(10);
 
     final Memory bodies;
     public final Memory results;
@@ -71,7 +73,8 @@ public final class Budgets implements MeterBinder {
     Budgets(Capacity capacity, ResultMemory resultMemory, KvProperties settings, Timers timers) {
         bodies = new Memory(BODIES, "request bodies", new MemoryBudget(capacity.bodyBytes()), timers);
         results = new Memory(RESULTS, "results", resultMemory, timers);
-        responses = new Memory(RESPONSES, "large responses", new MemoryBudget(capacity.responseBytes()), timers);
+        MemoryBudget lists = new MemoryBudget(capacity.responseBytes());
+        responses = new Memory(RESPONSES, "large responses", lists, new Holders(timers, LIST_PATIENCE, lists::hasWaiters));
         // The leader refuses what exceeds its log, so each node takes a third. Forwarding keeps places for renewals.
         long log = Math.min(capacity.logBytes(),
                 Math.min(settings.raft().maxUncommittedSize().toBytes(), settings.forward().maxInFlightSize().toBytes()));

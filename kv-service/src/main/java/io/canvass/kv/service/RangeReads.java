@@ -8,11 +8,13 @@ import com.google.protobuf.ByteString;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.replica.MemoryBudget;
 import io.canvass.kv.security.Security;
+import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.PinnedView;
 import io.canvass.kv.store.RangeComparisons;
 import io.canvass.kv.store.RangeRead;
 import io.canvass.kv.store.model.Branches;
 import io.canvass.kv.store.model.Comparisons;
+import io.canvass.kv.store.model.RangeQuery;
 import io.canvass.kv.store.model.RequiredPermission;
 import io.canvass.kv.store.model.Right;
 import io.canvass.kv.store.model.Validity;
@@ -79,6 +81,21 @@ public final class RangeReads {
             view.close();
             throw e;
         }
+    }
+
+    /** Waits, in order, until the current request may stream a range that begins with this chunk. A small range never waits. */
+    public void admitStream(RangeQuery first) {
+        Admitted request = Admitted.current().orElseThrow();
+        long bytes = chunkBytes(first);
+        request.releaseResult();
+        if (bytes > Admitted.SMALL_BYTES) {
+            request.holdResponse(bytes);
+        }
+    }
+
+    private long chunkBytes(RangeQuery query) {
+        KvQueries.RangePage page = queries.range(query);
+        return Math.max(ResultBytes.of(page), page.more() && page.count() < query.limit() ? query.maxBytes() : 0);
     }
 
     /** Nothing else limits the time of a read. */

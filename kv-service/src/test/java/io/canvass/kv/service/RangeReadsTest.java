@@ -13,6 +13,8 @@ import io.canvass.kv.security.Call;
 import io.canvass.kv.store.PinnedView;
 import io.canvass.kv.store.RangeRead;
 import io.canvass.kv.store.model.Branches;
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.RangeQuery;
 import io.canvass.kv.store.model.Right;
 import io.canvass.proto.kv.v1.Compare;
 import io.canvass.proto.kv.v1.KeyRange;
@@ -105,6 +107,29 @@ class RangeReadsTest extends ServiceTest {
             assertThat(count).hasValue(KEYS);
             assertThat(responses.usedBytes()).isBetween(ReadResult.PAGE_BYTES, 2 * ReadResult.PAGE_BYTES);
         }
+    }
+
+    @Test
+    void aStreamWaitsForTheShareOfListsAndHoldsNoResultMeanwhile() throws Exception {
+        assertThat(responses.maxBytes()).isLessThanOrEqualTo(budgets.results.budget().maxBytes() / 2);
+        try (Admitted large = admit(Client.NONE); Admitted empty = admit(Client.NONE)) {
+            CompletableFuture<?> waiting;
+            try (MemoryBudget.Hold _ = responses.reserve(responses.maxBytes(), Duration.ZERO).orElseThrow()) {
+                waiting = CompletableFuture.runAsync(() -> admitStream(large, "a/"), Thread::startVirtualThread);
+                await().until(responses::hasWaiters);
+                assertThat(budgets.results.budget().usedBytes()).isZero();
+                admitStream(empty, "a/none");
+            }
+            waiting.get();
+            assertThat(responses.usedBytes()).isEqualTo(ReadResult.PAGE_BYTES);
+        }
+    }
+
+    private void admitStream(Admitted request, String prefix) {
+        request.run(() -> {
+            reads.admitStream(RangeQuery.of(KeySpan.prefix(Bytes.ofUtf8(prefix)), KEYS, ReadResult.PAGE_BYTES));
+            return true;
+        });
     }
 
     @Test

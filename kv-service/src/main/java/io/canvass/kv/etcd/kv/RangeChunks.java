@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import io.canvass.kv.etcd.call.EtcdKeys;
 import io.canvass.kv.etcd.call.Headers;
 import io.canvass.kv.service.GuardedQueries;
+import io.canvass.kv.service.RangeReads;
 import io.canvass.kv.store.KeyCount;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.PinnedView;
@@ -20,9 +21,8 @@ import io.grpc.Status;
 import org.springframework.stereotype.Component;
 
 /**
- * Streams a range in chunks at one revision. A chunk is read when the client has taken the one before it, and waits for its memory
- * like any result, so streams take turns. A slow client pins no state, so the stream fails if its revision is compacted, as in etcd.
- * Thread-safe.
+ * Streams a range in chunks at one revision. A chunk is read when the client has taken the one before it. A slow client pins no
+ * state, so the stream fails if its revision is compacted, as in etcd. Thread-safe.
  */
 @Component
 final class RangeChunks {
@@ -31,12 +31,14 @@ final class RangeChunks {
 
     private final KvChecks checks;
     private final KvReads reads;
+    private final RangeReads ranges;
     private final GuardedQueries queries;
     private final Headers headers;
 
-    RangeChunks(KvChecks checks, KvReads reads, GuardedQueries queries, Headers headers) {
+    RangeChunks(KvChecks checks, KvReads reads, RangeReads ranges, GuardedQueries queries, Headers headers) {
         this.checks = checks;
         this.reads = reads;
+        this.ranges = ranges;
         this.queries = queries;
         this.headers = headers;
     }
@@ -55,6 +57,7 @@ final class RangeChunks {
         }
         reads.awaitFreshness(request);
         Reader reader = new Reader(request);
+        ranges.admitStream(reader.query());
         Optional<RangeStreamResponse> last = Optional.empty();
         while (last.isEmpty()) {
             last = reader.next(send);
@@ -83,10 +86,14 @@ final class RangeChunks {
             revision = request.getRevision() > 0 ? OptionalLong.of(request.getRevision()) : OptionalLong.empty();
         }
 
+        RangeQuery query() {
+            int keys = (int) Math.min(CHUNK_KEYS, limit - sent);
+            return new RangeQuery(span, keys, CHUNK_BYTES, RangeQuery.Order.ASCENDING, content, Optional.empty(), revision, last);
+        }
+
         /** Returns the next chunk if it is the last, and sends it otherwise. */
         Optional<RangeStreamResponse> next(Consumer<RangeStreamResponse> send) {
-            KvQueries.RangePage page = queries.range(new RangeQuery(span, (int) Math.min(CHUNK_KEYS, limit - sent), CHUNK_BYTES,
-                    RangeQuery.Order.ASCENDING, content, Optional.empty(), revision, last));
+            KvQueries.RangePage page = queries.range(query());
             if (last.isEmpty()) {
                 storeRevision = revision.isPresent() ? queries.revision() : page.revision();
                 revision = OptionalLong.of(page.revision());

@@ -115,7 +115,7 @@ class LargeListsTest {
                 .build();
         try (RawGrpc deaf = new RawGrpc(node.etcdPort())) {
             deaf.open(method).data(Http2.END_STREAM, framed(method.equals("KV/Txn") ? txn : under("large")));
-            await().atMost(Duration.ofMinutes(1)).until(() -> used("result_bytes") >= 1_000_000 && used("active_requests") == 0);
+            await().atMost(Duration.ofMinutes(1)).until(() -> used("result_bytes") >= 1_000_000 && used("response_bytes") > 0);
 
             assertThat(used("result_bytes")).isLessThan(1_500_000);
             assertThat(used("response_bytes")).isLessThan(1_500_000);
