@@ -17,7 +17,7 @@ public final class Backlog {
     /** The limit's name in metrics. */
     public static final String LIMIT = "capacity.etcd_backlog_bytes";
 
-    /** A client that needs longer for one message counts as stalled even if a few bytes still move. */
+    /** A client that needs longer for one request, or one piece of output, counts as stalled even if a few bytes still move. */
     static final Duration SLOWEST = Duration.ofSeconds(10);
 
     static final Duration PATIENCE = Duration.ofSeconds(2);

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -42,6 +43,7 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
     private static final Duration PING_AFTER = Duration.ofSeconds(1);
 
     private static final Duration PING_TIMEOUT = Duration.ofSeconds(5);
+    private static final long SECOND_LOOK_MILLIS = 100;
     private static final Status EXPIRED = Status.DEADLINE_EXCEEDED.withDescription("context deadline exceeded");
     private static final Status TOO_SLOW = Status.DEADLINE_EXCEEDED.withDescription(
             "canvass: The request did not arrive within kv.request.body-timeout. Nothing was done.");
@@ -117,6 +119,12 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
     /** The transport reports that the client has sent or taken bytes. */
     public void moved() {
         movedNanos = System.nanoTime();
+    }
+
+    /** The transport reports that the client has taken a message, or 64 KiB of one. */
+    public void tookPiece() {
+        moved();
+        outbox.tookPiece();
     }
 
     /** Ends the call because a message cannot be received. The words are gRPC's, which clients recognize. */
@@ -250,11 +258,24 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
     /** Ends the call if it has waited for its client for this long without any bytes moving, or for very long. */
     void cutIfStalled(Duration silence) {
         long now = System.nanoTime();
-        long patience = (now - movedNanos < silence.toNanos() ? Backlog.SLOWEST : silence).toNanos();
-        if (outbox.waitedNanos(now) > patience) {
+        if (Math.max(outbox.waitedNanos(now), inbox.awaitedNanos(now)) > stallNanos(silence, now)) {
+            // The event loop may be the slow one, so it first gets time to read and write.
+            onLoop(() -> CompletableFuture.delayedExecutor(SECOND_LOOK_MILLIS, TimeUnit.MILLISECONDS, this::onLoop)
+                    .execute(() -> cutIfStillStalled(silence, now)));
+        }
+    }
+
+    private long stallNanos(Duration silence, long now) {
+        return (now - movedNanos < silence.toNanos() ? Backlog.SLOWEST : silence).toNanos();
+    }
+
+    private void cutIfStillStalled(Duration silence, long noticedNanos) {
+        long limit = stallNanos(silence, noticedNanos);
+        long since = noticedNanos - Backlog.PATIENCE.toNanos();
+        if (outbox.waitedNanos(noticedNanos) > limit && !link.isOutputBusySince(since)) {
             abort(Backlog.LIMIT);
-        } else if (inbox.awaitedNanos(now) > patience) {
-            onLoop(() -> failIfAwaiting(EtcdError.TOO_MANY_REQUESTS.ofLimit(BODIES)));
+        } else if (inbox.awaitedNanos(noticedNanos) > limit && !link.isInputBusySince(since)) {
+            fail(EtcdError.TOO_MANY_REQUESTS.ofLimit(BODIES));
         }
     }
 

@@ -24,6 +24,12 @@ public interface Link {
     /** Pings a client that has been quiet for this long, and returns whether the answer is overdue. HTTP/1.1 has no pings. */
     boolean ignoresPing(Duration quiet, Duration limit);
 
+    /** Whether the call's input may be behind that of others, because its connection has received much since then. Ask on the loop. */
+    boolean isInputBusySince(long nanos);
+
+    /** Like {@link #isInputBusySince}, for output that the client is ready to take. */
+    boolean isOutputBusySince(long nanos);
+
     /** From now until the call is over, its connection is not idle. Called at most once, on the loop. */
     void admitted();
 

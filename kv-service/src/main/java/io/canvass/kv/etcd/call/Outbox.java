@@ -166,7 +166,13 @@ final class Outbox {
         waitingSinceNanos = 0;
     }
 
-    /** How long output has waited for the client; 0 if none does. */
+    synchronized void tookPiece() {
+        if (waitingSinceNanos != 0) {
+            waitingSinceNanos = System.nanoTime();
+        }
+    }
+
+    /** How long the next piece of output has waited for the client; 0 if none does. */
     synchronized long waitedNanos(long now) {
         return waitingSinceNanos == 0 ? 0 : Math.max(1, now - waitingSinceNanos);
     }

@@ -275,7 +275,7 @@ final class Conversation extends ChannelInboundHandlerAdapter implements HttpStr
 
     private void wrote(Output part) {
         if (receiver != null) {
-            receiver.moved();
+            receiver.tookPiece();
         }
         part.written().run();
     }

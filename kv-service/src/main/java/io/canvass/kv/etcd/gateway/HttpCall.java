@@ -125,6 +125,11 @@ public abstract class HttpCall extends ServerCall<Object, Object> implements Lin
     }
 
     @Override
+    public void tookPiece() {
+        started().exchange().tookPiece();
+    }
+
+    @Override
     public void disconnected() {
         cancelled = true;
         finish(started().listener()::onCancel);
@@ -254,6 +259,16 @@ public abstract class HttpCall extends ServerCall<Object, Object> implements Lin
     @Override
     public boolean ignoresPing(Duration quiet, Duration limit) {
         return peer.ignoresPing(quiet, limit);
+    }
+
+    @Override
+    public boolean isInputBusySince(long nanos) {
+        return http.isInputBusySince(nanos);
+    }
+
+    @Override
+    public boolean isOutputBusySince(long nanos) {
+        return http.isOutputBusySince(nanos);
     }
 
     @Override

@@ -21,6 +21,9 @@ public interface HttpStream {
         /** The client has taken output. */
         void moved();
 
+        /** The client has taken a whole piece. */
+        void tookPiece();
+
         void disconnected();
     }
 
@@ -38,6 +41,16 @@ public interface HttpStream {
 
     /** Lets the client send this much at once, because its memory is reserved. Call it at most once. */
     default void expect(int bytes) {}
+
+    /** See {@link io.canvass.kv.etcd.call.Link#isInputBusySince}. */
+    default boolean isInputBusySince(long nanos) {
+        return false;
+    }
+
+    /** See {@link io.canvass.kv.etcd.call.Link#isOutputBusySince}. */
+    default boolean isOutputBusySince(long nanos) {
+        return false;
+    }
 
     /** An HTTP/1.1 connection will not serve another request. */
     default void closeAfterResponse() {}

@@ -169,6 +169,16 @@ final class Http2Request implements HttpStream {
         }
     }
 
+    @Override
+    public boolean isInputBusySince(long nanos) {
+        return session.input.isBusySince(nanos);
+    }
+
+    @Override
+    public boolean isOutputBusySince(long nanos) {
+        return session.output.isBusySince(nanos) && session.encoder().flowController().windowSize(stream) > 0;
+    }
+
     /** The client has taken output. */
     void moved() {
         if (receiver != null) {
@@ -240,7 +250,9 @@ final class Http2Request implements HttpStream {
         session.flushSoon();
         return context.newPromise().addListener(result -> {
             if (result.isSuccess()) {
-                moved();
+                if (receiver != null) {
+                    receiver.tookPiece();
+                }
                 written.run();
             }
         });

@@ -64,6 +64,9 @@ final class Http2Session extends Http2ConnectionHandler {
 
     private static final long GOAWAY_PING = 1;
 
+    final Traffic input = new Traffic();
+    final Traffic output = new Traffic();
+
     private final Connection peer;
     private final Shared port;
     private final Http2Connection.PropertyKey key = connection().newKey();
@@ -139,6 +142,13 @@ final class Http2Session extends Http2ConnectionHandler {
     private void ping(long payload) {
         ChannelFuture _ = encoder().writePing(context(), false, payload, context().newPromise());
         flushSoon();
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext context) throws Exception {
+        // What the socket has taken since it was full. A client with a large window sends few updates.
+        output.add(context.channel().bytesBeforeUnwritable());
+        super.channelWritabilityChanged(context);
     }
 
     @Override
@@ -229,6 +239,7 @@ final class Http2Session extends Http2ConnectionHandler {
 
         @Override
         public int onDataRead(ChannelHandlerContext context, int id, ByteBuf data, int padding, boolean last) {
+            input.add(data.readableBytes());
             Http2Request request = find(id);
             if (request != null) {
                 request.received(data);
@@ -241,6 +252,9 @@ final class Http2Session extends Http2ConnectionHandler {
 
         @Override
         public void onWindowUpdateRead(ChannelHandlerContext context, int id, int increment) {
+            if (id == Http2CodecUtil.CONNECTION_STREAM_ID) {
+                output.add(increment);
+            }
             Http2Request request = find(id);
             if (request != null) {
                 request.moved();

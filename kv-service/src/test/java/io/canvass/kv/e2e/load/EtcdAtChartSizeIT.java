@@ -51,9 +51,11 @@ import static org.awaitility.Awaitility.await;
 class EtcdAtChartSizeIT {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 
+    /** The nodes share their processors with each other and with other tests, so their timeouts are longer. */
     @RegisterExtension
-    private static final LocalCluster CLUSTER =
-            LocalCluster.ofRelease(EtcdAtChartSizeIT::asInTheChart, new Secured(), 3, "--kv.memory.total=1843MB").withEtcdPorts();
+    private static final LocalCluster CLUSTER = LocalCluster.ofRelease(EtcdAtChartSizeIT::asInTheChart, new Secured(), 3,
+                    "--kv.memory.total=1843MB", "--kv.raft.election-timeout=5s", "--kv.request.timeout=40s")
+            .withEtcdPorts();
 
     private final List<EtcdConnection> connections = new ArrayList<>();
 

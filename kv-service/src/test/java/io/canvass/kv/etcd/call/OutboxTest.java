@@ -80,6 +80,16 @@ class OutboxTest {
     }
 
     @Test
+    void aClientThatTakesPiecesOfALongMessageHasNotStalled() {
+        Outbox outbox = watch().send(1 << 20).outbox;
+        long afterSend = System.nanoTime();
+
+        outbox.tookPiece();
+
+        assertThat(outbox.waitedNanos(afterSend + 1000)).isBetween(1L, 1000L);
+    }
+
+    @Test
     void oneHugeResponsePausesOnlyItsOwnStream() {
         Transport<?, ?> other = watch().send(1 << 20).take();
         Transport<?, ?> slow = watch().send(10 * LIMIT);

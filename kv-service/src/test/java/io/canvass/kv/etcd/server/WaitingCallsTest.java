@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -173,6 +174,33 @@ class WaitingCallsTest {
             cancelled.cancel(true);
 
             allWaitAndThenSucceed(List.of(patient));
+        }
+    }
+
+    @Test
+    void aBodyBehindOtherDataOfItsConnectionHasNotStalled() throws Exception {
+        other.holdBody(capacity.bodyBytes() - 250_000);
+        double held = Clients.gauge(node, "kv.capacity.used", "budget", "body_bytes");
+        try (RawGrpc busy = new RawGrpc(node.etcdPort()); RawHttp silent = new RawHttp(node.etcdPort())) {
+            busy.open("KV/Put").data(0, Http2.message(0, 100_000));
+            await().atMost(Duration.ofMinutes(1)).until(() -> Clients.gauge(node, "kv.capacity.used", "budget", "body_bytes") > held);
+            silent.send(RawHttp.head("POST", "/v3/kv/put", "Content-Length: 100000"));
+            awaitGauge("kv.etcd.calls", 2);
+            Future<?> needsBoth = kv.put(put("both", 200_000));
+            FutureTask<RawHttp.Reply> cut = new FutureTask<>(silent::reply);
+            Thread.startVirtualThread(cut);
+
+            byte[] sibling = put("sibling", 16_000).toByteArray();
+            await().atMost(Duration.ofMinutes(1)).pollInterval(Duration.ofMillis(10)).until(() -> {
+                busy.open("KV/Put").data(Http2.END_STREAM, Http2.message(0, sibling.length, sibling));
+                return cut.isDone();
+            });
+            kv.put(put("later", 1)).get();
+
+            assertThat(cut.get().status()).isEqualTo(429);
+            assertThat(needsBoth).isNotDone();
+            // Now the connection is silent too.
+            needsBoth.get();
         }
     }
 

@@ -10,11 +10,12 @@ import java.time.Duration;
 import java.util.regex.Pattern;
 
 import io.canvass.kv.api.Wire;
+import org.apache.catalina.Host;
 
 import static org.awaitility.Awaitility.await;
 
 /** A real proxy on loopback, set up as in docs/operate/proxies.md. It passes everything to one node. */
-record ReverseProxy(Process process, int port) implements AutoCloseable {
+public record ReverseProxy(Process process, int port) implements AutoCloseable {
     static ReverseProxy nginx(String node, Path authority, Path folder) throws IOException {
         int port = freePort();
         Path settings = Files.writeString(folder.resolve("nginx.conf"), """
@@ -42,7 +43,7 @@ record ReverseProxy(Process process, int port) implements AutoCloseable {
         return start(port, folder, "nginx", "-e", "stderr", "-p", folder.toString(), "-c", settings.toString());
     }
 
-    static ReverseProxy traefik(String node, Path authority, Path folder) throws IOException {
+    public static ReverseProxy traefik(String node, Path authority, Path folder) throws IOException {
         int port = freePort();
         Path settings = Files.writeString(folder.resolve("routes.yaml"), """
                 http:
@@ -54,7 +55,7 @@ record ReverseProxy(Process process, int port) implements AutoCloseable {
                 "--entrypoints.web.address=127.0.0.1:" + port, "--providers.file.filename=" + settings);
     }
 
-    static boolean isInstalled(String program) {
+    public static boolean isInstalled(String program) {
         return Pattern.compile(File.pathSeparator).splitAsStream(System.getenv("PATH"))
                 .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
     }
