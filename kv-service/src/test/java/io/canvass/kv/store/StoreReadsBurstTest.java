@@ -3,6 +3,7 @@ package io.canvass.kv.store;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.locks.LockSupport;
 
 import io.canvass.kv.store.model.BusyStoreException;
 import org.junit.jupiter.api.Test;
@@ -27,7 +28,7 @@ class StoreReadsBurstTest {
         Thread.startVirtualThread(() -> reads.run(() -> {
             Thread waiting = Thread.startVirtualThread(beyond);
             while (waiting.getState() == Thread.State.RUNNABLE) {
-                Thread.yield();
+                LockSupport.parkNanos(1_000_000);
             }
             return disk.complete(true);
         }));
