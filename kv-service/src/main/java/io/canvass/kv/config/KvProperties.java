@@ -452,7 +452,7 @@ public record KvProperties(
         private static final int DEFAULT_OPS = 512;
     }
 
-    /** @param maxOpen Maximum number of concurrent streamed range reads and exports on this node */
+    /** @param maxOpen Maximum number of concurrent streamed range reads and exports on this node's HTTP port */
     public record Stream(
             @Min(value = 1, message = "must be from 1 to 1000") @Max(value = 1000, message = "must be from 1 to 1000")
                     @DefaultValue("16")

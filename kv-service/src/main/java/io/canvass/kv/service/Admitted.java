@@ -267,7 +267,7 @@ public final class Admitted implements AutoCloseable {
         holdResult(bytes);
     }
 
-    /** Reserves direct memory for the whole response, until the request is closed. Call it once, and without a result. */
+    /** Waits for the share of results that a long response may hold at a time. Call it once, and without a result. */
     void holdResponse(long bytes) {
         reserve(Part.RESPONSE, budgets.responses, bytes, RESPONSE_WAIT);
     }

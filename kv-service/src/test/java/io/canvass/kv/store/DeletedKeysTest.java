@@ -37,7 +37,7 @@ class DeletedKeysTest {
             }
             deleted.beforeWrite(revision - 1, all.subList(before, all.size()));
 
-            long past = revision - random.nextInt(300);
+            int past = revision - random.nextInt(300);
             KeySpan span = KeySpan.between(key(Math.max(0, folder - random.nextInt(2))), key(Math.max(0, folder - random.nextInt(2))));
             Optional<NavigableSet<Deletion>> answer = deleted.after(past, span);
             if (answer.isPresent()) {
