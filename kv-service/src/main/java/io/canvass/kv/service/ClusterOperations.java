@@ -43,7 +43,9 @@ public final class ClusterOperations {
 
     /** Returns the leader's reply, which may decline the request. */
     public AdminReply ask(AdminRequest request) {
-        writes.requireStillOpen();
+        if (!request.hasSafeToStop()) {
+            writes.requireStillOpen();
+        }
         AdminReply reply;
         try {
             reply = admin.ask(request, timeout);
