@@ -180,6 +180,11 @@ public final class GuardedQueries implements KvQueries {
         return keys;
     }
 
+    /** Whether more keys may follow this result of {@link #leaseKeys}. */
+    public static boolean isFull(List<Bytes> leaseKeys, int limit) {
+        return leaseKeys.size() == limit || leaseKeys.stream().mapToLong(Bytes::size).sum() >= LEASE_KEYS_BYTES;
+    }
+
     @Override
     public boolean mayEnd(long lease, Predicate<RequiredPermission> allowed) {
         return queries.mayEnd(lease, allowed);

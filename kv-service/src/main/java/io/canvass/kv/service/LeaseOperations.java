@@ -144,7 +144,7 @@ public final class LeaseOperations {
             keys.addAll(page);
             bytes += ResultBytes.ofKeys(page);
             hold(bytes);
-        } while (KvQueries.isFull(page, PAGE_ITEMS));
+        } while (GuardedQueries.isFull(page, PAGE_ITEMS));
         return keys;
     }
 

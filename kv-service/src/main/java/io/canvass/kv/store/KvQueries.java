@@ -108,11 +108,6 @@ public interface KvQueries extends KvReader {
     /** The result of {@link #leaseKeys} ends early with the key that reaches this total size. */
     int LEASE_KEYS_BYTES = 1 << 20;
 
-    /** Whether more keys may follow this result of {@link #leaseKeys}. */
-    static boolean isFull(List<Bytes> leaseKeys, int limit) {
-        return leaseKeys.size() == limit || leaseKeys.stream().mapToLong(Bytes::size).sum() >= LEASE_KEYS_BYTES;
-    }
-
     /**
      * Whether {@code allowed} permits deleting everything attached to a lease. Each key needs the write right, and each
      * ticket needs the lock right.

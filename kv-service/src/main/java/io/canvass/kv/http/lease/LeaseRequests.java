@@ -175,7 +175,7 @@ final class LeaseRequests implements Endpoints {
         LeaseInfo lease = reader.lease(id)
                 .orElseThrow(() -> LeaseProblems.notFound(id).asException());
         List<Bytes> keys = withKeys ? reader.leaseKeys(id, after.map(mark -> keyOf(id, mark)), limit + 1) : List.of();
-        boolean more = KvQueries.isFull(keys, limit + 1);
+        boolean more = GuardedQueries.isFull(keys, limit + 1);
         List<Bytes> page = more ? keys.subList(0, keys.size() - 1) : keys;
         Map<Long, Long> left = remaining(List.of(id), consistency);
 
