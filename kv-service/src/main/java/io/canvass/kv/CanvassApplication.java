@@ -4,6 +4,7 @@ import java.security.Security;
 
 import io.canvass.kv.config.ConfigurationFiles;
 import io.canvass.kv.logging.LogQueues;
+import io.canvass.kv.tasks.CipherWarmUp;
 import io.canvass.kv.tasks.CompactionPriority;
 import io.canvass.kv.tasks.OutOfMemoryExit;
 import io.canvass.kv.tools.Kvctl;
@@ -60,8 +61,11 @@ public class CanvassApplication {
             } else if (event instanceof ApplicationPreparedEvent) {
                 // No bean exists yet.
                 OutOfMemoryExit.install();
-            } else if (event instanceof ApplicationStartedEvent) {
+            } else if (event instanceof ApplicationStartedEvent started) {
                 CompactionPriority.lower();
+                if (!started.getApplicationContext().getEnvironment().getProperty("kv.peer.tls.bundle", "").isEmpty()) {
+                    CipherWarmUp.start();
+                }
             }
         });
         application.run(args);
