@@ -1,17 +1,17 @@
 package io.canvass.kv.overload;
 
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 
+import io.grpc.netty.shaded.io.netty.handler.codec.http.FullHttpRequest;
+
 /**
- * One connection of a client.
+ * One request of a client.
  *
- * @param request empty for a connection that stays silent
  * @param keys the keys that the request writes, one for each line of a batch
  * @param patience how long the client stays before it disconnects
  */
-record Attempt(Kind kind, int port, List<ByteBuffer> request, List<String> keys, Duration patience) {
+record Attempt(Kind kind, FullHttpRequest request, List<String> keys, Duration patience) {
     enum Kind {
         WATCH(200),
         /** A watch of the large values, whose client never reads. */
@@ -25,7 +25,14 @@ record Attempt(Kind kind, int port, List<ByteBuffer> request, List<String> keys,
         LARGE_RESULT(200),
         SMALL_TRANSACTION(200),
         BATCH(200),
-        IDLE(0);
+        ETCD_WATCH(200),
+        ETCD_LARGE_VALUE(200),
+        ETCD_LARGE_READ(200),
+        ETCD_SMALL_VALUE(200),
+        /** A connection that does not even begin TLS. */
+        SILENT(0),
+        /** A connection that stops in the middle of its headers. */
+        HALF_SENT(0);
 
         final int servedStatus;
 
@@ -33,16 +40,17 @@ record Attempt(Kind kind, int port, List<ByteBuffer> request, List<String> keys,
             this.servedStatus = servedStatus;
         }
 
-        boolean writes() {
-            return switch (this) {
-                case LOCK_WAIT, ELECTION_WAIT, LARGE_VALUE, LARGE_TRANSACTION, LARGE_RESULT, SMALL_TRANSACTION, BATCH -> true;
-                case WATCH, UNREAD_WATCH, LONG_POLL, LARGE_READ, IDLE -> false;
-            };
+        boolean isEtcd() {
+            return name().startsWith("ETCD");
+        }
+
+        boolean isIdle() {
+            return servedStatus == 0;
         }
 
         /** Whether the client expects no complete response. */
         boolean isEndless() {
-            return this == WATCH || this == UNREAD_WATCH || this == IDLE;
+            return this == WATCH || this == UNREAD_WATCH || this == ETCD_WATCH || isIdle();
         }
 
         boolean waits() {

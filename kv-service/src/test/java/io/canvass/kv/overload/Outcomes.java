@@ -1,7 +1,5 @@
 package io.canvass.kv.overload;
 
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
@@ -9,24 +7,21 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-import io.canvass.kv.api.Wire;
 import io.canvass.kv.overload.Attempt.Kind;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Judges each response, and keeps the counts. */
 public final class Outcomes {
-    static final String GAVE_UP = "the client gave up";
-
-    private static final int STATUS_AT = "HTTP/1.1 ".length();
-
     private final Map<String, Integer> served = new TreeMap<>();
     private final Map<String, Integer> refused = new TreeMap<>();
     private final Map<String, Integer> faults = new TreeMap<>();
     private final Set<String> appliedKeys = new HashSet<>();
     private final Set<String> refusedKeys = new HashSet<>();
     private int closedUnread;
+    private int closedInHandshake;
 
-    /** The number of served requests of each kind. */
+    /** The number of served requests of each kind and protocol, such as {@code WATCH/HTTP2}. */
     public Map<String, Integer> served() {
         return served;
     }
@@ -46,6 +41,11 @@ public final class Outcomes {
         return closedUnread;
     }
 
+    /** The number of connections that ended before the client could send its request. */
+    public int closedInHandshake() {
+        return closedInHandshake;
+    }
+
     public Set<String> appliedKeys() {
         return appliedKeys;
     }
@@ -54,63 +54,67 @@ public final class Outcomes {
         return refusedKeys;
     }
 
-    /**
-     * @param start the first bytes of the response
-     * @param ending why the connection ended, or empty if the server closed it normally
-     */
-    void record(Attempt attempt, byte[] start, String ending) {
-        Kind kind = attempt.kind();
-        int status = start.length < STATUS_AT + 3 ? 0 : Integer.parseInt(new String(start, STATUS_AT, 3, StandardCharsets.US_ASCII));
-        if (kind.isEndless() && (status == kind.servedStatus || (kind == Kind.UNREAD_WATCH && status == 0))) {
-            count(served, kind.name());
-        } else if (start.length == 0 && !ending.equals(GAVE_UP)) {
-            closedUnread++;
-            refusedKeys.addAll(attempt.keys());
-        } else if (status == 0 || (status == kind.servedStatus && !ending.isEmpty())) {
-            count(faults, kind + " got no complete response: " + ending);
-        } else if (status == kind.servedStatus && kind != Kind.BATCH) {
-            count(served, kind.name());
-            appliedKeys.addAll(attempt.keys());
-        } else {
-            recordParsed(attempt, start);
-        }
+    void recordUnsent(Kind kind) {
+        closedInHandshake += kind.isIdle() ? 0 : 1;
     }
 
-    private void recordParsed(Attempt attempt, byte[] response) {
-        Wire.Reply reply;
-        try {
-            reply = Wire.Reply.read(new ByteArrayInputStream(response), "GET");
-        } catch (IOException | RuntimeException e) {
-            count(faults, attempt.kind() + " got a malformed response: " + e);
-            return;
-        }
-        if (reply.status() != Kind.BATCH.servedStatus) {
-            recordRefusal(attempt.kind(), reply.json(), attempt.keys());
-            return;
-        }
-        List<JsonNode> lines = reply.lines();
-        for (int i = 0; i < lines.size(); i++) {
-            JsonNode line = lines.get(i);
-            if (line.has("error")) {
-                recordRefusal(Kind.BATCH, line.get("error"), attempt.keys().subList(i, attempt.keys().size()));
-            } else if (line.path("status").asInt() == 201) {
-                count(served, Kind.BATCH.name());
-                appliedKeys.add(attempt.keys().get(i));
-            } else {
-                recordRefusal(Kind.BATCH, line, attempt.keys().subList(i, i + 1));
+    /** @param ending why the response ended */
+    void record(Attempt attempt, Link.Protocol protocol, Response response, String ending) {
+        Kind kind = attempt.kind();
+        String name = kind + "/" + protocol;
+        int status = response.status;
+        if (ending.endsWith(Response.REFUSED_STREAM) || ending.equals(Response.CLOSED_WHILE_IDLE)
+                || response.grpcStatus.endsWith("etcdserver: too many requests")) {
+            count(refused, name + " " + ending + response.grpcStatus);
+            refusedKeys.addAll(attempt.keys());
+        } else if (!response.grpcStatus.matches("0?")) {
+            count(faults, name + " " + response.grpcStatus);
+        } else if (kind.isEndless() && (status == kind.servedStatus || (kind == Kind.UNREAD_WATCH && status == 0))) {
+            count(served, name);
+        } else if (status == 0 && ending.equals(Response.CLOSED) && protocol == Link.Protocol.HTTP1) {
+            closedUnread++;
+            refusedKeys.addAll(attempt.keys());
+        } else if (!ending.equals(Response.COMPLETE)) {
+            count(faults, name + " got no complete response (" + status + "): " + ending);
+        } else if (status == kind.servedStatus && kind != Kind.BATCH) {
+            count(served, name);
+            appliedKeys.addAll(attempt.keys());
+        } else {
+            try {
+                recordParsed(attempt, name, response);
+            } catch (RuntimeException e) {
+                count(faults, name + " got a malformed response (" + status + "): " + e);
             }
         }
     }
 
-    /** Only the response to a write has an outcome. */
-    private void recordRefusal(Kind kind, JsonNode problem, List<String> keys) {
+    private void recordParsed(Attempt attempt, String name, Response response) {
+        List<JsonNode> lines = response.body.toString(StandardCharsets.UTF_8).lines().map(JsonMapper.shared()::readTree).toList();
+        if (response.status != Kind.BATCH.servedStatus) {
+            recordRefusal(name, lines.getFirst(), attempt.keys());
+            return;
+        }
+        for (int i = 0; i < lines.size(); i++) {
+            JsonNode line = lines.get(i);
+            if (line.has("error")) {
+                recordRefusal(name, line.get("error"), attempt.keys().subList(i, attempt.keys().size()));
+            } else if (line.path("status").asInt() == 201) {
+                count(served, name);
+                appliedKeys.add(attempt.keys().get(i));
+            } else {
+                recordRefusal(name, line, attempt.keys().subList(i, i + 1));
+            }
+        }
+    }
+
+    private void recordRefusal(String kind, JsonNode problem, List<String> keys) {
         int status = problem.path("status").asInt();
         String limit = problem.path("property").asString("");
         boolean notApplied = problem.path("outcome").asString("").equals("not-applied");
         if (notApplied) {
             refusedKeys.addAll(keys);
         }
-        if ((status == 429 || status == 503) && !limit.isEmpty() && (notApplied || !kind.writes())) {
+        if ((status == 429 || status == 503) && !limit.isEmpty() && notApplied) {
             count(refused, kind + " " + limit);
         } else {
             count(faults, kind + " " + status + " " + problem.path("detail").asString("").replaceAll("[0-9]+", "N"));

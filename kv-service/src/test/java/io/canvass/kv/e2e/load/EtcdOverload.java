@@ -1,6 +1,9 @@
 package io.canvass.kv.e2e.load;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,12 +13,16 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.e2e.harness.Access;
+import io.canvass.kv.e2e.harness.EtcdConnection;
 import io.canvass.kv.e2e.harness.LocalCluster;
 import io.canvass.kv.e2e.harness.LocalNode;
+import io.canvass.kv.e2e.harness.Secured;
 import io.canvass.kv.etcd.RawHttp;
 import io.canvass.kv.etcd.server.RawGrpc;
 import io.canvass.kv.fuzz.Http2;
@@ -23,9 +30,6 @@ import io.canvass.kv.fuzz.NodeLog;
 import io.canvass.proto.etcd.KVGrpc;
 import io.canvass.proto.etcd.PutRequest;
 import io.canvass.proto.etcd.RangeRequest;
-import io.grpc.Grpc;
-import io.grpc.InsecureChannelCredentials;
-import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,7 +40,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Floods the etcd port of a leader that has the heap of {@code bin/cluster}: large writes, idle and half-sent connections, and
+ * Floods the etcd port of a leader that is set up as in {@link OverloadRun}: large writes, idle and half-sent connections, and
  * clients that never read. Its name keeps it out of the parallel test runs.
  */
 @Tag("long")
@@ -48,11 +52,12 @@ class EtcdOverload {
     private static final byte[] QUIET_WATCH = Http2.message(0, 9, "\n\7\n\5quiet".getBytes(StandardCharsets.US_ASCII));
 
     @RegisterExtension
-    private final LocalCluster cluster = OverloadRun.cluster("--kv.etcd.port=0", "--kv.raft.election-timeout=5s");
+    private final LocalCluster cluster = OverloadRun.cluster();
 
     private final Map<String, Integer> outcomes = new ConcurrentHashMap<>();
     private final Queue<AutoCloseable> open = new ConcurrentLinkedQueue<>();
     private final List<Thread> clients = new ArrayList<>();
+    private Access access = Access.OPEN;
     private long endNanos;
 
     private interface Step {
@@ -63,11 +68,10 @@ class EtcdOverload {
     void aFloodedLeaderRefusesTheExcessAndGivesEverythingBack() throws Exception {
         LocalNode leader = cluster.awaitLeader();
         long epoch = leader.health().epoch();
-        Matcher line = Pattern.compile("etcd API on port (\\d+)").matcher(await().until(leader::log, log -> log.contains("etcd API on")));
-        assertThat(line.find()).isTrue();
+        access = Secured.application(cluster);
 
-        int port = Integer.parseInt(line.group(1));
-        flood(port);
+        int port = leader.etcdPort();
+        flood(leader, port);
         fillWithBusyConnections(leader, port);
         for (AutoCloseable client : open) {
             client.close();
@@ -85,10 +89,8 @@ class EtcdOverload {
                 .allMatch(metric -> metric.endsWith(" 0.0")));
     }
 
-    private void flood(int port) throws Exception {
-        ManagedChannel channel = Grpc.newChannelBuilderForAddress("127.0.0.1", port, InsecureChannelCredentials.create()).build();
-        open.add(channel::shutdownNow);
-        KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel);
+    private void flood(LocalNode leader, int port) throws Exception {
+        KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(keep(new EtcdConnection(leader, access)).channel());
         PutRequest large = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("large")).setValue(LARGE).build();
         kv.put(large);
         byte[] range = RangeRequest.newBuilder().setKey(large.getKey()).build().toByteArray();
@@ -98,11 +100,11 @@ class EtcdOverload {
         repeat("small", 2, 20, () -> kv.put(large.toBuilder().setKey(ByteString.copyFromUtf8("small")).clearValue().build()));
         repeat("large", 60, 100, () -> kv.put(large));
         repeat("json", 10, 100, () -> {
-            try (RawHttp http = new RawHttp(port)) {
-                assertThat(http.post("/v3/kv/put", json).status()).isIn(200, 429);
+            try (RawHttp http = new RawHttp(connect(port, "http/1.1"))) {
+                assertThat(http.post("/v3/kv/put", json, access.header().strip()).status()).isIn(200, 429);
             }
         });
-        repeat("idle", 1, 5, () -> keep(new RawHttp(port)).send("GET /version HTTP/1.1\r\n" + "a: b\r\n".repeat(90) + "c: " + "d".repeat(15_000)));
+        repeat("idle", 1, 5, () -> keep(new RawHttp(connect(port, "http/1.1"))).send("GET /version HTTP/1.1\r\n" + "a: b\r\n".repeat(90) + "c: " + "d".repeat(15_000)));
         repeat("half-sent", 1, 2000, () -> calls(port, "KV/Put", 200, 0, Http2.message(0, 2_000_000, new byte[16_000])));
         repeat("unread watches", 1, 3000, () -> calls(port, "Watch/Watch", 200, 0, WATCH));
         repeat("unread ranges", 1, 3000, () -> calls(port, "KV/Range", 200, Http2.END_STREAM, Http2.message(0, range.length, range)));
@@ -122,10 +124,20 @@ class EtcdOverload {
     }
 
     private void calls(int port, String method, int count, int flags, byte[] data) throws IOException {
-        RawGrpc connection = keep(new RawGrpc(port));
+        RawGrpc connection = keep(new RawGrpc(connect(port, "h2"), access.token()));
         for (int i = 0; i < count; i++) {
             connection.open(method).data(flags, data);
         }
+    }
+
+    private Socket connect(int port, String protocol) throws IOException {
+        SSLSocket socket = (SSLSocket) access.socket();
+        SSLParameters parameters = socket.getSSLParameters();
+        parameters.setApplicationProtocols(new String[] {protocol});
+        socket.setSSLParameters(parameters);
+        socket.setTcpNoDelay(true);
+        socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+        return socket;
     }
 
     private <T extends AutoCloseable> T keep(T client) {

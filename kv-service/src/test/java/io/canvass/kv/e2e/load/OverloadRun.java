@@ -1,14 +1,18 @@
 package io.canvass.kv.e2e.load;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -18,10 +22,17 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import javax.net.SocketFactory;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+
 import io.canvass.kv.api.Wire;
+import io.canvass.kv.e2e.harness.Access;
 import io.canvass.kv.e2e.harness.LocalCluster;
 import io.canvass.kv.e2e.harness.LocalNode;
 import io.canvass.kv.e2e.harness.Repository;
+import io.canvass.kv.e2e.harness.Secured;
 import io.canvass.kv.overload.Outcomes;
 import io.canvass.kv.overload.Overload;
 
@@ -29,54 +40,67 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Every kind of load at twice its limit, on three nodes with the heap and the JVM flags of {@code bin/cluster}. The leader gets
- * all waiting and idle clients. {@code -Dcanvass.seed} sets the seed.
+ * Twice the load that each budget allows, on three nodes as they are deployed: the image's JVM flags, TLS, tokens, and both APIs.
+ * Half of the HTTP clients use HTTP/2. The leader gets all waiting and idle clients. {@code -Dcanvass.seed} sets the seed.
  */
 final class OverloadRun {
     private static final long SEED = Long.getLong("canvass.seed", 1);
+    /** The memory of a container in the Compose file. */
+    private static final int MEGABYTES = Integer.getInteger("canvass.overload.megabytes", 1024);
+    private static final Secured SECURED = new Secured();
     private static final List<String> IN_USE = List.of(
             "kv_watch_streams", "kv_watch_buffered_bytes", "kv_lock_waiting", "kv_stream_open", "kv_http_slow_clients_bytes",
             "kv_capacity_used{budget=\"body_bytes\"}", "kv_capacity_used{budget=\"result_bytes\"}",
-            "kv_capacity_used{budget=\"active_requests\"}");
+            "kv_capacity_used{budget=\"active_requests\"}", "kv_etcd_calls");
 
     private static final List<String> MUST_BE_REFUSED = List.of("WATCH", "LONG_POLL", "LOCK_WAIT", "ELECTION_WAIT");
-    private static final List<String> MUST_BE_SERVED = List.of(
-            "WATCH", "LONG_POLL", "LOCK_WAIT", "ELECTION_WAIT", "LARGE_VALUE", "LARGE_READ", "LARGE_TRANSACTION", "LARGE_RESULT", "BATCH");
+    private static final List<String> MUST_BE_SERVED = Stream.concat(
+                    Stream.of("WATCH", "LONG_POLL", "LOCK_WAIT", "ELECTION_WAIT", "LARGE_VALUE", "LARGE_READ", "LARGE_TRANSACTION",
+                            "LARGE_RESULT", "BATCH").flatMap(kind -> Stream.of(kind + "/HTTP1", kind + "/HTTP2")),
+                    Stream.of("WATCH", "LARGE_VALUE", "LARGE_READ", "SMALL_VALUE").map(kind -> "ETCD_" + kind + "/HTTP2"))
+            .toList();
 
     private final LocalCluster cluster;
+    private final Access access;
+    private final String token;
     private volatile boolean loaded = true;
 
     OverloadRun(LocalCluster cluster) {
         this.cluster = cluster;
+        access = Secured.application(cluster);
+        token = access.header().strip();
     }
 
     static LocalCluster cluster(String... arguments) {
-        return LocalCluster.ofRelease(OverloadRun::asInTheClusterScript, (_, _) -> Map.of(), 3, arguments).inOwnSessions();
+        String[] all = Stream.concat(Stream.of("--server.http2.enabled=true", "--kv.memory.total=" + MEGABYTES * 9 / 10 + "MB"), Stream.of(arguments))
+                .toArray(String[]::new);
+        return LocalCluster.ofRelease(OverloadRun::asInTheImage, SECURED, 3, all).withEtcdPorts().inOwnSessions();
     }
 
-    /** Other tests turn the optimizing compiler off, and use the serial collector. */
-    private static List<String> asInTheClusterScript() {
-        return Stream.concat(
-                        Stream.of("-XX:FreqInlineSize=60", "-XX:InlineSmallCode=600", "-XX:MaxInlineLevel=8", "-XX:SurvivorRatio=4",
-                                "-XX:+PerfDisableSharedMem"),
-                        Repository.application().stream().filter(flag -> !Repository.shortRunFlags().contains(flag)))
-                .map(flag -> flag.replace("UseSerialGC", "UseParallelGC"))
-                .toList();
+    private static List<String> asInTheImage() {
+        try {
+            return Stream.concat(Stream.of("-XX:MaxRAM=" + MEGABYTES + "m"), Repository.imageApplication().stream()).toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
-    /** Runs the load and every check except the timing. Returns the small writes. */
-    Probe check(Duration time) throws IOException {
+    record Timing(Probe probes, Probe smallWrites) {}
+
+    /** Runs the load and every check except the timing. */
+    Timing check(Duration time) throws IOException, InterruptedException {
         LocalNode leader = cluster.awaitLeader();
         long epoch = leader.health().epoch();
         List<LocalNode> nodes = Stream.concat(Stream.of(leader), cluster.others(leader)).toList();
         Map<String, Double> limits = metrics(leader);
         Overload load = new Overload(
-                nodes.stream().map(node -> node.settings().httpPort()).toList(),
+                nodes.stream().map(node -> new Overload.Node(node.settings().httpPort(), node.etcdPort())).toList(),
+                wire(leader), access.token(), trustingOnly(nodes),
                 budget -> limits.getOrDefault("kv_capacity{budget=\"" + budget + "\"}", 0.0).longValue(),
                 SEED);
         CompletableFuture<Probe> probing = repeat(i -> wire(nodes.get(i % nodes.size())).get("/livez"));
         CompletableFuture<Probe> writing =
-                repeat(i -> wire(nodes.get(i % nodes.size())).put("/v1/kv/watched/" + i % Overload.WATCHED_PREFIXES + "/k", "x"));
+                repeat(i -> wire(nodes.get(i % nodes.size())).put("/v1/kv/watched/" + i % Overload.WATCHED_PREFIXES + "/k", "x", token));
         long overflowsBefore = listenOverflows();
         Outcomes outcomes;
         try {
@@ -86,8 +110,9 @@ final class OverloadRun {
         }
         Probe probes = probing.join();
         Probe writes = writing.join();
-        System.out.printf("Seed %d, %s%nServed: %s%nRefused: %s%nClosed unread: %d%nFaults: %s%nProbes: %s%nSmall writes: %s%n",
-                SEED, time, outcomes.served(), outcomes.refused(), outcomes.closedUnread(), outcomes.faults(), probes, writes);
+        System.out.printf("Seed %d, %s%nServed: %s%nRefused: %s%nClosed unread: %d, in the handshake: %d%nFaults: %s%nProbes: %s%nSmall writes: %s%n",
+                SEED, time, outcomes.served(), outcomes.refused(), outcomes.closedUnread(), outcomes.closedInHandshake(), outcomes.faults(), probes,
+                writes);
 
         assertThat(nodes).allSatisfy(node -> assertThat(node.log()).doesNotContain("OutOfMemoryError"));
         assertThat(nodes).allSatisfy(node -> assertThat(node.health().epoch()).as("the epoch of %s", node).isEqualTo(epoch));
@@ -99,7 +124,7 @@ final class OverloadRun {
         assertEveryKindRanAndLimitsWereReached(outcomes, metrics(leader));
         assertStoreMatches(wire(leader), outcomes);
         nodes.forEach(OverloadRun::awaitEmptyBudgets);
-        return writes;
+        return new Timing(probes, writes);
     }
 
     /** How many packets Linux has dropped because a port's backlog was full. Zero on other systems. */
@@ -123,7 +148,8 @@ final class OverloadRun {
     private static List<String> refusedKinds(Outcomes outcomes) {
         return outcomes.refused().keySet().stream()
                 .filter(name -> !name.endsWith(" capacity.active_requests") && !name.endsWith(" server.tomcat.max-connections"))
-                .map(name -> name.split(" ", 2)[0])
+                .filter(name -> !name.endsWith(" REFUSED_STREAM"))
+                .map(name -> name.split("/", 2)[0])
                 .toList();
     }
 
@@ -133,9 +159,9 @@ final class OverloadRun {
         assertThat(metrics).containsKey("kv_limit_refusals_total{limit=\"server.tomcat.max-connections\"}");
     }
 
-    private static void assertStoreMatches(Wire http, Outcomes outcomes) {
+    private void assertStoreMatches(Wire http, Outcomes outcomes) {
         Set<String> stored = new HashSet<>();
-        http.get("/v1/kv?keys-only=true&prefix=" + Overload.WRITTEN, "Accept: application/x-ndjson")
+        http.get("/v1/kv?keys-only=true&prefix=" + Overload.WRITTEN, "Accept: application/x-ndjson", token)
                 .lines()
                 .forEach(line -> stored.add(line.path("key").asString("")));
         assertThat(outcomes.appliedKeys().stream().filter(key -> !stored.contains(key))).as("lost writes").isEmpty();
@@ -143,7 +169,7 @@ final class OverloadRun {
         for (int i = 0; i < Overload.QUEUES; i++) {
             for (String queue : List.of("/v1/locks/q" + i, "/v1/elections/q" + i)) {
                 await().atMost(Duration.ofMinutes(2)).pollDelay(Duration.ZERO)
-                        .untilAsserted(() -> assertThat(http.get(queue).text()).contains("holder").doesNotContain("waiter-"));
+                        .untilAsserted(() -> assertThat(http.get(queue, token).text()).contains("holder").doesNotContain("waiter-"));
             }
         }
     }
@@ -155,12 +181,34 @@ final class OverloadRun {
         });
     }
 
+    /** Knows the nodes' own certificates, so that the clients need not check a signature for each connection. */
+    private static TrustManager trustingOnly(List<LocalNode> nodes) throws IOException {
+        try {
+            KeyStore known = KeyStore.getInstance("PKCS12");
+            known.load(null, null);
+            for (LocalNode node : nodes) {
+                try (SSLSocket socket = (SSLSocket) wire(node).connect()) {
+                    known.setCertificateEntry(node.id(), socket.getSession().getPeerCertificates()[0]);
+                }
+            }
+            TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+            factory.init(known);
+            return factory.getTrustManagers()[0];
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    static SocketFactory sockets(LocalNode node) {
+        return Objects.requireNonNull(node.access().tls()).getSocketFactory();
+    }
+
     private static Wire wire(LocalNode node) {
-        return new Wire(node.settings().httpPort());
+        return new Wire(node.settings().httpPort(), sockets(node));
     }
 
     private static Map<String, Double> metrics(LocalNode node) {
-        return wire(node).get("/actuator/prometheus").text().lines()
+        return wire(node).get("/actuator/prometheus", node.access().header().strip()).text().lines()
                 .filter(line -> line.startsWith("kv_") && !line.contains("_bucket"))
                 .collect(Collectors.toMap(
                         line -> line.substring(0, line.lastIndexOf(' ')),

@@ -21,7 +21,7 @@ class ShortOverload {
     private final LocalCluster cluster = OverloadRun.cluster("--kv.raft.election-timeout=5s", "--kv.request.timeout=40s");
 
     @Test
-    void anOverloadedClusterRefusesTheExcessAndKeepsItsLeader() throws IOException {
-        new OverloadRun(cluster).check(Duration.ofSeconds(45));
+    void anOverloadedClusterRefusesTheExcessAndKeepsItsLeader() throws IOException, InterruptedException {
+        new OverloadRun(cluster).check(Duration.ofSeconds(70));
     }
 }

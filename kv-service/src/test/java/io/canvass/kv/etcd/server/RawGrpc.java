@@ -11,10 +11,17 @@ import io.canvass.kv.fuzz.Http2;
 /** An HTTP/2 connection that sends frames as it is told, and reads nothing. */
 public final class RawGrpc implements AutoCloseable {
     private final Socket socket;
+    private final String token;
     private int stream = -1;
 
     public RawGrpc(int port) throws IOException {
-        socket = new Socket(InetAddress.getLoopbackAddress(), port);
+        this(new Socket(InetAddress.getLoopbackAddress(), port), "");
+    }
+
+    /** @param token empty for none */
+    public RawGrpc(Socket socket, String token) throws IOException {
+        this.socket = socket;
+        this.token = token;
         send(Http2.begun());
     }
 
@@ -27,6 +34,9 @@ public final class RawGrpc implements AutoCloseable {
         headers.put(":authority", "test");
         headers.put("te", "trailers");
         headers.put("content-type", "application/grpc");
+        if (!token.isEmpty()) {
+            headers.put("token", token);
+        }
         stream += 2;
         return send(new Http2().frame(Http2.HEADERS, Http2.END_HEADERS, stream, Http2.block(headers)));
     }
