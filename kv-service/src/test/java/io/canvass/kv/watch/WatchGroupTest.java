@@ -178,7 +178,7 @@ class WatchGroupTest {
         Watcher inParts = add(1, all, OptionalLong.empty(), Previous.WITH, Watcher.Large.IN_PARTS);
         Watcher keysOnly = add(2, all, OptionalLong.empty(), Previous.WITHOUT, Watcher.Large.WHOLE);
         Watcher some = add(3, KeySpan.between(Bytes.ofUtf8("k"), Bytes.ofUtf8("k13")), OptionalLong.empty(), Previous.WITH, Watcher.Large.WHOLE);
-        long revision = feed.deleteRange("k", "l");
+        feed.deleteRange("k", "l");
         List<Delivery> got = deliveries();
 
         assertThat(sizes(got, whole)).containsExactly(10_000);

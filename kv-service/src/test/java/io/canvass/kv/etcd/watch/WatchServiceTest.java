@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.ToLongFunction;
-import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.etcd.EtcdNode;
@@ -298,7 +297,7 @@ class WatchServiceTest {
             KVGrpc.KVBlockingStub own = KVGrpc.newBlockingStub(node.channel());
             ToLongFunction<String> put = key -> own.put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build()).getHeader().getRevision();
             long from = put.applyAsLong(a) + 1;
-            IntStream.range(0, 110).forEach(_ -> put.applyAsLong("other"));
+            assertThat(Collections.nCopies(110, "other").stream().mapToLong(put).max()).hasValue(from + 109);
             await().until(() -> node.bean(KvStore.class).compactRevision() > from);
             long changed = put.applyAsLong(b);
 
