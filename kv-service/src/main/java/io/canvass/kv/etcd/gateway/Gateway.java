@@ -114,10 +114,6 @@ public final class Gateway {
             send(http, malformed.get());
             return;
         }
-        if (shedding.isOn()) {
-            // A proxy would keep this HTTP/1.1 connection, and use it for gRPC later.
-            http.closeAfterResponse();
-        }
         QueryStringDecoder target = new QueryStringDecoder(request.uri());
         String path = target.rawPath();
         Optional<String> method = paths.methodAt(path);
@@ -143,6 +139,7 @@ public final class Gateway {
             return Optional.of(Answer.plain(431, "The request line or the headers are too large."));
         }
         if (isGrpc(request.method().name(), request.headers().get(HttpHeaderNames.CONTENT_TYPE))) {
+            // A proxy may have connected while the node shed its clients. Its next connection gets HTTP/2.
             return Optional.of(Answer.plain(503, "gRPC needs HTTP/2, and a node that is in service."));
         }
         List<String> codings = request.headers().getAll(HttpHeaderNames.TRANSFER_ENCODING);
@@ -163,6 +160,7 @@ public final class Gateway {
         } else if (method == null) {
             refuse(http, unimplemented.statusOf(name).orElseThrow());
         } else if (shedding.isOn() && !DIAGNOSTIC.contains(name)) {
+            http.closeAfterResponse();
             refuse(http, EtcdError.STOPPED.status());
         } else {
             long bodyBytes = HttpUtil.isTransferEncodingChunked(request) ? -1 : HttpUtil.getContentLength(request, 0L);
