@@ -15,7 +15,11 @@ import io.canvass.kv.replica.ClusterConfiguration;
 import io.canvass.kv.replica.FakeRaft;
 import io.canvass.kv.replica.PeerAccess;
 import io.canvass.kv.replica.Statuses;
+import io.canvass.kv.security.AdminFile;
+import io.canvass.kv.security.AuditLog;
+import io.canvass.kv.security.Security;
 import io.canvass.kv.store.KvReader;
+import io.canvass.kv.store.model.AuthState;
 import io.canvass.raft.core.Bytes;
 import io.grpc.Channel;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
@@ -48,6 +52,11 @@ class FakeNode {
                 return Map.of("inconsistent_cluster_id", 2L);
             }
         };
+    }
+
+    @Bean
+    Security security() {
+        return Security.off(() -> AuthState.EMPTY, AdminFile.none(), new AuditLog(1, false, () -> 0));
     }
 
     @Bean

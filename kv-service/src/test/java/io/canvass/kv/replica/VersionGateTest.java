@@ -4,11 +4,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.canvass.kv.store.model.Commands;
 import io.canvass.proto.kv.v1.Add;
+import io.canvass.proto.kv.v1.AuthEdit;
 import io.canvass.proto.kv.v1.Authority;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Compact;
@@ -16,6 +18,7 @@ import io.canvass.proto.kv.v1.Compare;
 import io.canvass.proto.kv.v1.Delete;
 import io.canvass.proto.kv.v1.DeleteRange;
 import io.canvass.proto.kv.v1.FirstRevision;
+import io.canvass.proto.kv.v1.Grant;
 import io.canvass.proto.kv.v1.Idempotency;
 import io.canvass.proto.kv.v1.KeyRange;
 import io.canvass.proto.kv.v1.LeaseExpire;
@@ -119,7 +122,7 @@ class VersionGateTest {
         assertThat(List.of(put, delete)).allMatch(command -> Commands.requiredVersion(command) == Commands.FIRST_VERSION);
         Command raise = Command.newBuilder().setRaiseRevision(RaiseRevision.getDefaultInstance()).build();
         assertThat(Commands.requiredVersion(raise)).isEqualTo(RaftConfig.MEMBERS_VERSION);
-        assertThat(Command.KindCase.values()).as("a new kind needs a version and a line here").hasSize(22);
+        assertThat(Command.KindCase.values()).as("a new kind needs a version and a line here").hasSize(23);
         List<Command> ofTransactions = List.of(
                 Command.newBuilder().setCompact(Compact.getDefaultInstance()).build(),
                 Command.newBuilder().setDeleteRange(DeleteRange.getDefaultInstance()).build(),
@@ -187,6 +190,17 @@ class VersionGateTest {
                 Command.newBuilder().setTxn(Txn.newBuilder().addThen(Operation.newBuilder().setTakeRange(KeyRange.getDefaultInstance()))),
                 Command.newBuilder().setTxn(Txn.newBuilder().addThen(Operation.newBuilder().setPut(Put.newBuilder().setKeepValue(true)))));
         assertThat(ofEtcd).allMatch(command -> Commands.requiredVersion(command.build()) == Commands.ETCD_VERSION);
+        List<Command.Builder> ofEtcdUsers = List.of(
+                Command.newBuilder().setAuthEdit(AuthEdit.getDefaultInstance()),
+                put.toBuilder().setTrusted(true),
+                put.toBuilder().setAuthority(Authority.newBuilder().setSharesLeases(true)),
+                Command.newBuilder().setPut(Put.newBuilder().setKey(ByteString.copyFrom(new byte[32 << 10]))),
+                Command.newBuilder().setRolePut(RolePut.newBuilder().addGrant(Grant.newBuilder().setRange(KeyRange.getDefaultInstance()))),
+                Command.newBuilder().setCompact(Compact.newBuilder().setAutomatic(true)),
+                Command.newBuilder().setLeaseExpire(LeaseExpire.newBuilder().setSeparately(true)),
+                Command.newBuilder().setMigration(MigrationStep.newBuilder().setLongKeys(true)),
+                Command.newBuilder().setTxn(Txn.newBuilder().setLargeDeletes(true)));
+        assertThat(ofEtcdUsers).allMatch(command -> Commands.requiredVersion(command.build()) == Commands.ETCD_USERS_VERSION);
         assertThatIllegalArgumentException().isThrownBy(() -> Commands.requiredVersion(Command.getDefaultInstance()));
     }
 
@@ -199,12 +213,15 @@ class VersionGateTest {
         Map<String, Integer> sizes = new TreeMap<>();
         messages.forEach((name, message) -> sizes.put(name, message.getFields().size()));
         enums.forEach((name, words) -> sizes.put(name, words.getValues().size()));
-        assertThat(sizes).hasToString("{Abandon=1, Add=5, Authority=2, Claim=3, Command=24, Compact=2, Compare=11, Content=3, Copy=1, Delete=3,"
-                + " DeleteRange=3, DueLease=2, Finish=3, FirstRevision=0, Follow=2, Get=1, Grant=2, Idempotency=6,"
-                + " KeyRange=4, LeaseExpire=2, LeaseGrant=2, LeaseKeepAlive=1, LeaseKeepAlives=1, LeaseRevoke=2, Load=2,"
-                + " LockAcquire=8, LockRelease=4, LockSpace=3, MigratedKey=6, MigratedLease=2, MigrationStep=9, Operation=7,"
-                + " Order=5, Precondition=4, PrincipalDelete=1, PrincipalPut=7, Put=8, RaiseRevision=1, Range=11, Relation=7,"
-                + " Revisions=1, Right=7, RoleDelete=1, RolePut=2, SeriesPart=3, SetLeases=1, TokenRotate=4, Txn=4, WriteTag=3}");
+        assertThat(sizes).hasToString("{Abandon=1, Add=5, AuthEdit=8, Authority=3, Claim=3, Command=26, Compact=3, Compare=11,"
+                + " Content=3, Copy=1, Delete=3,"
+                + " DeleteRange=3, DueLease=2, Finish=3, FirstRevision=0, Follow=2, Get=1, Grant=3, Idempotency=6,"
+                + " KeyRange=4, LeaseExpire=3, LeaseGrant=2, LeaseKeepAlive=1, LeaseKeepAlives=1, LeaseRevoke=2, Load=2,"
+                + " LockAcquire=8, LockRelease=4, LockSpace=3, Membership=2, MigratedKey=6, MigratedLease=2, MigrationStep=10, Operation=7,"
+                + " Order=5, Password=2, Permit=4,"
+                + " Precondition=4, PrincipalDelete=1, PrincipalPut=7, Put=8, RaiseRevision=1, Range=11, Relation=7,"
+                + " Revisions=1, Right=7, RoleDelete=1, RolePut=2, SeriesPart=3, SetLeases=1, SetPassword=2,"
+                + " TokenRotate=4, Txn=5, User=4, WriteTag=3}");
     }
 
     private static void collect(Descriptor message, Map<String, Descriptor> messages, Map<String, EnumDescriptor> enums) {
