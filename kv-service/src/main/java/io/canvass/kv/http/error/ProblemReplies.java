@@ -29,7 +29,7 @@ public final class ProblemReplies {
 
     private static final String REFUSALS = "kv.limit.refusals";
 
-    private static final String ANSWERED = ProblemReplies.class.getName() + ".answered";
+    private static final String ANSWERED = Problem.class.getName();
 
     private final ReadBarrier reads;
     private final Security security;
@@ -63,7 +63,7 @@ public final class ProblemReplies {
         request.setAttribute(ANSWERED, problem);
     }
 
-    /** The problem saved by {@link #remember}, if any. */
+    /** The problem saved by {@link #remember} or by a failed read of the body, if any. */
     public static Optional<Problem> answered(HttpServletRequest request) {
         return request.getAttribute(ANSWERED) instanceof Problem problem ? Optional.of(problem) : Optional.empty();
     }

@@ -10,6 +10,7 @@ import java.util.function.LongSupplier;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
+import io.canvass.kv.http.problem.Refusals;
 import io.canvass.kv.service.Admitted;
 import io.canvass.kv.service.CommandLimits;
 import io.canvass.raft.core.Bytes;
@@ -35,6 +36,7 @@ public final class RequestBody extends InputStream {
     private final long declaredBytes;
     private final Duration timeout;
     private final LongSupplier nanoTime;
+    private final HttpServletRequest request;
     private final @Nullable ClientConnection connection;
     private final InputStream in;
     /** The most memory that the parsed body can need. */
@@ -44,6 +46,7 @@ public final class RequestBody extends InputStream {
 
     private RequestBody(HttpServletRequest request, Kind kind, long maxBytes, long keptBytes, LongSupplier nanoTime)
             throws IOException {
+        this.request = request;
         this.connection = ClientConnection.of(request).orElse(null);
         this.kind = kind;
         this.maxBytes = maxBytes;
@@ -136,11 +139,13 @@ public final class RequestBody extends InputStream {
         try {
             n = connection == null ? in.read(target, offset, length) : connection.read(in, target, offset, length);
         } catch (IOException e) {
-            if (connection != null && connection.wasCutOff()) {
-                throw Admitted.current().orElseThrow().bodyTooSlow(consequence());
-            }
             boolean stalled = e instanceof SocketTimeoutException || e.getCause() instanceof SocketTimeoutException;
-            throw stalled ? BodyTime.paused(consequence()) : incomplete();
+            RuntimeException failure = connection != null && connection.wasCutOff()
+                    ? Admitted.current().orElseThrow().bodyTooSlow(consequence())
+                    : stalled ? BodyTime.paused(consequence()) : incomplete();
+            // Tomcat now sends an error page, even if the handler reports the failure in its own way.
+            request.setAttribute(Problem.class.getName(), Refusals.expected(failure));
+            throw failure;
         }
         count += Math.max(n, 0);
         if (count > maxBytes) {

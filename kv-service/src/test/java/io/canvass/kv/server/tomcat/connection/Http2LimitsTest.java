@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 import io.canvass.kv.api.TestServer;
@@ -22,6 +23,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -79,27 +82,28 @@ class Http2LimitsTest {
 
     @Test
     void aStreamCostsNoMoreThanItsBudget() throws IOException {
-        Socket socket = open(uploads(Http2.begun(), 0, 10));
+        Socket socket = open(uploads(Http2.begun(), 0, 10, "PUT", "/v1/kv/slow"));
         await().until(() -> activeRequests() == 10);
         long before = Clients.liveBytes();
 
-        socket.getOutputStream().write(uploads(new Http2(), 10, 90).bytes());
+        socket.getOutputStream().write(uploads(new Http2(), 10, 90, "PUT", "/v1/kv/slow").bytes());
         await().until(() -> activeRequests() == 90);
 
         assertThat((Clients.liveBytes() - before) / 80).isBetween(Capacity.STREAM_BYTES / 2, Capacity.STREAM_BYTES);
     }
 
-    @Test
-    void stalledUploadsAreRefusedWhenOthersNeedTheirThreads() throws IOException {
-        Socket socket = open(uploads(Http2.begun(), 0, 100));
-        open(uploads(Http2.begun(), 0, 4));
+    @ParameterizedTest
+    @CsvSource({"PUT, /v1/kv/slow", "POST, /v1/batch"})
+    void stalledUploadsAreRefusedWhenOthersNeedTheirThreads(String method, String path) throws IOException {
+        Socket socket = open(uploads(Http2.begun(), 0, 100, method, path));
+        open(uploads(Http2.begun(), 0, 4, method, path));
 
         String refusal = "";
         while (!refusal.contains("arrived too slowly")) {
             refusal = text(socket, Http2.DATA);
+            assertThat(refusal).contains("\"status\":503");
         }
 
-        assertThat(refusal).contains("\"status\":503");
         await().until(() -> activeRequests() < 90);
         assertThat(http.get("/v1/kv/slow?consistency=local").status()).isEqualTo(404);
         socket.getOutputStream().write(request(new Http2(), 100, "GET", "/livez").bytes());
@@ -166,16 +170,18 @@ class Http2LimitsTest {
     }
 
     /** Adds writes whose bodies never end. */
-    private static Http2 uploads(Http2 frames, int from, int to) {
+    private static Http2 uploads(Http2 frames, int from, int to, String method, String path) {
         for (int i = from; i < to; i++) {
-            request(frames, i, "PUT", "/v1/kv/slow").frame(Http2.DATA, 0, 2 * i + 1, new byte[10]);
+            request(frames, i, method, path).frame(Http2.DATA, 0, 2 * i + 1, new byte[10]);
         }
         return frames;
     }
 
     private static Http2 request(Http2 frames, int number, String method, String path) {
+        Map<String, String> headers = new TreeMap<>(
+                Map.of(":method", method, ":scheme", "http", ":authority", "t", ":path", path, "content-type", "application/x-ndjson"));
         return frames.frame(Http2.HEADERS, Http2.END_HEADERS | (method.equals("GET") ? Http2.END_STREAM : 0), 2 * number + 1,
-                Http2.block(Map.of(":method", method, ":scheme", "http", ":authority", "t", ":path", path)));
+                Http2.block(headers));
     }
 
     private static int grantedStreams(Socket socket) throws IOException {
