@@ -8,9 +8,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 
 import io.canvass.kv.http.request.OpenStreams;
+import org.apache.catalina.startup.Tomcat;
 import org.apache.coyote.Adapter;
 import org.apache.coyote.ProtocolException;
 import org.apache.coyote.Request;
@@ -32,6 +35,8 @@ public final class BoundedHttp2 extends Http2Protocol {
     static final int FEW_STREAMS = 4;
 
     private static final int KEPT_SHARE = 5;
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final int MOST_PAUSES = 500;
     private static final ScopedValue<Integer> GRANTED = ScopedValue.newInstance();
     private static final byte SETTINGS = 4;
     private static final byte GOAWAY = 7;
@@ -83,12 +88,18 @@ public final class BoundedHttp2 extends Http2Protocol {
     }
 
     /**
-     * A reset is free, because each caller that leaves a proxy causes one. It ends the connection only if reset streams pile up
-     * (CVE-2023-44487). Such a stream has two tasks: its request and its end.
+     * Tomcat asks this at each reset. It is free, because each caller that leaves a proxy causes one. While reset streams pile up
+     * (CVE-2023-44487), the connection is not read, and if that lasts, it is ended. Such a stream has two tasks.
      */
     @Override
     public int getOverheadResetFactor() {
-        return tasks.get() > 2 * budget() ? Integer.MAX_VALUE : 0;
+        for (int pauses = 0; tasks.get() > 2 * budget(); pauses++) {
+            if (pauses == MOST_PAUSES) {
+                return Integer.MAX_VALUE;
+            }
+            LockSupport.parkNanos(PAUSE_NANOS);
+        }
+        return 0;
     }
 
     /** Chooses among a TLS client's protocols. The empty name leaves it with HTTP/1.1. */

@@ -38,14 +38,15 @@ class Http2LimitsTest {
     private static final Capacity CAPACITY = Clients.smallNode(SETTINGS);
 
     private static TestServer server;
+    private static Wire http;
 
     private final Clients clients = new Clients();
-    private final Wire http = new Wire(server.port());
 
     @BeforeAll
     static void start() {
         server = TestServer.start(SETTINGS, List.of(CAPACITY), "--server.http2.enabled=true",
                 "--server.tomcat.connection-timeout=1h", "--server.tomcat.keep-alive-timeout=1h");
+        http = new Wire(server.port());
     }
 
     @AfterAll
@@ -142,9 +143,24 @@ class Http2LimitsTest {
         assertThat(text(open(request(frames, 0, "GET", "/livez")), Http2.DATA)).contains("UP");
     }
 
+    @Test
+    void aBurstOfResetsDoesNotEndTheConnection() throws IOException {
+        Http2 frames = Http2.begun();
+        for (int i = 0; i < 1000; i++) {
+            request(frames, i, "PUT", "/v1/kv/slow").frame(Http2.RST_STREAM, 0, 2 * i + 1, new byte[] {0, 0, 0, 8});
+        }
+
+        Socket socket = open(request(frames, 1000, "GET", "/livez"));
+
+        String answer = "";
+        while (!answer.contains("UP")) {
+            answer = text(socket, Http2.DATA);
+        }
+    }
+
     /** The filter makes each request outlast its stream. */
     @Test
-    void resetStreamsThatPileUpEndTheConnection() throws IOException {
+    void resetStreamsThatStayPiledUpEndTheConnection() throws IOException {
         CompletableFuture<Boolean> released = new CompletableFuture<>();
         TestServer blocked = TestServer.start(SETTINGS, List.of(CAPACITY, (Filter) (_, _, _) -> released.join()), "--server.http2.enabled=true");
         Http2 frames = Http2.begun();
