@@ -103,7 +103,7 @@ public final class SocketClient extends ClientConnection {
         if (ClientConnection.of(request).isEmpty()) {
             ClientConnection connection = request.getCoyoteRequest().getNote(SOCKET_NOTE) instanceof NioEndpoint.NioSocketWrapper socket
                     ? new SocketClient(socket, LeanProcessor.of(request).orElse(null))
-                    : new StreamClient();
+                    : new StreamClient(request);
             connection.attachTo(request);
         }
     }

@@ -7,18 +7,24 @@ import java.util.Optional;
 
 import io.canvass.kv.http.request.ClientConnection;
 import io.canvass.kv.service.Admitted;
+import jakarta.servlet.RequestDispatcher;
 import jakarta.servlet.http.HttpServletRequest;
 import org.jspecify.annotations.Nullable;
 
 /** The HTTP/2 stream of one request. Its socket belongs to other requests too, so a stalled stream must leave it open. */
 final class StreamClient extends ClientConnection {
+    private final HttpServletRequest request;
     private volatile @Nullable Admitted admitted;
     // Guarded by this.
     private @Nullable Thread reader;
     private long readingSinceNanos;
 
+    StreamClient(HttpServletRequest request) {
+        this.request = request;
+    }
+
     @Override
-    public void begin(HttpServletRequest request, Admitted begun) {
+    public void begin(HttpServletRequest unused, Admitted begun) {
         admitted = begun;
     }
 
@@ -32,7 +38,12 @@ final class StreamClient extends ClientConnection {
     protected int read(InputStream body, byte[] target, int offset, int length) throws IOException {
         setReader(Thread.currentThread());
         try {
-            return body.read(target, offset, length);
+            int read = body.read(target, offset, length);
+            // After a reset between two reads, Tomcat reports the end of the body.
+            if (read < 0 && request.getAttribute(RequestDispatcher.ERROR_EXCEPTION) instanceof IOException reset) {
+                throw reset;
+            }
+            return read;
         } finally {
             setReader(null);
             // An interrupt that came too late must not reach the shared socket.
@@ -49,9 +60,12 @@ final class StreamClient extends ClientConnection {
     @Override
     public void disconnectIfBlocked(Duration silence) {
         synchronized (this) {
-            if (reader != null && System.nanoTime() - readingSinceNanos >= silence.toNanos()) {
-                markCutOff();
-                reader.interrupt();
+            if (reader != null) {
+                if (System.nanoTime() - readingSinceNanos >= silence.toNanos()) {
+                    markCutOff();
+                    reader.interrupt();
+                }
+                return;
             }
         }
         Optional.ofNullable(admitted).ifPresent(Admitted::releaseThreadAndTurn);

@@ -17,6 +17,7 @@ import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.fuzz.Http2;
 import io.micrometer.core.instrument.MeterRegistry;
 import jakarta.servlet.Filter;
+import jakarta.servlet.RequestDispatcher;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -97,6 +98,8 @@ class Http2LimitsTest {
     @CsvSource({"PUT, /v1/kv/slow", "POST, /v1/batch"})
     void stalledUploadsAreRefusedWhenOthersNeedTheirThreads(String method, String path) throws IOException {
         Socket socket = open(uploads(Http2.begun(), 0, 100, method, path));
+        assertThat(grantedStreams(socket)).isEqualTo(100);
+        await().until(() -> activeRequests() > 0);
         open(uploads(Http2.begun(), 0, 4, method, path));
 
         String refusal = "";
@@ -105,8 +108,7 @@ class Http2LimitsTest {
             assertThat(refusal).contains("\"status\":503");
         }
 
-        await().until(() -> activeRequests() < 90);
-        assertThat(http.get("/v1/kv/slow?consistency=local").status()).isEqualTo(404);
+        await().until(() -> http.get("/v1/kv/slow?consistency=local").status() == 404);
         socket.getOutputStream().write(request(new Http2(), 100, "GET", "/livez").bytes());
         while (!refusal.contains("UP")) {
             refusal = text(socket, Http2.DATA);
@@ -147,7 +149,7 @@ class Http2LimitsTest {
     void aBurstOfResetsDoesNotEndTheConnection() throws IOException {
         Http2 frames = Http2.begun();
         for (int i = 0; i < 1000; i++) {
-            request(frames, i, "PUT", "/v1/kv/slow").frame(Http2.RST_STREAM, 0, 2 * i + 1, new byte[] {0, 0, 0, 8});
+            request(frames, i, "GET", "/v1/none").frame(Http2.RST_STREAM, 0, 2 * i + 1, new byte[] {0, 0, 0, 8});
         }
 
         Socket socket = open(request(frames, 1000, "GET", "/livez"));
@@ -155,6 +157,29 @@ class Http2LimitsTest {
         String answer = "";
         while (!answer.contains("UP")) {
             answer = text(socket, Http2.DATA);
+        }
+    }
+
+    @Test
+    void aCancelledUploadOfUnknownLengthIsNotStored() throws IOException {
+        CompletableFuture<Boolean> begun = new CompletableFuture<>();
+        CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        Filter untilReset = (request, response, next) -> {
+            begun.complete(true);
+            await().until(() -> request.getAttribute(RequestDispatcher.ERROR_EXCEPTION) != null);
+            next.doFilter(request, response);
+            ended.complete(true);
+        };
+        TestServer own = TestServer.start(SETTINGS, List.of(CAPACITY, untilReset), "--server.http2.enabled=true");
+        try (Socket socket = new Wire(own.port()).connect()) {
+            socket.getOutputStream().write(uploads(Http2.begun(), 0, 1, "PUT", "/v1/kv/half").bytes());
+            await().until(begun::isDone);
+            socket.getOutputStream().write(new Http2().frame(Http2.RST_STREAM, 0, 1, new byte[] {0, 0, 0, 8}).bytes());
+            await().until(ended::isDone);
+
+            assertThat(own.store().commands()).isEmpty();
+        } finally {
+            own.stop();
         }
     }
 
