@@ -94,7 +94,8 @@ final class EtcdUsers {
             if (obstacle.isEmpty()) {
                 copied.add(role.getName());
             } else {
-                report.obstacles().add("The role " + quoted(role.getName()) + " is left out, and its users do not get it. " + obstacle);
+                report.obstacles().add("The role " + quoted(role.getName()) + " is left out, and no user gains it."
+                        + " If the cluster has a role of that name, it keeps its rights and its users. " + obstacle);
             }
         }
         sendUsers(edit -> target.send(step, edit), copied, report);
