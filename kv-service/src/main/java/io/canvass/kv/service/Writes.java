@@ -206,11 +206,11 @@ public final class Writes {
     }
 
     /**
-     * Guards a change that the state machine accepts without a principal. Until a node has caught up, it may not know that
+     * Guards a change that the state machine accepts without a principal. A node that is behind may not know that
      * authentication was turned on.
      */
     void requireStillOpen() {
-        if (!security.isOn() && replication.staleness().lag().isEmpty()) {
+        if (!security.isOn()) {
             reads.awaitFreshness(Consistency.LINEARIZABLE);
             security.requireKnown(security.current());
         }

@@ -11,12 +11,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A node that has not caught up may not know yet that etcd's {@code auth enable} has run. */
+/** A node that takes itself for current may not know yet that etcd's {@code auth enable} has run. */
 class LateAuthenticationTest extends ApiTest {
     @ParameterizedTest
     @ValueSource(strings = {"/v1/compact", "/v1/cluster/members/kv-2"})
     void itCatchesUpBeforeAChangeThatTheLogDoesNotAuthorize(String path) {
-        store.age(new Replication.Staleness(OptionalLong.of(1), OptionalLong.empty()));
+        store.age(new Replication.Staleness(OptionalLong.of(1), OptionalLong.of(0)));
         store.answerReadsBy(() -> {
             AuthEdit.User.Builder root = AuthEdit.User.newBuilder().setName("root").addRole("root");
             store.apply(Command.newBuilder().setAuthEdit(AuthEdit.newBuilder().setAddUser(root)).build());
