@@ -117,14 +117,13 @@ final class Auth {
                 || (shares ? mayShare(author, id, lease) : author.owns(lease.owner())));
     }
 
-    /** The IDs that {@code /v1} gives out are easy to guess, so such a lease stays private while no attachment protects it. */
+    /** An empty lease is private. A stranger could otherwise grant its ID again with a shorter TTL, and so end the owner's next key. */
     private boolean mayShare(Principal author, long id, LeaseRecord lease) {
         if (lease.owner().equals(author.leaseOwner())) {
             return true;
         }
-        boolean isPrivate = lease.attached() == 0 && lease.renewals() < Leases.CHOSEN_RENEWALS;
         return state.grants(author, RequiredPermission.LEASES)
-                && (author.owns(lease.owner()) || (!isPrivate && new AttachmentRights(batch, state, author).coverAll(id)));
+                && (author.owns(lease.owner()) || (lease.attached() > 0 && new AttachmentRights(batch, state, author).coverAll(id)));
     }
 
     private static Refused forbidden(String detail) {

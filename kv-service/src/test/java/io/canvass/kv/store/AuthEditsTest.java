@@ -90,11 +90,14 @@ class AuthEditsTest extends StoreTest {
     }
 
     @Test
-    void anEmptyLeaseIsSafeFromReadersAndFromGuessedIds() {
+    void anEmptyLeaseIsPrivate() {
+        apply(as("root", "lease_grant { id: 78 ttl_millis: 60000 }"));
         long guessable = apply(as("root", "lease_grant { ttl_millis: 60000 }")).getLease().getId();
         apply(command("lease_grant { id: 77 ttl_millis: 60000 }"));
 
         assertThat(whyRefused(as("app", "lease_revoke { lease: " + guessable + " }"))).isEqualTo(Refused.Reason.FORBIDDEN);
+        assertThat(whyRefused(as("app", "lease_revoke { lease: 78 }"))).isEqualTo(Refused.Reason.FORBIDDEN);
+        assertThat(whyRefused(as("app", "put { key: 'b' lease: 78 }"))).isEqualTo(Refused.Reason.FORBIDDEN);
         assertThat(whyRefused(as("reader", "lease_revoke { lease: 77 }"))).isEqualTo(Refused.Reason.FORBIDDEN);
     }
 

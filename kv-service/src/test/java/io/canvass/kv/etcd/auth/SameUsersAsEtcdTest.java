@@ -91,6 +91,7 @@ class SameUsersAsEtcdTest {
             a:a Range key: 'e0' count_only: true
             b:ü Range key: '\\0' range_end: '\\0' count_only: true
             a:a LeaseGrant ID: 1 TTL: 900
+            a:a Put key: 'app/k' lease: 1
             root:r LeaseGrant ID: 2 TTL: 600
             root:r Put key: 'secret' lease: 2
             b:ü LeaseLeases
