@@ -71,6 +71,8 @@ public final class Outcomes {
             count(faults, name + " " + response.grpcStatus);
         } else if (kind.isEndless() && (status == kind.servedStatus || (kind == Kind.UNREAD_WATCH && status == 0))) {
             count(served, name);
+        } else if (kind == Kind.UNREAD_WATCH && (status == 429 || status == 503) && !ending.equals(Response.COMPLETE)) {
+            count(refused, name + " with a body that this client never read");
         } else if (status == 0 && ending.equals(Response.CLOSED) && protocol == Link.Protocol.HTTP1) {
             closedUnread++;
             refusedKeys.addAll(attempt.keys());

@@ -47,7 +47,7 @@ public final class Overload {
     /** The other clients of one budget and node send at the same moment, so that they exceed their budget. */
     private static final long WAVE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** The clients join over this time. Nodes that have just started, and share two cores, first need them for their compilers. */
+    /** The clients join over this time, or a third of the run. Nodes that have just started need the cores for their compilers. */
     private static final long RISE_NANOS = TimeUnit.SECONDS.toNanos(45);
 
     private static final long LONGEST_EXTENSION_NANOS = TimeUnit.SECONDS.toNanos(Long.getLong("canvass.overload.extension", 240));
@@ -115,7 +115,9 @@ public final class Overload {
     }
 
     private void add(Kind kind, int port, Protocol protocol, long count) throws IOException {
-        String name = List.of(protocol, port, kind.waits(), kind.isIdle()).toString();
+        // Behind the many watches, lock waiters would get too few connections to reach their limit.
+        boolean ownPool = protocol == Protocol.HTTP1 && (kind == Kind.LOCK_WAIT || kind == Kind.ELECTION_WAIT);
+        String name = List.of(protocol, port, kind.waits(), kind.isIdle(), ownPool).toString();
         Link link = links.get(name);
         if (link == null) {
             link = new Link(loop, port, protocol, trust);
@@ -134,7 +136,7 @@ public final class Overload {
         try {
             loop.execute(() -> {
                 originNanos = System.nanoTime();
-                clients.forEach(Client::join);
+                clients.forEach(client -> client.join(Math.max(RISE_NANOS, time.toNanos() / 3)));
             });
             Thread.sleep(time);
             loop.execute(() -> extended = true);
@@ -182,8 +184,8 @@ public final class Overload {
             new Call(this, attempts.next(kind, random)).connect();
         }
 
-        void join() {
-            var _ = loop.schedule(kind.waits() ? this::begin : this::again, random.nextLong(RISE_NANOS), TimeUnit.NANOSECONDS);
+        void join(long riseNanos) {
+            var _ = loop.schedule(kind.waits() ? this::begin : this::again, random.nextLong(riseNanos), TimeUnit.NANOSECONDS);
         }
 
         void again() {
