@@ -32,7 +32,7 @@ public class BoundedEndpoint extends NioEndpoint {
     public static final String SLOW_CLIENTS = "slow-client-memory";
 
     /** Threads beyond the active requests, which answer probes and refuse the other requests. */
-    private static final int SPARE_THREADS = 32;
+    static final int SPARE_THREADS = 32;
     /** Sockets that may be closed but still have their descriptor, even if no descriptors are spare. */
     private static final int LEAST_CLOSING = 16;
     /** With fewer connections than the active requests divided by this number, idle ones keep their buffers. */
@@ -199,7 +199,7 @@ public class BoundedEndpoint extends NioEndpoint {
 
     /**
      * Looks at the start of a request on the poller's thread, and starts it at once if it needs no virtual thread. So probes,
-     * requests for one key and early refusals do not wait behind a burst. With TLS, looking would take too much time and memory.
+     * requests for one key and early refusals do not wait behind a burst. With TLS, looking would take too long here.
      */
     private boolean overtakes(Connection connection) {
         SocketWrapperBase<NioChannel> wrapper = connection.wrapper();
@@ -335,6 +335,8 @@ public class BoundedEndpoint extends NioEndpoint {
                 super.doRun();
             } else if (ProbeThreads.isCurrent()) {
                 lent = !wrapper.isClosed() && read(connection, wrapper);
+            } else if (isSSLEnabled() && threads.availablePermits() == 0 && connection.isBetweenRequests() && passes(connection, wrapper)) {
+                return;
             } else {
                 // A burst waits here, where it has no large buffers yet.
                 threads.acquireUninterruptibly();
@@ -347,6 +349,41 @@ public class BoundedEndpoint extends NioEndpoint {
             if (!lent && !wrapper.isClosed() && !isParked(wrapper)) {
                 rest(connection);
             }
+        }
+
+        /**
+         * Lets handshakes, probes and small requests for one key pass the requests that wait for a thread. A new TLS connection
+         * would otherwise wait behind them three times. Returns false if the connection must wait.
+         */
+        private boolean passes(Connection connection, SocketWrapperBase<NioChannel> wrapper) {
+            NioChannel socket = wrapper.getSocket();
+            boolean isNew = !socket.isHandshakeComplete();
+            if (!connection.shakeHands()) {
+                return true;
+            }
+            int input = connection.dropBuffers() + connection.arrivedBytes();
+            if (socket.getOutboundRemaining() > 0) {
+                return false;
+            }
+            if (!socket.isHandshakeComplete() || (isNew && input == 0)) {
+                rest(connection);
+                wrapper.registerReadInterest();
+                return true;
+            }
+            Runnable process = () -> processSocket(wrapper, SocketEvent.OPEN_READ, false);
+            if ("h2".equals(wrapper.getNegotiatedProtocol())) {
+                return probes.tryToRun(process);
+            }
+            if (input > LazyBuffers.NARROW_READ_BYTES) {
+                return false;
+            }
+            connection.holdsRequest(0);
+            connection.buffers().narrow();
+            if (lend(wrapper) || (ProbeThreads.isProbe(connection.peek()) && probes.tryToRun(process))) {
+                return true;
+            }
+            int _ = connection.dropBuffers();
+            return false;
         }
 
         /** Returns true if the connection was lent. */

@@ -215,7 +215,7 @@ public final class Connection {
                 return false;
             }
             // Without a place, it has had input since it was chosen.
-            if (idlePlace.get() == null || endpoint.isLent(wrapper()) || hasInput()) {
+            if (idlePlace.get() == null || endpoint.isLent(wrapper()) || arrivedBytes() > 0) {
                 return false;
             }
             wrapper().close();
@@ -226,11 +226,11 @@ public final class Connection {
     }
 
     /** After a pause of the process, requests may have arrived that the poller has not seen yet. */
-    private boolean hasInput() {
+    int arrivedBytes() {
         try {
-            return channel().socket().getInputStream().available() > 0;
+            return channel().socket().getInputStream().available();
         } catch (IOException _) {
-            return false;
+            return 0;
         }
     }
 

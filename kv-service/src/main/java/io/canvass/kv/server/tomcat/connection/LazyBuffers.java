@@ -13,7 +13,7 @@ final class LazyBuffers extends SocketBufferHandler {
     /** Enough to notice that a waiting client has disconnected. TLS expands the buffer if a record arrives. */
     static final int PARKED_READ_BYTES = 64;
     /** Enough for the headers of most requests. */
-    private static final int NARROW_READ_BYTES = 1024;
+    static final int NARROW_READ_BYTES = 1024;
 
     private volatile int readBytes;
     private volatile int writeBytes;
