@@ -21,6 +21,7 @@ import com.google.protobuf.Message;
 import io.canvass.kv.etcd.RawHttp;
 import io.canvass.kv.etcd.RawHttp.Reply;
 import io.canvass.proto.etcd.AlarmRequest;
+import io.canvass.proto.etcd.AuthenticateRequest;
 import io.canvass.proto.etcd.CampaignRequest;
 import io.canvass.proto.etcd.LeaseGrantRequest;
 import io.canvass.proto.etcd.LockRequest;
@@ -35,7 +36,7 @@ public final class EtcdFuzz {
 
     private static final List<MethodDescriptor> METHODS = List.of(
                     PutRequest.getDescriptor(), WatchRequest.getDescriptor(), LeaseGrantRequest.getDescriptor(), LockRequest.getDescriptor(),
-                    CampaignRequest.getDescriptor(), AlarmRequest.getDescriptor())
+                    CampaignRequest.getDescriptor(), AlarmRequest.getDescriptor(), AuthenticateRequest.getDescriptor())
             .stream()
             .flatMap(message -> message.getFile().getServices().stream())
             .flatMap(service -> service.getMethods().stream())

@@ -1,6 +1,7 @@
 package io.canvass.kv.service;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -126,8 +127,7 @@ class MemoryAdmissionTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/v1/kv/large", "/v1/kv/large?history=true", "/v1/kv?prefix=l", "/v1/export", "/v1/watch?prefix=&initial=true",
-        "/v1/watch?prefix=&from-revision=1"})
+    @ValueSource(strings = {"/v1/kv/large", "/v1/kv/large?history=true", "/v1/kv?prefix=l", "/v1/export", "/v1/watch?prefix=&initial=true"})
     void everyKindOfLargeReadIsCounted(String target) throws Exception {
         http.put("/v1/kv/large", LARGE);
         http.put("/v1/kv/small", "v");
@@ -135,6 +135,18 @@ class MemoryAdmissionTest {
             assertOverloaded(http.get(target).json(), Budgets.RESULTS);
             assertThat(http.get("/v1/kv/small").status()).isEqualTo(200);
         }
+    }
+
+    @Test
+    void aWatchWaitsForTheMemoryOfALargePastChange() throws Exception {
+        http.put("/v1/kv/large", LARGE);
+        InputStream stream;
+        try (MemoryBudget.Hold _ = all(budgets.results)) {
+            stream = keep(Requests.begin(SERVER, "GET /v1/watch?prefix=&from-revision=1", "", 0, "")).getInputStream();
+            assertThat(stream.readNBytes(12)).asString().isEqualTo("HTTP/1.1 200");
+            await().during(Duration.ofSeconds(1)).until(() -> stream.available() < 2000);
+        }
+        assertThat(stream.readNBytes(MIB)).hasSize(MIB);
     }
 
     @Test
