@@ -47,8 +47,7 @@ public final class CipherWarmUp {
         ByteBuffer direct = ByteBuffer.allocateDirect(2 * RECORD_BYTES);
         int rounds = 0;
         for (int check = 0; check < CHECKS; check++) {
-            // The first record after a pause finds the processor's caches cold.
-            while (rounds < MOST_ROUNDS && Math.min(nanosOf(heap, RECORD_BYTES), nanosOf(heap, RECORD_BYTES)) > FAST_NANOS) {
+            while (rounds < MOST_ROUNDS && isSlow(heap)) {
                 rounds++;
                 for (int bytes = 1; bytes < 100; bytes++) {
                     nanosOf(heap, bytes);
@@ -57,6 +56,12 @@ public final class CipherWarmUp {
             }
             Thread.sleep(1000);
         }
+    }
+
+    /** Tries twice, because the first record after a pause finds the processor's caches cold. */
+    private boolean isSlow(ByteBuffer record) throws GeneralSecurityException {
+        long firstNanos = nanosOf(record, RECORD_BYTES);
+        return Math.min(firstNanos, nanosOf(record, RECORD_BYTES)) > FAST_NANOS;
     }
 
     /** Encrypts and decrypts one record in place, as TLS does. */
