@@ -15,8 +15,6 @@ public final class Timers implements AutoCloseable {
     Timers() {
         scheduler.setRemoveOnCancelPolicy(true);
         scheduler.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
-        // If a request started the thread, it could inherit a lowered priority.
-        scheduler.prestartCoreThread();
     }
 
     /** Runs the task once, unless it is cancelled or the node stops first. */

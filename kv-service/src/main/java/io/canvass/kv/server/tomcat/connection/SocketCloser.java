@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  */
 final class SocketCloser {
     private static final Logger LOG = LoggerFactory.getLogger("io.canvass.kv.server.connection.SocketCloser");
-    /** The thread stays, because a new one could inherit a lowered priority. The limit on connections bounds its queue. */
+    /** The limit on connections bounds its queue. */
     private static final Executor THREAD = new ThreadPoolExecutor(
             1, 1, 1, TimeUnit.MINUTES, new LinkedTransferQueue<>(), Thread.ofPlatform().name("kv-http-closer").daemon(true).factory());
 
