@@ -11,7 +11,7 @@ permissions:
 jobs:
   build:
     runs-on: ubuntu-latest
-    timeout-minutes: ${{ github.event_name == 'schedule' && 180 || 45 }}
+    timeout-minutes: ${{ github.event_name == 'schedule' && 180 || 60 }}
     steps:
       - uses: actions/checkout@v5
         with:
@@ -22,6 +22,8 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
+      # It installs Traefik, which Ubuntu lacks.
+      - uses: mamba-org/setup-micromamba@v2
       # The nightly build also runs the long tier.
       - run: .ci/run ${{ github.event_name == 'schedule' && '--long' || '' }}
       - if: failure()
