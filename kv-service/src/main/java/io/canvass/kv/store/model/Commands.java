@@ -51,6 +51,9 @@ public final class Commands {
     /** The protocol version that adds etcd's users, its rules for leases, and its sizes. */
     public static final int ETCD_USERS_VERSION = 11;
 
+    /** The protocol version that records the cluster's agreed version, and adds lease checkpoints. */
+    public static final int AGREEMENT_VERSION = 12;
+
     /**
      * Small enough that the revision can be raised thousands of times and stay below 2^53. JSON parsers may round larger
      * integers.
