@@ -73,7 +73,7 @@ check_overload_ran() {
 # The tests would do this and the next step themselves, but several at once and within their time limits.
 build_releases() {
     local commit
-    for commit in $(git grep -hoE 'releasedJar\("[0-9a-f]+' -- '*.java' | cut -d '"' -f 2); do
+    for commit in $(git grep -hoE 'releasedJar\("[0-9a-f]+' -- '*.java' | cut -d '"' -f 2 | sort -u); do
         bin/lib/released-jar "$commit"
     done
 }

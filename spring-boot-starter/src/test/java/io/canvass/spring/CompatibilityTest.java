@@ -37,7 +37,7 @@ class CompatibilityTest {
     private static final String CLASS_PATH = System.getProperty("java.class.path");
 
     @ParameterizedTest
-    @ValueSource(strings = {"29cfd461", "0abdca9a"})
+    @ValueSource(strings = {"29cfd461", "0abdca9a", "7f2bcf3d"})
     void programsWrittenForAReleaseStillCompileAndLink(String release, @TempDir Path folder) throws Exception {
         assumeTrue(git("cat-file", "-e", release + "^{commit}"), "The release is not in the Git history");
         JApiCmpArchive released = jar(compileRelease(release, folder), folder);

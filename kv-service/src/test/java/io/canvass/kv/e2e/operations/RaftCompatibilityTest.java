@@ -33,7 +33,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("promise")
 class RaftCompatibilityTest {
     @ParameterizedTest
-    @ValueSource(strings = {"b863167", "29cfd461", "0abdca9a"})
+    @ValueSource(strings = {"b863167", "29cfd461", "0abdca9a", "7f2bcf3d"})
     void programsWrittenForAReleaseStillCompileAndLink(String release, @TempDir Path folder) throws Exception {
         JarArchiveComparatorOptions comparison = new JarArchiveComparatorOptions();
         comparison.getClassPathEntries().addAll(List.of(System.getProperty("java.class.path").split(File.pathSeparator)));

@@ -47,7 +47,7 @@ class ReleasedDataTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"state-format-3", "state-format-5", "padded-log"})
+    @ValueSource(strings = {"state-format-3", "state-format-5", "padded-log", "state-format-8"})
     void aDataDirectoryOpensWholeAndAcceptsWrites(String fixture) throws IOException {
         List<Answer> answers = unpack(fixture);
         // The second start reads what this release has written in the first.
@@ -61,7 +61,7 @@ class ReleasedDataTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"state-format-3", "state-format-5", "padded-log"})
+    @ValueSource(strings = {"state-format-3", "state-format-5", "padded-log", "state-format-8"})
     void aBackupRestoresWholeExceptForItsHistory(String fixture) throws IOException {
         List<Answer> answers = unpack(fixture);
         Path restored = folder.resolve("restored");
