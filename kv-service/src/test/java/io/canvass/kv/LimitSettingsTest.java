@@ -39,6 +39,8 @@ class LimitSettingsTest {
         "kv.watch.buffer-revisions, 1, 0,", "kv.watch.buffer-revisions, 1000000, 1000001,",
         "kv.watch.max-buffered-size, 1MB, 1023KB, kv.watch.buffer-size=1KB", "kv.watch.max-buffered-size, 64GB, 65GB,",
         "kv.history.max-age, 1s, 999ms,", "kv.history.max-revisions, 100, 99,",
+        "kv.history.max-size, 1MB, 1023KB,", "kv.history.max-size, 1024TB, 1025TB,",
+        "kv.history.max-size, 2GB, 0,", "kv.history.max-size, 2GB, -1GB,", "kv.history.max-size, 2GB, 20%,",
         "kv.raft.max-pending-reads, 1, 0,", "kv.forward.max-in-flight, 65536, 65537,",
     })
     void theBoundaryValueIsAcceptedAndTheNextIsRefusedByName(String property, String last, String next, String beside) {

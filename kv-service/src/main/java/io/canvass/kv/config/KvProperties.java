@@ -495,7 +495,10 @@ public record KvProperties(
     /**
      * @param maxAge How long history is kept. If there are few writes, history can be kept about ten seconds longer
      * @param maxRevisions Maximum number of revisions to keep. It can be exceeded by 1%
-     * @param interval Time between checks for history to compact
+     * @param maxSize Maximum size of the replaced and deleted values that are kept, before compression. A nearly full
+     *     disk lowers it. Defaults to a fifth of the smallest member's disk, or to no limit if kv.history.max-age or
+     *     kv.history.max-revisions is set
+     * @param interval Time between checks for history to compact. The size is checked at least once a second
      */
     public record History(
             @DurationMin(seconds = 1, message = "must be from 1s to 3650d")
@@ -503,6 +506,7 @@ public record KvProperties(
                     @DefaultValue("1h")
                     Duration maxAge,
             @Min(100) @Max(1_000_000_000_000L) @DefaultValue("1000000") long maxRevisions,
+            @DataSizeBetween(min = "1MB", max = "1024TB") @Nullable DataSize maxSize,
             @DurationMin(millis = 100, message = "must be from 100ms to 1h")
                     @DurationMax(hours = 1, message = "must be from 100ms to 1h")
                     @DefaultValue("10s")

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
@@ -13,12 +14,17 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 import io.canvass.kv.store.CompactionPolicy;
+import io.canvass.kv.store.HistorySize;
 import io.canvass.kv.store.KvStore;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Compact;
 import io.canvass.proto.kv.v1.Result;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,14 +32,21 @@ import org.slf4j.LoggerFactory;
  * Periodically proposes, on the leader, to compact history beyond the {@code kv.history} limits. All replicas compact
  * at the same entry and free the disk space shortly afterwards.
  */
-final class HistoryCompactor implements AutoCloseable {
+final class HistoryCompactor implements MeterBinder, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HistoryCompactor.class);
 
     /** The number of revision samples to keep, spread evenly over the maximum age. */
     private static final int MOST_SEEN = 1000;
+    /** A fast writer can fill a small disk within the default interval. */
+    private static final Duration SIZE_INTERVAL = Duration.ofSeconds(1);
+    /** History above its size is compacted to the limit less 1/SIZE_STEPS, so that not every check compacts. */
+    private static final int SIZE_STEPS = 10;
+    private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final KvStore store;
     private final CompactionPolicy policy;
+    private final HistorySize size;
+    private final Supplier<Optional<HistoryLimit.Limit>> limit;
     private final LongSupplier nanoTime;
     private final BooleanSupplier leads;
     private final Predicate<Command> supported;
@@ -43,6 +56,9 @@ final class HistoryCompactor implements AutoCloseable {
     private Duration grace = Duration.ZERO;
     private long seenMillis;
     private long seenNanos;
+    /** The revision at the previous check of the size. */
+    private long checkedRevision;
+    private long nextLogNanos;
     /** Local revision samples, oldest first. The store samples only on writes, and not at all in format 1. */
     private final Deque<Seen> seen = new ArrayDeque<>();
 
@@ -51,6 +67,7 @@ final class HistoryCompactor implements AutoCloseable {
     private record Seen(long nanos, long revision) {}
 
     /**
+     * @param limit the current limit in bytes, if there is one; must not block
      * @param nanoTime like {@link System#nanoTime}
      * @param leads whether this node believes that it is the leader
      * @param supported whether all members can apply a command
@@ -60,6 +77,7 @@ final class HistoryCompactor implements AutoCloseable {
     HistoryCompactor(
             KvStore store,
             CompactionPolicy policy,
+            Supplier<Optional<HistoryLimit.Limit>> limit,
             LongSupplier nanoTime,
             BooleanSupplier leads,
             Predicate<Command> supported,
@@ -67,7 +85,10 @@ final class HistoryCompactor implements AutoCloseable {
             ScheduledExecutorService executor) {
         this.store = store;
         this.policy = policy;
+        this.size = new HistorySize(store);
+        this.limit = limit;
         this.nanoTime = nanoTime;
+        this.nextLogNanos = nanoTime.getAsLong();
         this.leads = leads;
         this.supported = supported;
         this.propose = propose;
@@ -79,6 +100,35 @@ final class HistoryCompactor implements AutoCloseable {
         startNanos = nanoTime.getAsLong();
         grace = store.revision() > 1 ? reconnectTime : Duration.ZERO;
         ScheduledFuture<?> _ = executor.scheduleWithFixedDelay(this::tick, interval.toNanos(), interval.toNanos(), TimeUnit.NANOSECONDS);
+        long sizeNanos = Math.min(interval.toNanos(), SIZE_INTERVAL.toNanos());
+        ScheduledFuture<?> _ = executor.scheduleWithFixedDelay(this::checkSize, 0, sizeNanos, TimeUnit.NANOSECONDS);
+    }
+
+    /**
+     * Every node measures, so that a new leader knows the size. The revisions since the previous check always stay,
+     * because the response to a write may still read what the write replaced.
+     */
+    void checkSize() {
+        long settled = checkedRevision;
+        checkedRevision = store.revision();
+        size.measure();
+        if (leads.getAsBoolean() && inFlight.isDone() && !store.state().migrating()) {
+            limit.get().filter(most -> size.bytes() > most.bytes()).ifPresent(most -> shrink(most, settled));
+        }
+    }
+
+    private void shrink(HistoryLimit.Limit most, long settled) {
+        long revision = Math.min(settled, size.revisionThatKeeps(most.bytes() - most.bytes() / SIZE_STEPS));
+        if (revision <= store.compactRevision()) {
+            return;
+        }
+        long now = nanoTime.getAsLong();
+        if (now - nextLogNanos >= 0) {
+            nextLogNanos = now + LOG_INTERVAL_NANOS;
+            LOG.info("Compacting history up to revision {}, because its {} bytes exceed the limit of {} bytes ({})."
+                    + " This is logged at most once a minute", revision, size.bytes(), most.bytes(), most.why());
+        }
+        compact(revision);
     }
 
     /** At most one proposal is in flight. */
@@ -148,6 +198,19 @@ final class HistoryCompactor implements AutoCloseable {
                 LOG.debug("Could not compact history up to revision {}: {}", revision, failure.toString());
             }
         });
+    }
+
+    @Override
+    public void bindTo(MeterRegistry registry) {
+        Gauge.builder("kv.store.history", size::bytes)
+                .baseUnit("bytes")
+                .description("Estimated size of the replaced and deleted values that are kept, before compression")
+                .register(registry);
+        Gauge.builder("kv.store.history.limit",
+                        () -> limit.get().map(most -> (double) most.bytes()).orElse(Double.POSITIVE_INFINITY))
+                .baseUnit("bytes")
+                .description("Size above which history is compacted, or +Inf. The leader's value applies")
+                .register(registry);
     }
 
     @Override

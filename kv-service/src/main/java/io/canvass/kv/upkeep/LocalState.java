@@ -4,10 +4,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
+import io.canvass.kv.disk.FreeSpace;
 import io.canvass.kv.replica.SpaceGuard;
 import io.canvass.kv.store.KvStore;
 import io.canvass.kv.store.StateSample;
+import io.canvass.proto.kv.v1.DiskSpace;
 import io.canvass.proto.kv.v1.LookResponse;
 import io.canvass.proto.kv.v1.TellRequest;
 import org.slf4j.Logger;
@@ -19,10 +22,21 @@ final class LocalState {
 
     private final KvStore store;
     private final SpaceGuard space;
+    private final Supplier<Optional<FreeSpace.Disk>> stateDisk;
 
-    LocalState(KvStore store, SpaceGuard space) {
+    /** @param stateDisk the latest measurement of the disk that holds the state */
+    LocalState(KvStore store, SpaceGuard space, Supplier<Optional<FreeSpace.Disk>> stateDisk) {
         this.store = store;
         this.space = space;
+        this.stateDisk = stateDisk;
+    }
+
+    /** Empty if the disk has not been measured, or reports no size. Does no I/O. */
+    Optional<DiskSpace> disk() {
+        return stateDisk.get().filter(disk -> disk.totalBytes() > 0).map(disk -> DiskSpace.newBuilder()
+                .setTotalBytes(disk.totalBytes())
+                .setSpareBytes(disk.low() ? 0 : disk.freeBytes() - disk.reserveBytes())
+                .build());
     }
 
     long appliedIndex() {
@@ -34,6 +48,7 @@ final class LocalState {
         LookResponse.Builder response = LookResponse.newBuilder();
         hashes(List.of(index)).forEach((at, hash) -> response.addSamples(message(at, hash)));
         space.ownShortage().ifPresent(response::setDiskAlarm);
+        disk().ifPresent(response::setStateDisk);
         return response.build();
     }
 

@@ -21,6 +21,7 @@ import io.canvass.kv.replica.RaftAccess;
 import io.canvass.kv.replica.SpaceGuard;
 import io.canvass.kv.replica.Uuids;
 import io.canvass.proto.kv.v1.CheckGrpc;
+import io.canvass.proto.kv.v1.DiskSpace;
 import io.canvass.proto.kv.v1.LookRequest;
 import io.canvass.proto.kv.v1.LookResponse;
 import io.canvass.proto.kv.v1.StateSample;
@@ -54,6 +55,8 @@ final class ReplicaChecks implements AutoCloseable {
     private long earlierIndex;
     /** The voters that reported low disk space in the last round. */
     private Set<String> disksLow = Set.of();
+    /** By node ID. Empty unless this node is the leader. */
+    private volatile Map<String, DiskSpace> peerDisks = Map.of();
 
     ReplicaChecks(
             RaftAccess raft,
@@ -84,11 +87,13 @@ final class ReplicaChecks implements AutoCloseable {
         earlierIndex = own.appliedIndex();
         if (!status.leads()) {
             disksLow = Set.of();
+            peerDisks = Map.of();
             space.votersShort(Optional.empty());
             return;
         }
         Map<String, LookResponse> answers = ask(status, index);
         disksLow = disksLow(status, answers);
+        peerDisks = peerDisks(status, answers);
         countDisks();
         compare(status, answers);
     }
@@ -120,6 +125,29 @@ final class ReplicaChecks implements AutoCloseable {
     }
 
     // ---- disks
+
+    /** The disks that hold the state, by node ID: this node's, and on the leader its peers'. Thread-safe. */
+    Map<String, DiskSpace> disks() {
+        Map<String, DiskSpace> disks = new TreeMap<>(peerDisks);
+        own.disk().ifPresent(disk -> disks.put(raft.status().self().nodeId(), disk));
+        return disks;
+    }
+
+    /** A silent member's disk keeps its size, because it will have to hold the history. Its free space is forgotten. */
+    private Map<String, DiskSpace> peerDisks(RaftStatus status, Map<String, LookResponse> answers) {
+        Map<String, DiskSpace> disks = new HashMap<>();
+        for (RaftStatus.Peer peer : status.peers()) {
+            String node = peer.key().nodeId();
+            LookResponse answer = answers.get(node);
+            DiskSpace known = peerDisks.get(node);
+            if (answer != null && answer.hasStateDisk()) {
+                disks.put(node, answer.getStateDisk());
+            } else if (known != null) {
+                disks.put(node, known.toBuilder().setSpareBytes(known.getTotalBytes()).build());
+            }
+        }
+        return disks;
+    }
 
     private static Set<String> disksLow(RaftStatus status, Map<String, LookResponse> answers) {
         Set<String> low = new TreeSet<>();

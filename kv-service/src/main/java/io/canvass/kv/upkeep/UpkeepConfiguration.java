@@ -1,10 +1,12 @@
 package io.canvass.kv.upkeep;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 
 import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.disk.FreeSpace;
 import io.canvass.kv.node.Replica;
 import io.canvass.kv.node.StartupHook;
 import io.canvass.kv.replica.Alarms;
@@ -18,8 +20,10 @@ import io.canvass.kv.tasks.GuardedScheduler;
 import io.canvass.kv.watch.WatchHub;
 import io.canvass.raft.storage.Formation;
 import io.canvass.raft.transport.PeerSecurity;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 
 /** Creates the background tasks that check and compact the state, and the startup step that heals it. */
 @Configuration(proxyBeanMethods = false)
@@ -43,8 +47,11 @@ class UpkeepConfiguration {
 
     @Bean(destroyMethod = "close")
     ReplicaChecks replicaChecks(
-            Replica replica, KvStore store, CheckService service, SpaceGuard space, KvProperties properties) {
-        LocalState own = new LocalState(store, space);
+            Replica replica, KvStore store, CheckService service, SpaceGuard space, FreeSpace free,
+            KvProperties properties) {
+        Path state = properties.stateDirectory();
+        LocalState own = new LocalState(
+                store, space, () -> free.disks().stream().filter(disk -> disk.directory().equals(state)).findFirst());
         ScheduledThreadPoolExecutor executor = new GuardedScheduler("kv-replica-checks");
         ReplicaChecks checks = new ReplicaChecks(
                 replica, replica, own, service, space, properties.check().interval(), executor);
@@ -59,12 +66,16 @@ class UpkeepConfiguration {
     }
 
     @Bean(destroyMethod = "close")
-    HistoryCompactor historyCompactor(KvStore store, RaftAccess raft, VersionGate versions, BackgroundWrites writes, KvProperties properties) {
+    HistoryCompactor historyCompactor(
+            KvStore store, RaftAccess raft, VersionGate versions, BackgroundWrites writes, ReplicaChecks checks,
+            KvProperties properties, Environment environment) {
         KvProperties.History bounds = properties.history();
+        HistoryLimit limit = HistoryLimit.of(bounds, Binder.get(environment));
         HistoryCompactor compactor = new HistoryCompactor(
                 store,
                 new CompactionPolicy(
                         bounds.maxAge().toMillis(), bounds.maxRevisions(), bounds.maxRevisions() / STEPS),
+                () -> limit.on(checks.disks()),
                 System::nanoTime,
                 () -> raft.leadership().here(),
                 command -> versions.admits(command, raft.configuration()),

@@ -33,7 +33,7 @@ final class WatchMeters implements MeterBinder {
     void ended(End end) {
         switch (end) {
             case LAGGING -> ended(lagging, "the client read too slowly (kv.watch.buffer-size, buffer-revisions, max-buffered-size)");
-            case COMPACTED -> ended(compacted, "its next revision is compacted (kv.history.max-age, max-revisions, or by a client)");
+            case COMPACTED -> ended(compacted, "its next revision is compacted (kv.history.max-age, max-revisions, max-size, or by a client)");
             case SHUTDOWN, DAMAGED, REVOKED -> ended(goodbyes, end.name());
         }
     }

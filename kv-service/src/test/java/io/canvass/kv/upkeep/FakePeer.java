@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -43,7 +44,8 @@ final class FakePeer implements AutoCloseable {
         this.base = new LogBase(
                 new LogPosition(epoch, index), Configuration.ofVoters(List.of(NodeOnDisk.member(NODE, "127.0.0.1:1"))));
         CheckService service = new CheckService(Duration.ofSeconds(1), System::nanoTime);
-        service.attach(cluster, new LocalState(store, Disks.withRoom()), Runnable::run, this::copyTo, folder.resolve("copies"));
+        LocalState own = new LocalState(store, Disks.withRoom(), Optional::empty);
+        service.attach(cluster, own, Runnable::run, this::copyTo, folder.resolve("copies"));
         server.serve(NODE, lies ? thatIgnoresWhatIsNeeded(service) : service);
     }
 

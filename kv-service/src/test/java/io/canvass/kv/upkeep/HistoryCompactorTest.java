@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -41,6 +42,7 @@ class HistoryCompactorTest {
     private boolean leads = true;
     private boolean broken;
     private boolean upgraded;
+    private Optional<HistoryLimit.Limit> limit = Optional.empty();
     private final List<Command> proposed = new ArrayList<>();
     private CompletableFuture<Result> answer = new CompletableFuture<>();
 
@@ -48,7 +50,8 @@ class HistoryCompactorTest {
     void open() {
         store = KvStore.open(directory.resolve("state"));
         compactor = new HistoryCompactor(
-                store, new CompactionPolicy(MAX_AGE_MILLIS, MAX_REVISIONS, STEP), () -> TimeUnit.MILLISECONDS.toNanos(nowMillis),
+                store, new CompactionPolicy(MAX_AGE_MILLIS, MAX_REVISIONS, STEP), () -> limit,
+                () -> TimeUnit.MILLISECONDS.toNanos(nowMillis),
                 () -> leads, _ -> upgraded, command -> {
                     if (broken) {
                         throw new IllegalStateException("closed");
@@ -70,8 +73,13 @@ class HistoryCompactorTest {
     }
 
     private void puts(int count) {
+        puts(count, 0);
+    }
+
+    private void puts(int count, int valueBytes) {
+        ByteString value = ByteString.copyFrom(new byte[valueBytes]);
         Command put = Command.newBuilder()
-                .setPut(Put.newBuilder().setKey(ByteString.copyFromUtf8("a")))
+                .setPut(Put.newBuilder().setKey(ByteString.copyFromUtf8("a")).setValue(value))
                 .build();
         for (int i = 0; i < count; i++) {
             apply(put);
@@ -88,6 +96,49 @@ class HistoryCompactorTest {
         proposed.clear();
         compactor.tick();
         return proposed;
+    }
+
+    private List<Command> sizeChecked() {
+        proposed.clear();
+        compactor.checkSize();
+        return proposed;
+    }
+
+    @Test
+    void historyOverItsSizeIsCompactedToNineTenthsOfIt() {
+        limit = Optional.of(new HistoryLimit.Limit(2_050_000, "a test"));
+        upgraded = true;
+        puts(21, 100_000);
+        assertThat(sizeChecked()).isEmpty();
+        assertThat(sizeChecked()).as("with 20 replaced values").isEmpty();
+        puts(1, 100_000);
+        assertThat(sizeChecked()).map(Command::getCompact)
+                .containsExactly(Compact.newBuilder().setRevision(4).setAutomatic(true).build());
+        assertThat(sizeChecked()).as("while that is in flight").isEmpty();
+        apply(compact(4));
+        answer.complete(Result.getDefaultInstance());
+        assertThat(sizeChecked()).as("it is done").isEmpty();
+    }
+
+    @Test
+    void theNewestRevisionsOutliveOneCheckOfTheSize() {
+        limit = Optional.of(new HistoryLimit.Limit(1000, "a test"));
+        puts(3, 100_000);
+        assertThat(sizeChecked()).isEmpty();
+        puts(3, 100_000);
+        assertThat(sizeChecked()).containsExactly(compact(3));
+    }
+
+    @Test
+    void onlyALeaderWithALimitCompactsBySize() {
+        puts(3, 100_000);
+        assertThat(sizeChecked()).isEmpty();
+        assertThat(sizeChecked()).as("without a limit").isEmpty();
+        limit = Optional.of(new HistoryLimit.Limit(1000, "a test"));
+        leads = false;
+        assertThat(sizeChecked()).isEmpty();
+        leads = true;
+        assertThat(sizeChecked()).containsExactly(compact(3));
     }
 
     @Test

@@ -5,7 +5,9 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -13,6 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import io.canvass.kv.backup.Copies;
 import io.canvass.kv.replica.AlarmTexts;
+import io.canvass.kv.disk.FreeSpace;
 import io.canvass.kv.replica.Disks;
 import io.canvass.kv.replica.FakeRaft;
 import io.canvass.kv.replica.LoopbackPeers;
@@ -22,6 +25,7 @@ import io.canvass.kv.replica.Uuids;
 import io.canvass.kv.store.KvStore;
 import io.canvass.proto.kv.v1.CheckGrpc;
 import io.canvass.proto.kv.v1.Command;
+import io.canvass.proto.kv.v1.DiskSpace;
 import io.canvass.proto.kv.v1.LookRequest;
 import io.canvass.proto.kv.v1.LookResponse;
 import io.canvass.proto.kv.v1.Put;
@@ -56,6 +60,7 @@ class ReplicaChecksTest {
     private final CheckService service = new CheckService(INTERVAL, clock::get);
     private final SpaceGuard space = Disks.withRoom();
     private final Map<String, KvStore> stores = new HashMap<>();
+    private final Map<String, FreeSpace.Disk> disks = new ConcurrentHashMap<>();
 
     @AfterEach
     void close() {
@@ -257,9 +262,33 @@ class ReplicaChecksTest {
         assertThat(own().damage()).isEmpty();
     }
 
+    @Test
+    void theLeaderKnowsEachDiskThatIsReported() {
+        disks.put("kv-1", new FreeSpace.Disk(folder, 700, 1000, 100, false));
+        disks.put("kv-0", new FreeSpace.Disk(folder, 55, 500, 50, true));
+        ReplicaChecks checks = checks(INTERVAL);
+        realNode("kv-0", "value");
+        serve("kv-2").says(APPLIED, own().stateHash());
+        checks.round();
+        assertThat(checks.disks()).isEqualTo(Map.of("kv-1", disk(1000, 600), "kv-0", disk(500, 0)));
+
+        raft.status(leader(false, true));
+        checks.round();
+        assertThat(checks.disks()).as("a silent member").containsEntry("kv-0", disk(500, 500));
+
+        raft.status(Statuses.leader().peers(Statuses.peer(2, 1, true)));
+        checks.round();
+        assertThat(checks.disks()).as("a removed member").containsOnlyKeys("kv-1");
+    }
+
+    private static DiskSpace disk(long totalBytes, long spareBytes) {
+        return DiskSpace.newBuilder().setTotalBytes(totalBytes).setSpareBytes(spareBytes).build();
+    }
+
     private ReplicaChecks checks(Duration interval) {
+        LocalState own = new LocalState(own(), space, () -> Optional.ofNullable(disks.get("kv-1")));
         return new ReplicaChecks(
-                raft, peers, new LocalState(own(), space), service, space, interval, new ScheduledThreadPoolExecutor(0));
+                raft, peers, own, service, space, interval, new ScheduledThreadPoolExecutor(0));
     }
 
     private KvStore own() {
@@ -291,7 +320,7 @@ class ReplicaChecksTest {
         CheckService answers = new CheckService(INTERVAL, clock::get);
         answers.attach(
                 Statuses.CLUSTER,
-                new LocalState(store, Disks.withRoom()),
+                new LocalState(store, Disks.withRoom(), () -> Optional.ofNullable(disks.get(node))),
                 Runnable::run,
                 _ -> {
                     throw new AssertionError("no copy is asked for");
