@@ -16,6 +16,7 @@ import io.canvass.kv.replica.Impairments;
 import io.canvass.kv.replica.NodeAlarms;
 import io.canvass.kv.replica.NodeGate;
 import io.canvass.kv.replica.RaftAccess;
+import io.canvass.kv.service.Outages;
 import io.canvass.kv.store.KvReader;
 import io.canvass.kv.tasks.GuardedScheduler;
 import io.canvass.proto.kv.v1.Alarm;
@@ -29,6 +30,9 @@ import org.springframework.boot.health.contributor.Status;
 final class NodeHealth implements NodeAlarms, Outages, AutoCloseable {
 
     private static final long OBSERVE_MILLIS = 250;
+    /** A node that has started keeps its waiting clients if it catches up within this many election timeouts. */
+    private static final int CATCH_UP_TIMEOUTS = 5;
+
     private final RaftAccess raft;
     private final NodeGate gate;
     private final Members members;
@@ -41,6 +45,8 @@ final class NodeHealth implements NodeAlarms, Outages, AutoCloseable {
     private final GuardedScheduler thread = new GuardedScheduler("kv-health");
     /** The number of rejected messages that an operator has acknowledged. */
     private final AtomicLong seenMessages = new AtomicLong();
+    /** How long the node has been catching up after its start, while its cluster had a leader. */
+    private final AtomicLong catchingUpMillis = new AtomicLong();
 
     NodeHealth(
             RaftAccess raft,
@@ -68,6 +74,8 @@ final class NodeHealth implements NodeAlarms, Outages, AutoCloseable {
     void observe(long nowNanos) {
         NodeStatus node = nodeStatus();
         lasting.observe(raft.impairment().filter(_ -> !isStallShared(node.status())).flatMap(node::outageBy).or(node::cutOff), nowNanos);
+        boolean catchingUp = !node.status().caughtUp() && node.knowsOfALeader();
+        catchingUpMillis.updateAndGet(millis -> catchingUp ? millis + OBSERVE_MILLIS : 0);
     }
 
     /** One long command stalls all appliers alike. Clients would then find no better node, so none leaves the service. */
@@ -85,9 +93,24 @@ final class NodeHealth implements NodeAlarms, Outages, AutoCloseable {
         thread.shutdown();
     }
 
-    @Override
-    public Optional<Outage> outage() {
+    /** Empty while the node is in service. */
+    Optional<Outage> outage() {
         return nodeStatus().outage();
+    }
+
+    @Override
+    public Optional<String> cannotServe() {
+        NodeStatus node = nodeStatus();
+        boolean justStarted = !node.status().caughtUp()
+                && catchingUpMillis.get() < CATCH_UP_TIMEOUTS * node.electionTimeoutMillis();
+        return node.outage()
+                .filter(outage -> outage.shedsClients() && !(justStarted && outage.kind() == Outage.Kind.CATCHING_UP))
+                .map(Outage::reason);
+    }
+
+    @Override
+    public boolean hasCaughtUp() {
+        return raft.status().caughtUp();
     }
 
     /** As far as this node knows without asking the others. */

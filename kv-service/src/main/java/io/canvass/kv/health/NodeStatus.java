@@ -39,6 +39,14 @@ record NodeStatus(RaftStatus status, NodeGate.State gate, MemberState membership
         return soleVoterLeads || (contactKnown() && contactMillis() <= electionTimeoutMillis());
     }
 
+    /** Whether this node hears a leader, or a voter has just told it of one. */
+    boolean knowsOfALeader() {
+        return hasFreshLeader() || status.preVote().lastRound()
+                .filter(last -> NoLeader.explainsNow(last, this))
+                .filter(last -> last.round().refusedBy().containsValue(VoteRefusal.LEADER_ALIVE))
+                .isPresent();
+    }
+
     /** Whether the leader was lost so recently that an election may still be in progress. */
     boolean isElecting() {
         return !hasFreshLeader() && contactKnown() && contactMillis() < graceMillis();
@@ -116,10 +124,9 @@ record NodeStatus(RaftStatus status, NodeGate.State gate, MemberState membership
 
     /** Present if this node has lost a leader that another voter still hears. */
     Optional<Outage> cutOff() {
-        return status.preVote().lastRound()
-                .filter(last -> isLeaderOverdue() && contactMillis() >= CUT_OFF_TIMEOUTS * electionTimeoutMillis() && NoLeader.explainsNow(last, this))
-                .filter(last -> last.round().refusedBy().containsValue(VoteRefusal.LEADER_ALIVE))
-                .map(_ -> new Outage(Outage.Kind.CUT_OFF, "The node is cut off from a leader that other voters still hear"));
+        boolean lost = isLeaderOverdue() && contactMillis() >= CUT_OFF_TIMEOUTS * electionTimeoutMillis();
+        return as(Outage.Kind.CUT_OFF, Optional.of("The node is cut off from a leader that other voters still hear")
+                .filter(_ -> lost && knowsOfALeader()));
     }
 
     /** Returns an explanation if the node no longer belongs to its cluster. */

@@ -1,7 +1,7 @@
 package io.canvass.kv.health;
 
 /**
- * Why a node is out of service. Readiness, health, the alarm, the metric and the etcd port all follow this one verdict.
+ * Why a node is out of service. Readiness, health, the alarm, the metric and both APIs all follow this one verdict.
  *
  * @param reason a sentence without a full stop
  */

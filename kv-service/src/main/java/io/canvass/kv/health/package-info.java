@@ -1,7 +1,7 @@
 /**
  * Health probes, reports and metrics, served from memory.
  *
- * <p>For probes, read {@code NodeHealth}, then {@code Outages}. For reports, read {@code RaftEndpoint}. Each class whose name
+ * <p>For probes, read {@code NodeHealth}, then {@code Outage}. For reports, read {@code RaftEndpoint}. Each class whose name
  * ends in {@code Meters} stands alone.
  */
 @NullMarked

@@ -104,6 +104,9 @@ public final class ReadBarrier {
      * pending. Call {@link Pending#get} only when it is done.
      */
     public Pending<Freshness> fresh(ReadOptions options) {
+        if (options.minRevision() > 0 && options.consistency() != Consistency.LOCAL) {
+            waits.requireInService();
+        }
         long startNanos = System.nanoTime();
         Consistency had = awaitFreshness(options.consistency(), options.timeout());
         if (options.minRevision() == 0) {

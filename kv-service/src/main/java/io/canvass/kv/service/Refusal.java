@@ -61,6 +61,8 @@ public final class Refusal extends RuntimeException {
         DAMAGED,
         STARTING,
         DRAINING,
+        /** The node cannot serve, so the client must wait on another. */
+        OUT_OF_SERVICE,
         REMOVED,
         /** Some members are too old for this command. */
         UNSUPPORTED,

@@ -17,6 +17,8 @@ public final class Wait implements AutoCloseable {
     private final Admitted request;
     private final List<RequiredPermission> needs;
     private final Runnable release;
+    /** Completes with the reason if the node cannot serve. The wait then ends, even if the node recovers. */
+    private final CompletableFuture<String> outage = new CompletableFuture<>();
     private volatile boolean clientLeft;
 
     // Guarded by this.
@@ -28,6 +30,7 @@ public final class Wait implements AutoCloseable {
         CLIENT_LEFT,
         NODE_STOPS,
         NOT_A_MEMBER,
+        OUT_OF_SERVICE,
         RIGHT_LOST
     }
 
@@ -81,7 +84,24 @@ public final class Wait implements AutoCloseable {
         if (waits.membershipFailure().isPresent()) {
             return Optional.of(End.NOT_A_MEMBER);
         }
+        if (outage.isDone()) {
+            return Optional.of(End.OUT_OF_SERVICE);
+        }
         return clientLeft ? Optional.of(End.CLIENT_LEFT) : Optional.empty();
+    }
+
+    void shed(String reason) {
+        outage.complete(reason);
+    }
+
+    /** Whether the node cannot serve, even if the next check has yet to end this wait. */
+    public boolean isShed() {
+        return outage.isDone() || waits.outage().isPresent();
+    }
+
+    /** Runs the action on a new thread if the node cannot serve, even while a step of the request is blocked. */
+    public void onShed(Runnable action) {
+        CompletableFuture<?> _ = outage.thenRunAsync(action, Thread::startVirtualThread);
     }
 
     /** Like {@link #end}, but checks the connection now. Call it before acting for the client. */
@@ -107,6 +127,7 @@ public final class Wait implements AutoCloseable {
             case NODE_STOPS -> Refusal.of(Refusal.Kind.DRAINING, "This node is stopping, so the wait was cancelled. Send"
                     + " the request to another node.");
             case NOT_A_MEMBER -> ClusterRefusals.of(ClusterRefusals.Attempt.WAIT, waits.membershipFailure().orElseThrow());
+            case OUT_OF_SERVICE -> Waits.outOfService(outage.resultNow());
             case RIGHT_LOST -> denial();
             case CLIENT_LEFT -> Refusal.of(Refusal.Kind.TOO_STALE, "The client disconnected, so the wait was cancelled.");
         };

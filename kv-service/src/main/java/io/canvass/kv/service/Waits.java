@@ -32,6 +32,7 @@ public final class Waits {
     public final Timers timers;
 
     private final Replication replication;
+    private final Outages outages;
     private final int maxWaiters;
     private final Semaphore waiters;
     private final Set<Wait> open = ConcurrentHashMap.newKeySet();
@@ -39,8 +40,9 @@ public final class Waits {
     private final List<Runnable> stopActions = new CopyOnWriteArrayList<>();
     private volatile boolean stopping;
 
-    Waits(Replication replication, Security security, Capacity capacity, Timers timers) {
+    Waits(Replication replication, Outages outages, Security security, Capacity capacity, Timers timers) {
         this.replication = replication;
+        this.outages = outages;
         this.security = security;
         this.timers = timers;
         this.maxWaiters = capacity.waiters();
@@ -63,17 +65,20 @@ public final class Waits {
      * Starts a wait for the current request. The caller must limit the number of such waits.
      *
      * @param needs the rights that the caller must keep while it waits
+     * @throws Refusal if the node cannot serve
      */
     public Wait begin(RequiredPermission... needs) {
+        requireInService();
         return begin(List.of(needs), () -> {});
     }
 
     /**
      * Like {@link #begin}, but counts the request as a waiter.
      *
-     * @throws Refusal if there are too many
+     * @throws Refusal if there are too many, or the node cannot serve
      */
     public Wait beginCounted(RequiredPermission... needs) {
+        requireInService();
         if (!waiters.tryAcquire()) {
             throw Budgets.overloaded(
                     maxWaiters + " requests are waiting for locks, elections and revisions on this node", Budgets.WAITERS, maxWaiters);
@@ -93,6 +98,27 @@ public final class Waits {
         return wait;
     }
 
+    /**
+     * Call it before anything that delays the start of a wait, such as the read barrier.
+     *
+     * @throws Refusal if the node cannot serve
+     */
+    public void requireInService() {
+        Optional<String> reason = outage();
+        if (reason.isPresent()) {
+            throw outOfService(reason.get());
+        }
+    }
+
+    /** A node that stops, is removed or is damaged reports that instead. */
+    Optional<String> outage() {
+        return outages.cannotServe().filter(_ -> !stopping && membershipFailure().isEmpty());
+    }
+
+    static Refusal outOfService(String reason) {
+        return Refusal.of(Refusal.Kind.OUT_OF_SERVICE, reason + ". No request can wait on this node. Use another node.");
+    }
+
     /** Returns true for the first call only. */
     boolean remove(Wait wait) {
         return open.remove(wait);
@@ -110,7 +136,9 @@ public final class Waits {
             return;
         }
         scheduleCheck();
+        Optional<String> outage = outage();
         for (Wait wait : open) {
+            outage.ifPresent(wait::shed);
             if (wait.endNow().isPresent()) {
                 wait.wake();
             }

@@ -143,6 +143,7 @@ class EveryProblemTest extends ApiTest {
             case OVERLOADED -> failing(Reason.OVERLOADED);
             case STARTING -> failing(Reason.STARTING);
             case DRAINING -> failing(Reason.DRAINING);
+            case OUT_OF_SERVICE -> watchOnAStalledNode();
             case REPLICA_DAMAGED -> failing(Reason.DAMAGED);
             case REMOVED -> failing(Reason.REMOVED);
             case READ_ONLY_ALARM -> failing(Reason.READ_ONLY);
@@ -253,6 +254,15 @@ class EveryProblemTest extends ApiTest {
     private Wire.Reply whileAnotherRuns() throws Exception {
         try (Backups.Backup _ = SnapshotServer.backups().begin()) {
             return http.get("/v1/snapshot");
+        }
+    }
+
+    private Wire.Reply watchOnAStalledNode() {
+        server.outages().stall();
+        try {
+            return http.get("/v1/watch?key=a");
+        } finally {
+            server.outages().recover();
         }
     }
 

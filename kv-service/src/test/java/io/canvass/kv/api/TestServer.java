@@ -127,6 +127,7 @@ public final class TestServer {
                     context.getBeanFactory().registerSingleton("watchHub", hub);
                     context.getBeanFactory().registerSingleton("clusterAdmin", admin);
                     context.getBeanFactory().registerSingleton("clusterAlarms", new FakeAlarms());
+                    context.getBeanFactory().registerSingleton("outages", new FakeOutages());
                     context.getBeanFactory().registerSingleton("surveys", new FakeSurveys());
                     context.getBeanFactory().registerSingleton("kvProperties", limits);
                     if (beans.stream().noneMatch(ResultMemory.class::isInstance)) {
@@ -194,6 +195,10 @@ public final class TestServer {
 
     public FakeDeadlines deadlines() {
         return context.getBean(FakeDeadlines.class);
+    }
+
+    public FakeOutages outages() {
+        return context.getBean(FakeOutages.class);
     }
 
     public QueueWatch queues() {

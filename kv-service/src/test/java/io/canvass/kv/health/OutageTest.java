@@ -39,6 +39,7 @@ class OutageTest {
         observeAt(2000);
         Outage outage = health.outage().orElseThrow();
         assertThat(outage.shedsClients()).isTrue();
+        assertThat(health.cannotServe()).contains(outage.reason());
         assertThat(health.readiness().getDetails()).containsEntry("reason", outage.reason());
         assertThat(health.cluster().getStatus().getCode()).isNotEqualTo("UP");
         assertThat(health.alarms()).map(AlarmList::text).containsExactly("NOT_SERVING: " + outage.reason());
@@ -76,6 +77,7 @@ class OutageTest {
         raft.status(refused(VoteRefusal.LOG_BEHIND).noLeader(60_000));
         observeAt(0, 10_000);
         assertThat(health.outage().map(Outage::shedsClients)).contains(false);
+        assertThat(health.cannotServe()).isEmpty();
 
         raft.status(refused(VoteRefusal.LEADER_ALIVE).noLeader(5999));
         observeAt(20_000, 30_000);
@@ -84,6 +86,37 @@ class OutageTest {
         raft.status(refused(VoteRefusal.LEADER_ALIVE).noLeader(6000));
         observeAt(40_000, 42_000);
         assertThat(health.outage().map(Outage::kind)).contains(Outage.Kind.CUT_OFF);
+    }
+
+    @Test
+    void aNodeThatStartsWithoutALeaderKeepsItsWaitingClients() {
+        raft.status(refused(VoteRefusal.LOG_BEHIND).noLeader(-1).behind());
+        observeFor(60_000);
+
+        assertThat(health.cannotServe()).isEmpty();
+        assertThat(health.hasCaughtUp()).isFalse();
+    }
+
+    @Test
+    void aNodeThatStartsShedsIfItCannotCatchUpWithALeader() {
+        for (Statuses started : List.of(Statuses.follower(), refused(VoteRefusal.LEADER_ALIVE).noLeader(-1))) {
+            raft.status(started.behind());
+            observeFor(4750);
+            assertThat(health.cannotServe()).isEmpty();
+
+            observeFor(250);
+            assertThat(health.cannotServe()).hasValueSatisfying(reason -> assertThat(reason).contains("catching up"));
+
+            raft.status(Statuses.follower());
+            assertThat(health.cannotServe()).isEmpty();
+            observeFor(250);
+        }
+    }
+
+    private void observeFor(long millis) {
+        for (long at = 0; at < millis; at += 250) {
+            observeAt(at);
+        }
     }
 
     private static Statuses refused(VoteRefusal why) {

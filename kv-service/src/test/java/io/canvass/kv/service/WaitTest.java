@@ -29,7 +29,8 @@ class WaitTest {
             unlocked.join();
             return timer;
         });
-        Waits waits = new Waits(mock(Replication.class), mock(Security.class), mock(Capacity.class), timers);
+        Waits waits = new Waits(
+                mock(Replication.class), mock(Outages.class), mock(Security.class), mock(Capacity.class), timers);
         Wait wait = new Wait(waits, mock(Admitted.class), List.of(), () -> {});
         CompletableFuture<?> slept = CompletableFuture.runAsync(() -> wait.sleep(Long.MAX_VALUE).join(), Thread::startVirtualThread);
         await().until(scheduling::isDone);

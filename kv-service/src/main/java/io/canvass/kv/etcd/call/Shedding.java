@@ -1,12 +1,11 @@
 package io.canvass.kv.etcd.call;
 
-import io.canvass.kv.health.Outage;
-import io.canvass.kv.health.Outages;
+import io.canvass.kv.service.Outages;
 import org.springframework.stereotype.Component;
 
 /**
- * Decides when the etcd port sends its clients away. etcd's clients ignore readiness, and avoid a node only if they cannot
- * connect to it. Thread-safe, and never blocks.
+ * Closes the etcd port until the node has caught up after its start, and while it cannot serve. etcd's clients ignore
+ * readiness, and avoid a node only if they cannot connect to it. Thread-safe, and never blocks.
  */
 @Component
 public final class Shedding {
@@ -20,7 +19,7 @@ public final class Shedding {
 
     /** Asks the node again, and returns whether to shed. Call it a few times a second. */
     public boolean refresh() {
-        boolean now = node.outage().filter(Outage::shedsClients).isPresent();
+        boolean now = !node.hasCaughtUp() || node.cannotServe().isPresent();
         on = now;
         return now;
     }

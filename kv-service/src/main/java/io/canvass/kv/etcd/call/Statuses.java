@@ -23,7 +23,7 @@ public final class Statuses {
             case NO_QUORUM, STARTING -> EtcdError.NO_LEADER.status();
             case QUOTA_EXCEEDED, READ_ONLY -> EtcdError.NO_SPACE.status();
             case DAMAGED -> EtcdError.CORRUPT.status();
-            case DRAINING, REMOVED -> EtcdError.STOPPED.status();
+            case DRAINING, OUT_OF_SERVICE, REMOVED -> EtcdError.STOPPED.status();
             case MIGRATING, PROTECTED_KEY, PROTECTED_RANGE, UNSUPPORTED, CHANGE_UNSUPPORTED, IDEMPOTENCY_IN_FLIGHT, IDEMPOTENCY_KEY_REUSED,
                     IDEMPOTENCY_EXPIRED, RESULT_DISCARDED, SINCE_UNKNOWN, EARLIER_LINE_FAILED ->
                 own(Status.FAILED_PRECONDITION, refusal);

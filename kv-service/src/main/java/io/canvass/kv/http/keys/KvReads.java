@@ -119,6 +119,7 @@ final class KvReads implements Endpoints {
             query.requireAbsent("a past revision never changes", LongPoll.PARAMETER);
         }
         Optional<LongPoll.Wait> wait = options.revision().isEmpty() ? longPoll.of(request, query) : Optional.empty();
+        wait.ifPresent(longPoll::admit);
 
         Parking.after(request, reads.fresh(options), freshness -> {
             PendingReply.Step read = () -> {

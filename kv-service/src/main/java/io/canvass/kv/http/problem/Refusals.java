@@ -37,6 +37,8 @@ public final class Refusals {
             case RATE_LIMITED, IDEMPOTENCY_IN_FLIGHT -> problem.withHeader("Retry-After", "1");
             // Streams are long-lived, so an earlier retry would probably fail too.
             case TOO_MANY_WATCHES -> problem.withHeader("Retry-After", "5");
+            // Behind a load balancer, only a new connection can reach another node.
+            case OUT_OF_SERVICE -> problem.withHeader("Connection", "close");
             case OUTCOME_UNKNOWN -> problem.whenRepeated(refusal.repeat());
             default -> problem;
         };
@@ -69,6 +71,7 @@ public final class Refusals {
             case DAMAGED -> ProblemType.REPLICA_DAMAGED;
             case STARTING -> ProblemType.STARTING;
             case DRAINING -> ProblemType.DRAINING;
+            case OUT_OF_SERVICE -> ProblemType.OUT_OF_SERVICE;
             case REMOVED -> ProblemType.REMOVED;
             case UNSUPPORTED -> ProblemType.NOT_IMPLEMENTED;
             case CHANGE_UNSUPPORTED -> ProblemType.NOT_SUPPORTED;

@@ -105,6 +105,7 @@ public abstract class EventWriter implements StreamEvents {
             case SHUTDOWN -> "shutdown";
             case DAMAGED -> "damaged";
             case REMOVED -> "removed";
+            case OUT_OF_SERVICE -> "out-of-service";
             case REVOKED -> "revoked";
             case LEADER_LOST -> "leader-lost";
         };

@@ -118,6 +118,13 @@ public final class LongPoll {
         return tag.opaque().equals(MISSING) || tag.opaque().startsWith(MISSING + "-");
     }
 
+    /** Refuses a wait on a node that cannot serve. Call it before the read barrier. */
+    public void admit(Wait wait) {
+        if (wait.duration().isPositive()) {
+            watches.requireInService();
+        }
+    }
+
     /**
      * Waits until the key changes, the time is up or the node stops. This must be the handler's last statement.
      *

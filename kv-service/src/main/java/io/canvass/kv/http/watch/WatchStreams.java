@@ -74,6 +74,7 @@ final class WatchStreams implements Endpoints {
         ReadOptions options = ReadParameters.of(query, plain);
         KeyEvents out = new KeyEvents(request, response, wanted.previous());
         watches.requireAllowed(wanted);
+        watches.requireInService();
 
         Parking.after(request, reads.fresh(options), freshness -> {
             Replies.stamp(request, response, reads.view());

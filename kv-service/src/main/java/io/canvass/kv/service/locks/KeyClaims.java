@@ -157,7 +157,8 @@ final class KeyClaims {
                 delivered = Math.max(delivered, createRevision);
             }
             try {
-                if (calls.decrementAndGet() == 0 && (unsureFrom != 0 || queued != delivered)) {
+                boolean last = calls.decrementAndGet() == 0;
+                if (last && ending != Ending.SHED && (unsureFrom != 0 || queued != delivered)) {
                     withdraw(ending, prefix, first);
                 }
             } finally {

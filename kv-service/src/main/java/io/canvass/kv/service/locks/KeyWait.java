@@ -63,7 +63,9 @@ public final class KeyWait implements Waiting {
         /** The client gave up. */
         CANCELLED,
         /** This node ended the call, so the client may be repeating it on another. */
-        INTERRUPTED
+        INTERRUPTED,
+        /** This node cannot serve, so the key stays for the client's call on another. */
+        SHED
     }
 
     /**
@@ -91,9 +93,13 @@ public final class KeyWait implements Waiting {
             return step();
         } catch (RuntimeException e) {
             // Before the client hears of the failure, so that the deletion cannot hit its next attempt.
-            leave(interrupted || locks.waits.isStopping() ? Ending.INTERRUPTED : Ending.CANCELLED);
+            leave(interrupted || locks.waits.isStopping() || isShed() ? Ending.INTERRUPTED : Ending.CANCELLED);
             throw e;
         }
+    }
+
+    private boolean isShed() {
+        return entered != null && entered.sleeper().isShed();
     }
 
     /** The result when {@link #advance} has returned empty. It is empty if the key was deleted, or its lease has ended. */
@@ -142,6 +148,7 @@ public final class KeyWait implements Waiting {
         Admitted request = Admitted.current().orElseThrow();
         RequiredPermission read = RequiredPermission.on(Right.READ, KeySpan.prefix(prefix));
         locks.waits.security.requireCurrent(read);
+        locks.waits.requireInService();
         long lease = locks.leaseOrNew(askedLease);
         Bytes key = KeyLocks.key(prefix, lease);
         Wait sleeper = locks.waits.beginCounted(read, RequiredPermission.on(Right.WRITE, key));
@@ -243,8 +250,10 @@ public final class KeyWait implements Waiting {
         synchronized (this) {
             if (entered != null && !left) {
                 left = true;
+                // Without a lease of its own, the client's next call has another key.
+                boolean keepsPlace = ending == Ending.INTERRUPTED && askedLease != 0 && isShed();
                 entered.claim().leave(
-                        ending,
+                        keepsPlace ? Ending.SHED : ending,
                         held == null ? 0 : held.createRevision(),
                         prefix,
                         queue == null ? Optional.empty() : queue.first());

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A waiter's anonymous lease is extended by at most {@link #PLACE_TIME}, and is renewed during the wait. If this node
  * crashes, the renewals stop and its waiters soon expire.
  *
- * <p>Once the request has joined the queue, it reports "not applied" only after it has withdrawn.
+ * <p>Once the request has joined the queue, it reports "not applied" only after it has withdrawn, or with the token
+ * of the place that stays.
  */
 final class QueueWait {
     /** Added to the TTL of a waiter's anonymous lease. */
@@ -46,7 +47,7 @@ final class QueueWait {
     private final long deadlineNanos;
 
     /** The request's place in the queue. Once it is set, a failure has an unknown outcome. */
-    private Optional<Place> place = Optional.empty();
+    private volatile Optional<Place> place = Optional.empty();
     /** Identifies this request in the log. 0 if it does not wait, or if some members do not support claims. */
     private long claimId;
     /** The result of the last acquire, or null before the first. */
@@ -275,8 +276,20 @@ final class QueueWait {
             case CLIENT_LEFT -> new Next.End(timedOut());
             case NODE_STOPS -> throw leave(Refusal.of(Refusal.Kind.DRAINING, "This node is stopping, so the wait for the "
                     + claim.noun() + " has ended. Send the request to another node."));
+            case OUT_OF_SERVICE -> throw shed(wait).orElseThrow();
             case RIGHT_LOST, NOT_A_MEMBER -> throw leave(wait.refusal(end));
         };
+    }
+
+    /**
+     * The answer of a node that cannot serve; empty until the request has a place. The place stays for a retry on another
+     * node. The Java client repeats the request after "not applied", but would leave the queue after an unknown outcome.
+     * Thread-safe.
+     */
+    Optional<Refusal> shed(Wait wait) {
+        Refusal failure = wait.refusal(Wait.End.OUT_OF_SERVICE);
+        return place.map(kept -> failure.detail() + " Token " + kept.ticket().getToken() + " stays in the queue.")
+                .map(why -> claim.lease().isPresent() ? unknown(why) : failure.withDetail(why));
     }
 
     /** Tries to leave the queue, and returns the failure to report. If the queue entry remains, the failure names its token. */

@@ -43,7 +43,7 @@ public final class Queues {
      * Starts a request. One that may wait runs on threads of its own, so that it can leave the queue even after its
      * connection has closed.
      *
-     * @throws Refusal if too many requests are waiting
+     * @throws Refusal if too many requests are waiting, or the node cannot serve
      */
     public Pending<QueueOutcome> acquire(QueueRequest claim) {
         RequiredPermission need = RequiredPermission.on(Right.LOCK, claim.name());
@@ -62,6 +62,8 @@ public final class Queues {
         // The lock's TTL runs while its response waits.
         request.markUrgent();
         Run run = new Run(new QueueWait(claim, writes, queries), request, wait, waiter);
+        // A renewal on such a node can block until its timeout, while the waiter's place is about to expire.
+        wait.onShed(() -> run.steps.shed(wait).ifPresent(run.outcome::completeExceptionally));
         Thread.startVirtualThread(run::advance);
         return new Pending<>(run.outcome, run::result);
     }

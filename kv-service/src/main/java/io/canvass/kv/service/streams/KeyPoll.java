@@ -41,7 +41,7 @@ public final class KeyPoll implements Waiting {
         this.deadlineNanos = System.nanoTime() + nanos + ThreadLocalRandom.current().nextLong(nanos / JITTER + 1);
     }
 
-    /** @throws Refusal if too many watches are open, the caller has lost its right, or the node has left the cluster */
+    /** @throws Refusal if too many watches are open, the caller has lost its right, or the node cannot serve */
     @Override
     public Optional<CompletableFuture<?>> advance() {
         // The key may change before the subscription begins.
@@ -61,7 +61,7 @@ public final class KeyPoll implements Waiting {
             return switch (end.get()) {
                 case CLIENT_LEFT -> Optional.empty();
                 case NODE_STOPS -> stop();
-                case RIGHT_LOST, NOT_A_MEMBER -> throw to.sleeper().refusal(end.get());
+                case RIGHT_LOST, NOT_A_MEMBER, OUT_OF_SERVICE -> throw to.sleeper().refusal(end.get());
             };
         }
         long left = deadlineNanos - System.nanoTime();

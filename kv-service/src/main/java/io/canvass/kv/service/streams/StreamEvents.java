@@ -12,6 +12,7 @@ public interface StreamEvents {
         SHUTDOWN,
         DAMAGED,
         REMOVED,
+        OUT_OF_SERVICE,
         /** The caller has lost its right. */
         REVOKED,
         LEADER_LOST

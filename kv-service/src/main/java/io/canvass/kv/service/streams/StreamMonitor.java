@@ -54,6 +54,7 @@ final class StreamMonitor {
                 case CLIENT_LEFT -> {}
                 case NODE_STOPS -> goodbye(Goodbye.SHUTDOWN);
                 case NOT_A_MEMBER -> goodbye(Goodbye.REMOVED);
+                case OUT_OF_SERVICE -> goodbye(Goodbye.OUT_OF_SERVICE);
                 case RIGHT_LOST -> goodbye(Goodbye.REVOKED);
             }
             return true;

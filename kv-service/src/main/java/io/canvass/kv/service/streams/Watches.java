@@ -93,6 +93,11 @@ public final class Watches {
         security.requireCurrent(RequiredPermission.on(Right.READ, wanted.span()));
     }
 
+    /** Call it before the read barrier, at which a node that cannot serve would keep the client until the timeout. */
+    public void requireInService() {
+        waits.requireInService();
+    }
+
     /** Opens a stream of keys. Pass the read barrier first. */
     public Opened<StreamEvents.OfKeys> open(KeyWatch wanted) {
         requireAllowed(wanted);

@@ -5,8 +5,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 import com.google.protobuf.ByteString;
+import io.canvass.client.CanvassClient;
+import io.canvass.client.HeldLock;
 import io.canvass.kv.e2e.harness.FaultySync;
 import io.canvass.kv.e2e.harness.HangingReads;
 import io.canvass.kv.e2e.harness.Http;
@@ -39,7 +43,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-/** A node that cannot serve says so, is not counted on, and sheds its etcd clients. */
+/** A node that cannot serve says so, is not counted on, and sheds its clients. */
 @Timeout(400)
 @EnabledIf(value = "canCompile", disabledReason = "the layer that makes reads hang is compiled by cc, on Linux only")
 @Tag("promise")
@@ -101,9 +105,24 @@ class OutOfServiceIT {
         Iterator<HealthCheckResponse> stream = HealthGrpc.newBlockingStub(early).watch(HealthCheckRequest.getDefaultInstance());
         stream.next();
 
-        FAULTS.begin(node);
-        assertThat(leader.http().put(leader.url() + "/v1/kv/cold", "w").status()).isEqualTo(200);
-        assertOutOfService(node, "stalled", early);
+        List<Long> changes = new CopyOnWriteArrayList<>();
+        try (CanvassClient java = watchingOn(node, leader, changes);
+                CanvassClient other = CanvassClient.of(leader.url())) {
+            HeldLock holder = other.lock("job").ttl(Duration.ofMinutes(5)).tryAcquire().orElseThrow();
+            CompletableFuture<HeldLock> waiter = CompletableFuture.supplyAsync(
+                    () -> java.lock("job").acquire(Duration.ofMinutes(5)).orElseThrow(), Thread::startVirtualThread);
+            await().atMost(LIMIT).until(() -> get(leader, "/v1/locks/job").json().path("waiters").asInt() == 1);
+            long token = get(leader, "/v1/locks/job").json().path("waiting").path(0).path("token").asLong();
+
+            FAULTS.begin(node);
+            assertThat(leader.http().put(leader.url() + "/v1/kv/cold", "w").status()).isEqualTo(200);
+            assertOutOfService(node, "stalled", early);
+
+            await("the watch resumes on another node").atMost(LIMIT).until(() -> !changes.isEmpty());
+            holder.release();
+            assertThat(waiter).succeedsWithin(LIMIT).extracting(HeldLock::token).as("its place").isEqualTo(token);
+        }
+        assertThat(get(node, "/v1/watch?key=cold").body()).contains("out-of-service");
         assertThatThrownBy(() -> stream.forEachRemaining(_ -> {})).hasMessageContaining("server stopped");
         awaitTolerance(leader, 0);
         assertThat(transfer(leader, node).body()).contains("cannot apply entries");
@@ -115,6 +134,18 @@ class OutOfServiceIT {
         ManagedChannel client = connect(node);
         await().atMost(LIMIT).until(() -> leader.http().delete(leader.url() + "/v1/cluster/members/" + node.id()).isSuccess());
         assertOutOfService(node, "removed", client);
+    }
+
+    /** Each client begins with a random one of its nodes. */
+    private static CanvassClient watchingOn(LocalNode node, LocalNode other, List<Long> changes) {
+        while (true) {
+            CanvassClient client = CanvassClient.of(node.url(), other.url());
+            client.watch("cold", (revision, _) -> changes.add(revision));
+            if (get(node, "/actuator/prometheus").body().contains("kv_watch_streams 1")) {
+                return client;
+            }
+            client.close();
+        }
     }
 
     private static void assertOutOfService(LocalNode node, String reason, ManagedChannel client) throws IOException {

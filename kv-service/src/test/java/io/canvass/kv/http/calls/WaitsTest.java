@@ -4,6 +4,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -17,7 +21,9 @@ import io.canvass.kv.api.HttpPath;
 import io.canvass.kv.api.LocalStore;
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
+import io.canvass.kv.config.Capacity;
 import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.config.Resources;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.LeaseGrant;
 import io.canvass.proto.kv.v1.LockRelease;
@@ -84,11 +90,16 @@ class WaitsTest {
 
         Socket begin(TestServer server, HttpPath path, String otherBody) throws IOException {
             int places = places(server);
+            Socket socket = send(server, path, otherBody);
+            await().until(() -> places(server) > places);
+            return socket;
+        }
+
+        Socket send(TestServer server, HttpPath path, String otherBody) throws IOException {
             Socket socket = new Wire(server.port()).connect();
             socket.getOutputStream().write((line + " HTTP/1.1\r\nHost: test\r\n" + path.header() + headers
                             + "Content-Type: application/json\r\nContent-Length: " + otherBody.length() + "\r\n\r\n" + otherBody)
                     .getBytes(StandardCharsets.US_ASCII));
-            await().until(() -> places(server) > places);
             return socket;
         }
 
@@ -109,7 +120,9 @@ class WaitsTest {
 
     @BeforeAll
     static void begin() {
-        shared = TestServer.start(PATIENT);
+        Capacity.Port http2 = new Capacity.Port(10_000, true, true);
+        Capacity capacity = Capacity.of(PATIENT, http2, new Resources(1L << 30, 20_000));
+        shared = TestServer.start(PATIENT, List.of(capacity), "--server.http2.enabled=true");
     }
 
     @AfterAll
@@ -119,6 +132,7 @@ class WaitsTest {
 
     @BeforeEach
     void somebodyHoldsThem() {
+        shared.outages().recover();
         shared.store().reset();
         hold(shared);
     }
@@ -164,6 +178,113 @@ class WaitsTest {
         Wire.Reply poll = requireNonNull(replies.get(Kind.LONG_POLL));
         ApiTest.assertProblem(poll, 404, "key-not-found");
         assertThat(poll.header("Connection")).as("the next one goes to another node").contains("close");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aNodeThatCannotServeEndsEveryWaitAndKeepsTheWaitersPlaces(HttpPath path) throws IOException {
+        Map<Kind, Socket> open = new EnumMap<>(Kind.class);
+        for (Kind kind : Kind.values()) {
+            open.put(kind, kind.begin(shared, path, kind.body));
+        }
+        long token = place().getToken();
+
+        shared.outages().stall();
+
+        open.forEach((kind, socket) -> {
+            Wire.Reply reply = read(socket, kind);
+            if (kind == Kind.WATCH || kind == Kind.QUEUE_WATCH) {
+                assertThat(reply.text()).contains("goodbye", "out-of-service");
+            } else {
+                assertShed(reply);
+            }
+        });
+        await().until(() -> shared.hub().openCount() + shared.queues().count() + Kind.REVISION.places(shared) == 0);
+        assertThat(place().getToken()).isEqualTo(token);
+        assertThat(Kind.ELECTION.places(shared)).isOne();
+
+        shared.outages().recover();
+        Socket retry = Kind.LOCK.send(shared, path, Kind.LOCK.body);
+        Ticket holder = shared.store().lock(LockSpace.LOCK, Bytes.ofUtf8("l"), 1).holder().orElseThrow();
+        shared.store().apply(release(LockSpace.LOCK, holder));
+        assertThat(read(retry, Kind.LOCK).json().path("token").asLong()).isEqualTo(token);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aNodeThatCannotServeRefusesNewWaitsWithoutAskingTheLeader(HttpPath path) throws IOException {
+        shared.store().answerReadsBy(CompletableFuture::new);
+        shared.store().answerWritesBy(CompletableFuture::new);
+        shared.outages().stall();
+
+        for (Kind kind : Kind.values()) {
+            assertShed(read(kind.send(shared, path, kind.body), kind));
+        }
+        Wire http = new Wire(shared.port());
+        assertShed(http.get("/v1/watch?prefix=&from-revision=1000"));
+        assertShed(http.get("/v1/watch?prefix=&initial=true&consistency=linearizable"));
+        assertShed(http.get("/v1/kv/missing?min-revision=1000"));
+        assertThat(http.get("/v1/kv/missing?min-revision=1&consistency=local").status()).as("no wait").isEqualTo(404);
+    }
+
+    @Test
+    void aNodeThatCannotServeShedsOverHttp2() throws Exception {
+        try (HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_2).build()) {
+            client.send(get("/v1/kv/missing"), BodyHandlers.discarding());
+            var stream = client.sendAsync(get("/v1/watch?prefix="), BodyHandlers.ofString());
+            var read = client.sendAsync(get("/v1/kv/missing?min-revision=1000"), BodyHandlers.ofString());
+            await().until(() -> Kind.WATCH.places(shared) + Kind.REVISION.places(shared) == 2);
+
+            shared.outages().stall();
+
+            assertThat(stream.get().body()).contains("goodbye", "out-of-service");
+            assertThat(read.get().body()).contains("/problems/out-of-service");
+            assertThat(List.of(stream.get().version(), read.get().version())).containsOnly(HttpClient.Version.HTTP_2);
+        }
+    }
+
+    private static HttpRequest get(String path) {
+        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + shared.port() + path)).build();
+    }
+
+    @Test
+    void aWaiterIsShedWhileItsWriteHangs() throws IOException {
+        LocalStore store = shared.store();
+        Socket socket = Kind.LOCK.begin(shared);
+        CompletableFuture<Result> hanging = new CompletableFuture<>();
+        CompletableFuture<Boolean> sent = new CompletableFuture<>();
+        store.answerWritesBy(() -> {
+            sent.complete(true);
+            return hanging;
+        });
+        store.apply(release(LockSpace.LOCK, store.lock(LockSpace.LOCK, Bytes.ofUtf8("l"), 1).holder().orElseThrow()));
+        await().until(sent::isDone);
+
+        shared.outages().stall();
+
+        Wire.Reply reply = read(socket, Kind.LOCK);
+        assertShed(reply);
+        assertThat(reply.json().path("outcome").asString()).isEqualTo("not-applied");
+        hanging.complete(store.apply(store.commands().getLast()));
+        await().until(() -> shared.queues().count() == 0);
+    }
+
+    /** The place lasts as long as the lease, so the request may still get the lock. */
+    @Test
+    void aShedWaiterWithItsOwnLeaseGetsAnUnknownOutcome() throws IOException {
+        Command grant = Command.newBuilder().setLeaseGrant(LeaseGrant.newBuilder().setTtlMillis(60_000)).build();
+        String lease = Long.toHexString(shared.store().apply(grant).getLease().getId());
+        Socket socket = Kind.LOCK.begin(shared, "{\"owner\":\"waiter\",\"lease\":\"" + lease + "\"}");
+
+        shared.outages().stall();
+
+        ApiTest.assertProblem(read(socket, Kind.LOCK), 504, "outcome-unknown");
+        assertThat(Kind.LOCK.places(shared)).isOne();
+    }
+
+    private static void assertShed(Wire.Reply reply) {
+        ApiTest.assertProblem(reply, 503, "out-of-service");
+        assertThat(reply.header("Connection")).contains("close");
     }
 
     private static Wire.Reply read(Socket socket, Kind kind) {

@@ -70,6 +70,7 @@ class KeyWaitTest extends ServiceTest {
 
     @AfterEach
     void endCalls() {
+        SERVER.outages().recover();
         store.answerWritesBy(this::applyLast);
         callers.forEach(caller -> caller.end(Ending.CANCELLED));
     }
@@ -102,6 +103,22 @@ class KeyWaitTest extends ServiceTest {
         hold(1);
         lock(2).waiting().end(ending);
         assertThat(store.contents()).containsOnlyKeys("l/1");
+    }
+
+    @Test
+    void aWaiterKeepsItsKeyIfTheNodeCannotServe() {
+        hold(1);
+        Caller endedByThePort = lock(2).waiting();
+        Caller endedByTheWait = lock(3).waiting();
+        lock(0).waiting();
+        SERVER.outages().stall();
+
+        endedByThePort.end(Ending.INTERRUPTED);
+        assertThatThrownBy(endedByTheWait::finish).hasMessageContaining("Use another node");
+        callers.getLast().end(Ending.INTERRUPTED);
+        assertThatThrownBy(lock(4)::step).hasMessageContaining("Use another node");
+
+        assertThat(store.contents()).containsOnlyKeys("l/1", "l/2", "l/3");
     }
 
     @Test

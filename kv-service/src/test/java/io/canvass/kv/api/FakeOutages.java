@@ -1,0 +1,28 @@
+package io.canvass.kv.api;
+
+import java.util.Optional;
+
+import io.canvass.kv.service.Outages;
+
+/** A node that serves until a test stalls it. */
+public final class FakeOutages implements Outages {
+    private volatile Optional<String> reason = Optional.empty();
+
+    public void stall() {
+        reason = Optional.of("The node cannot write to its log");
+    }
+
+    public void recover() {
+        reason = Optional.empty();
+    }
+
+    @Override
+    public Optional<String> cannotServe() {
+        return reason;
+    }
+
+    @Override
+    public boolean hasCaughtUp() {
+        return true;
+    }
+}
