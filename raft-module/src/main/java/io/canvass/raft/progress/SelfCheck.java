@@ -91,8 +91,7 @@ public final class SelfCheck {
             return Optional.of(Impairment.COMMIT_STALLED);
         } else if (leads && voters.size() - complaints < voters.majority()) {
             return Optional.of(Impairment.UNREACHABLE);
-        } else if (unanswered >= 2 * timing.stuckNanos()) {
-            // If the fault were the leader's, it would have handed over by now.
+        } else if (unanswered >= timing.cutOffNanos()) {
             return Optional.of(Impairment.CUT_OFF);
         } else if (!leads && state.index() < overdueIndex) {
             return Optional.of(Impairment.BEHIND);

@@ -14,7 +14,20 @@ public record Timing(long timeoutNanos, long diskStallNanos) {
         return 3 * timeoutNanos;
     }
 
-    /** The same for the log. An operator who has raised the limit for a sync above the usual five seconds expects such pauses. */
+    /** A follower whose calls are unanswered for this long is cut off: a leader at fault would have handed over. */
+    public long cutOffNanos() {
+        return 2 * stuckNanos();
+    }
+
+    /** An impaired leader hands over well within this time, unless the whole cluster is at fault. */
+    public long handoverNanos() {
+        return 5 * stuckNanos();
+    }
+
+    /**
+     * Like {@link #stuckNanos}, for the log. An operator who has raised the limit for a sync above the usual five
+     * seconds expects such pauses.
+     */
     long logStuckNanos() {
         return diskStallNanos > seconds(5) ? diskStallNanos : stuckNanos();
     }

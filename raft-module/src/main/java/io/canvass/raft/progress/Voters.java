@@ -42,6 +42,11 @@ public record Voters(Map<String, Vitals> reports, int size) {
                 .map(Map.Entry::getKey);
     }
 
+    /** The longest time for which a voter's calls to the leader are unanswered, among the times up to the limit. */
+    public long longestUnansweredNanos(long limitNanos) {
+        return reports.values().stream().mapToLong(Vitals::unansweredNanos).filter(nanos -> nanos <= limitNanos).max().orElse(0);
+    }
+
     int majority() {
         return size / 2 + 1;
     }

@@ -240,6 +240,6 @@ final class ProgressWatch implements RaftListener {
     }
 
     long unreachedNanos() {
-        return voters.reports().values().stream().mapToLong(Vitals::unansweredNanos).max().orElse(0);
+        return voters.longestUnansweredNanos(impairment().isPresent() ? timing.handoverNanos() : timing.cutOffNanos());
     }
 }

@@ -395,7 +395,10 @@ public final class RaftNode<R> implements AutoCloseable {
         return Duration.ofNanos(progress.stalledNanos(applier.appliedIndex()));
     }
 
-    /** Returns the longest time for which another voter reports that its calls to the leader are unanswered. */
+    /**
+     * Returns the longest time for which another voter reports that its calls to the leader are unanswered. A report of
+     * more than 6 election timeouts, or 15 if this replica is impaired, is left out, so that it hides no newer fault.
+     */
     public Duration unreachedFor() {
         return Duration.ofNanos(progress.unreachedNanos());
     }
