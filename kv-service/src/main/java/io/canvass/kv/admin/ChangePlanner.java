@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.UUID;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.replica.AgreedVersion;
 import io.canvass.kv.replica.Uuids;
 import io.canvass.proto.kv.v1.AddMember;
 import io.canvass.proto.kv.v1.AdminReply.Refusal;
@@ -44,11 +45,12 @@ final class ChangePlanner {
 
     MemberChange add(AddMember add) {
         requireFreeAddress(add.getId(), add.getAddress());
-        return new MemberChange.Add(described(
+        Member member = described(
                 new ReplicaKey(add.getId(), directory(add.getDirectoryId())),
                 add.getAddress(),
                 add.getUrl(),
-                promotion(add.getPromotion()).orElse(Promotion.AUTO)));
+                promotion(add.getPromotion()).orElse(Promotion.AUTO));
+        return new MemberChange.Add(AgreedVersion.assume(member, AgreedVersion.of(status.configuration())));
     }
 
     MemberChange update(UpdateMember update) {
@@ -60,8 +62,7 @@ final class ChangePlanner {
                 address,
                 update.hasUrl() ? update.getUrl() : now.url(),
                 promotion(update.getPromotion()).orElse(now.promotion()));
-        return new MemberChange.Update(new Member(
-                then.key(), then.address(), then.url(), then.promotion(), now.minVersion(), now.maxVersion()));
+        return new MemberChange.Update(AgreedVersion.withVersions(then, now.minVersion(), now.maxVersion()));
     }
 
     /** Sets promotion to MANUAL, so that the leader doesn't promote the member again. */
@@ -100,13 +101,10 @@ final class ChangePlanner {
         requireFreeAddress(replace.getId(), address);
         // A replaced voter is promoted again once it has caught up.
         Promotion promotion = isVoter(replace.getId()) ? Promotion.AUTO : lost.promotion();
-        return new MemberChange.Replace(
-                lost.key(),
-                described(
-                        new ReplicaKey(replace.getId(), directory),
-                        address,
-                        replace.hasUrl() ? replace.getUrl() : lost.url(),
-                        promotion));
+        Member successor = described(
+                new ReplicaKey(replace.getId(), directory), address, replace.hasUrl() ? replace.getUrl() : lost.url(), promotion);
+        // With the same versions, a new disk neither lowers the agreed version nor makes an upgrade final.
+        return new MemberChange.Replace(lost.key(), AgreedVersion.withVersions(successor, lost.minVersion(), lost.maxVersion()));
     }
 
     /** Whether the operator forced the change. */

@@ -6,6 +6,7 @@ import java.util.UUID;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.overview.Tolerance;
+import io.canvass.kv.replica.AgreedVersion;
 import io.canvass.kv.replica.Uuids;
 import io.canvass.proto.kv.v1.ClusterDescription;
 import io.canvass.proto.kv.v1.MemberDescription;
@@ -63,9 +64,10 @@ final class ClusterDescriptions {
                 .setPromotion(
                         member.promotion() == Configuration.Promotion.AUTO
                                 ? MemberPromotion.MEMBER_PROMOTION_AUTO
-                                : MemberPromotion.MEMBER_PROMOTION_MANUAL)
-                .setMinVersion(member.minVersion())
-                .setMaxVersion(member.maxVersion());
+                                : MemberPromotion.MEMBER_PROMOTION_MANUAL);
+        if (!AgreedVersion.isAssumed(member)) {
+            described.setMinVersion(member.minVersion()).setMaxVersion(member.maxVersion());
+        }
         RaftStatus.Peer peer = peers.get(id);
         if (id.equals(status.self().nodeId())) {
             self(status, described);

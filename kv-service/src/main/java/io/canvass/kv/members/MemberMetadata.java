@@ -32,6 +32,11 @@ record MemberMetadata(String url, short minVersion, short maxVersion) {
         return of(plan.url(), TransportConfig.OLDEST_PROTOCOL_VERSION, properties.raft().protocolVersion());
     }
 
+    /** Undoes a cap that was set after the cluster had agreed on this version. */
+    MemberMetadata atLeast(int version) {
+        return of(url, minVersion, Math.max(maxVersion, version));
+    }
+
     /** Creates a member with these details. */
     Member of(ReplicaKey key, String address, Promotion promotion) {
         return new Member(key, address, url, promotion, minVersion, maxVersion);

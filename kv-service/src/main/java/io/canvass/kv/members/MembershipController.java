@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
+import io.canvass.kv.replica.AgreedVersion;
 import io.canvass.kv.replica.RaftAccess;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.Configuration.Member;
@@ -153,8 +154,14 @@ final class MembershipController {
 
     private List<MemberChange> wanted(RaftStatus status, long now) {
         List<MemberChange> wanted = new ArrayList<>();
-        for (Member member : status.configuration().members()) {
+        // While a rollback is not recorded, another member's upgrade could raise the agreed version above it.
+        List<Member> members = status.configuration().members();
+        List<Member> rolledBack = members.stream().filter(member -> isRolledBack(status, member)).toList();
+        for (Member member : rolledBack.isEmpty() ? members : rolledBack) {
             described(status, member).ifPresent(wanted::add);
+        }
+        if (rolledBack.isEmpty()) {
+            wanted.addAll(AbsentMembers.wanted(status));
         }
         wanted.addAll(joins.wanted(status, plainSince.isPresent()));
         nearSince.forEach((observer, since) -> {
@@ -165,19 +172,24 @@ final class MembershipController {
         return wanted;
     }
 
+    private static boolean isRolledBack(RaftStatus status, Member member) {
+        return peer(status, member).filter(peer -> peer.connected() && peer.maxVersion() < member.maxVersion()).isPresent();
+    }
+
     /**
      * Returns the change, if any, that brings a member's directory ID and details up to date. An unassigned directory ID is
      * filled in only for an initial member, which still has its log and vote. A node with any other data directory replaces
      * the member, and must catch up as an observer.
      */
     private Optional<MemberChange> described(RaftStatus status, Member member) {
+        int agreed = AgreedVersion.of(status.configuration());
         if (member.key().matches(status.self())) {
-            return update(member, said(member.at(address), status.self(), self));
+            return update(member, said(member.at(address), status.self(), self.atLeast(agreed)));
         }
         Optional<NodeInfo> known = peer(status, member)
                 .filter(RaftStatus.Peer::connected)
                 .flatMap(peer -> peerInfo.of(peer.seen()))
-                .filter(info -> info.replica().matches(member.key()));
+                .filter(info -> info.replica().matches(member.key()) && info.metadata().maxVersion() >= agreed);
         if (known.isEmpty()) {
             return Optional.empty();
         }

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
+import io.canvass.kv.replica.AgreedVersion;
 import io.canvass.proto.kv.v1.Alarm;
 import io.canvass.proto.kv.v1.JoinReply;
 import io.canvass.proto.kv.v1.JoinRequest;
@@ -126,7 +127,7 @@ final class PendingJoins {
         if (!autoJoin) {
             return reply(JoinReply.Answer.REFUSED, "kv.cluster.auto-join is off at the leader: an operator must add nodes");
         }
-        return removal(request, status)
+        return exclusion(request, status)
                 .map(why -> reply(JoinReply.Answer.REFUSED, why))
                 .orElseGet(() -> ask(request, status));
     }
@@ -189,6 +190,16 @@ final class PendingJoins {
 
     private static JoinReply reply(JoinReply.Answer answer, String detail) {
         return JoinReply.newBuilder().setAnswer(answer).setDetail(detail).build();
+    }
+
+    /** Why the node cannot join, however long it waits. */
+    private static Optional<String> exclusion(Request request, RaftStatus status) {
+        int agreed = AgreedVersion.requiredOfPeers(status.configuration());
+        int version = request.metadata().maxVersion();
+        return version >= agreed
+                ? removal(request, status)
+                : Optional.of("the node supports protocol versions up to " + version + ", but the cluster has agreed on version "
+                        + agreed + ". Upgrade the node, or remove its kv.raft.protocol-version");
     }
 
     /**
@@ -311,7 +322,7 @@ final class PendingJoins {
     synchronized List<MemberChange> wanted(RaftStatus status, boolean plain) {
         forgetSilent(nanoTime.getAsLong());
         joins.values().removeIf(one -> admission(one.request(), status.configuration(), plain).isEmpty()
-                || removal(one.request(), status).isPresent());
+                || exclusion(one.request(), status).isPresent());
         List<MemberChange> wanted = new ArrayList<>();
         for (PendingJoin applicant : joins.values()) {
             Request request = applicant.request();

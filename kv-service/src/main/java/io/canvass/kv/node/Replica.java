@@ -184,12 +184,15 @@ public final class Replica implements RaftAccess, PeerAccess {
         GrpcTransport transport = GrpcTransport.open(
                 transportConfig(plan, maxMessageBytes, raft, properties.raft().protocolVersion()), services, security);
         transport.crashDetection(properties.raft().crashDetection());
+        RequiredVersion required = new RequiredVersion(properties.raft().protocolVersion(), store::versionInUse);
+        transport.requireVersion(required);
         try {
             RaftNodeConfig config = new RaftNodeConfig(
                     raft, properties.raft().diskStallLimit(), RaftNodeConfig.MAX_PENDING_PROPOSALS, addresses(plan),
                     logPolicy(properties));
             ObservedStore machine = new ObservedStore(store, new WriteFates<>(new SecureRandom().nextLong()));
-            RaftNode<Result> node = RaftNode.start(config, raftStore, transport, machine, listener);
+            RaftNode<Result> node =
+                    RaftNode.start(config, raftStore, transport, machine, RaftListener.ofAll(List.of(required, listener)));
             node.use(new HandoverSettings(properties.raft().priority(), properties.raft().handOverWhenSlow()));
             store.onDamage(node::quarantine);
             return new Replica(node, transport, machine, raftStore, raft.leaseNanos() > 0);

@@ -17,7 +17,7 @@ import io.canvass.raft.core.RaftConfig;
 /**
  * Keeps commands out of the log until every member can apply them. The members' versions come from the configuration, so they
  * are known even while a member is down. In the log, a command always comes after the configuration that allowed it, so no
- * replica receives the command without that configuration. Thread-safe.
+ * replica receives the command without that configuration. See also {@link AgreedVersion}. Thread-safe.
  */
 public final class VersionGate {
     /** The version assumed for a member that has no version in the configuration. */
@@ -56,11 +56,13 @@ public final class VersionGate {
         return required < RaftConfig.LEASE_REUSE_VERSION && reusesLease.test(command) ? RaftConfig.LEASE_REUSE_VERSION : required;
     }
 
-    /**
-     * Whether every member must support the version, even one whose version is not recorded yet. Deadlines then keep working
-     * while a new member has not connected.
-     */
-    boolean isInUse(int version) {
+    /** Whether every member supports the version, or is refused. */
+    boolean supports(int version, Configuration configuration) {
+        return isInUse(version) || allSupport(version, configuration);
+    }
+
+    /** Whether every member must support the version, even one whose version is not recorded yet, as after a restore. */
+    private boolean isInUse(int version) {
         return version >= Commands.AT_MOST_ONCE_VERSION && version <= versionInUse.getAsInt();
     }
 
@@ -123,11 +125,14 @@ public final class VersionGate {
      * @param configuration the leader's configuration
      * @return the bytes for the leader to propose
      */
-    static Bytes marked(Command command, Bytes bytes, Configuration configuration) {
-        if (!mayMark(command) || !allSupport(RaftConfig.PRINCIPALS_VERSION, configuration)) {
+    Bytes marked(Command command, Bytes bytes, Configuration configuration) {
+        if (!mayMark(command)) {
             return bytes;
         }
-        boolean atMostOnce = allSupport(Commands.AT_MOST_ONCE_VERSION, configuration);
+        boolean atMostOnce = supports(Commands.AT_MOST_ONCE_VERSION, configuration);
+        if (!atMostOnce && !allSupport(RaftConfig.PRINCIPALS_VERSION, configuration)) {
+            return bytes;
+        }
         Command.Builder marked = command.toBuilder();
         if (command.hasIdempotency()) {
             marked.getIdempotencyBuilder().setOfPrincipal(command.hasAuthority()).setGuaranteed(atMostOnce);

@@ -104,7 +104,7 @@ final class WriteAttempt {
 
         /** See {@link Replication#supports}. */
         boolean supports(int version) {
-            return versions.isInUse(version) || VersionGate.allSupport(version, raft.configuration());
+            return versions.supports(version, raft.configuration());
         }
     }
 
@@ -243,7 +243,7 @@ final class WriteAttempt {
     private CompletableFuture<Applied<Result>> proposeHere() {
         try {
             return context.raft().propose(markable
-                    .map(whole -> VersionGate.marked(whole, command, context.raft().configuration()))
+                    .map(whole -> context.versions().marked(whole, command, context.raft().configuration()))
                     .orElse(command));
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);

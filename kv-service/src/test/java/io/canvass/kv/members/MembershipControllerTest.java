@@ -7,6 +7,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
+import io.canvass.kv.replica.AgreedVersion;
 import io.canvass.kv.replica.FakeRaft;
 import io.canvass.kv.replica.Statuses;
 import io.canvass.raft.core.Configuration;
@@ -211,6 +212,65 @@ class MembershipControllerTest {
         controller.tick();
         controller.tick();
         assertThat(raft.changes()).isEmpty();
+    }
+
+    @Test
+    void anObserverThatHasNeverConnectedGetsTheVersionOfTheOthers() {
+        for (Member absent : List.of(unnamed(OBSERVER), AgreedVersion.assume(unnamed(OBSERVER), 1))) {
+            members(List.of(described(replica(1))), List.of(absent));
+            peers(gone(absent, 0, absent.key()));
+            assertThat(AbsentMembers.wanted(status.get())).containsExactly(new MemberChange.Update(AgreedVersion.assume(absent, 2)));
+        }
+        var _ = raft.changesLater();
+        ticks(1);
+        assertThat(raft.changes()).containsExactly(new MemberChange.Update(AgreedVersion.assume(unnamed(OBSERVER), 2)));
+    }
+
+    @Test
+    void aVoterWithoutAVersionGetsThatOfTheOthersOnceItIsGone() {
+        Member absent = unnamed(replica(2));
+        members(List.of(described(replica(1)), absent), List.of());
+        peers(gone(absent, AbsentMembers.VOTER_GONE.toMillis() - 1, absent.key()));
+        assertThat(AbsentMembers.wanted(status.get())).isEmpty();
+        peers(gone(absent, AbsentMembers.VOTER_GONE.toMillis(), absent.key()));
+        assertThat(AbsentMembers.wanted(status.get())).containsExactly(new MemberChange.Update(AgreedVersion.assume(absent, 2)));
+    }
+
+    @Test
+    void anAbsentMemberKeepsAVersionThatItHasReported() {
+        Member newer = AgreedVersion.withVersions(described(replica(1)), 0, 3);
+        Member recorded = described(replica(2));
+        members(List.of(newer, recorded), List.of());
+        peers(gone(recorded, 60_000, ReplicaKey.ofNode("kv-2")));
+        assertThat(AbsentMembers.wanted(status.get())).isEmpty();
+
+        Member seen = unnamed(replica(2));
+        members(List.of(newer, seen), List.of());
+        peers(gone(seen, 60_000, replica(2)));
+        assertThat(AbsentMembers.wanted(status.get())).containsExactly(new MemberChange.Update(AgreedVersion.withVersions(seen, 0, 2)));
+    }
+
+    @Test
+    void noMemberIsRecordedBelowTheAgreedVersion() {
+        told.says(founder(replica(0)));
+        Member zero = AgreedVersion.withVersions(described(replica(0)), 0, 3);
+        members(List.of(zero, AgreedVersion.withVersions(described(replica(1)), 0, 3)), List.of());
+        peers(connected(zero, replica(0), -1));
+        ticks(3);
+        peers(gone(zero, 0, replica(0)));
+        ticks(3);
+        assertThat(raft.changes()).isEmpty();
+    }
+
+    @Test
+    void aRollbackIsRecordedBeforeTheLastUpgrade() {
+        told.says(founder(replica(2)));
+        Member two = AgreedVersion.withVersions(described(replica(2)), 0, 3);
+        members(List.of(AgreedVersion.withVersions(described(replica(1)), 0, 1), two), List.of());
+        peers(connected(two, replica(2), -1));
+        var _ = raft.changesLater();
+        ticks(2);
+        assertThat(raft.changes()).containsExactly(new MemberChange.Update(described(replica(2))));
     }
 
     private Statuses status = Statuses.leader();

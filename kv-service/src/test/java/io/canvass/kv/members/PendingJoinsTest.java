@@ -224,6 +224,13 @@ class PendingJoinsTest {
     }
 
     @Test
+    void aNodeBelowTheAgreedVersionIsRefused() {
+        JoinRequest older = request(NEW).toBuilder().setMaxVersion(1).build();
+        assertThat(joins.join(older, leader).getAnswer()).isEqualTo(Answer.REFUSED);
+        assertThat(joins.join(older, leader).getDetail()).contains("up to 1, but the cluster has agreed on version 2");
+    }
+
+    @Test
     void aMalformedRequestIsRefused() {
         assertThatThrownBy(() -> joins.join(JoinRequest.getDefaultInstance(), leader))
                 .isInstanceOf(IllegalArgumentException.class);

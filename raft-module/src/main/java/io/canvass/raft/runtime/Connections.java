@@ -69,7 +69,7 @@ final class Connections {
 
     /**
      * The highest configuration format that all members that remain after the change can read. A member that the change
-     * adds is not checked.
+     * adds is not checked, and neither is an observer that has never connected since it was added.
      */
     int readableFormat(MemberChange change, Configuration current, RaftConfig self) {
         if (self.protocolVersion() < RaftConfig.MEMBERS_VERSION) {
@@ -87,7 +87,11 @@ final class Connections {
                 };
         for (Member member : current.members()) {
             boolean counts = !member.key().matches(self.self()) && !member.key().matches(gone);
-            if (counts && !readsNewest(member, Optional.ofNullable(peers.get(member.key().nodeId())))) {
+            Optional<Transport.PeerConnection> connection = Optional.ofNullable(peers.get(member.key().nodeId()));
+            boolean absent = !current.isVoter(member.key())
+                    && member.key().directoryId().equals(ReplicaKey.UNASSIGNED)
+                    && connection.flatMap(Transport.PeerConnection::seen).isEmpty();
+            if (counts && !absent && !readsNewest(member, connection)) {
                 return Configuration.OLDEST_FORMAT;
             }
         }

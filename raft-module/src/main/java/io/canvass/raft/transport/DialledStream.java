@@ -44,13 +44,14 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
     private volatile boolean portClosed;
 
     private volatile boolean acceptsProbes;
+    private volatile int peerVersion;
 
     /** Receives the stream's events on gRPC's thread: at most one handshake result, and then the end. */
     interface Owner {
         /** @param peer the peer, including its directory ID */
         void acknowledged(DialledStream stream, Transport.Seen peer);
 
-        /** The handshake failed, because the node has a different directory ID than expected. */
+        /** The handshake failed, because the node has a different directory ID than expected, or is too old. */
         void met(Transport.Seen other);
 
         /**
@@ -120,6 +121,11 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
     }
 
     private void open(Transport.Seen seen, Incarnation incarnation) {
+        peerVersion = seen.maxVersion();
+        if (refuseIfTooOld()) {
+            owner.met(seen);
+            return;
+        }
         switch (context.table().opened(this, seen.replica(), lane, incarnation)) {
             case Welcome.Accepted<PeerStream>(Optional<PeerStream> replaced, Optional<StreamTable.Lost> lost) -> {
                 replaced.ifPresent(PeerStream::replaced);
@@ -134,6 +140,12 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
                 refuse(refused.reason(), refused.why());
             }
         }
+    }
+
+    private boolean refuseIfTooOld() {
+        Optional<String> tooOld = context.handshake().tooOld(to, peerVersion);
+        tooOld.ifPresent(reason -> refuse(RefusalReason.UNSUPPORTED_VERSION, reason));
+        return tooOld.isPresent();
     }
 
     private void take(Frame frame, Deliveries open) {
@@ -182,6 +194,8 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
 
     @Override
     public void send(long number, Message message) {
+        // The required version may have risen since the handshake. A refused stream drops the message.
+        var _ = refuseIfTooOld();
         trySend(MessageEncoder.encode(number, message)).ifPresent(reason -> {
             context.drops().count(reason);
             var _ = context.table().responseArrived(this, number);

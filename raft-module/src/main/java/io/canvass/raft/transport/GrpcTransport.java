@@ -11,6 +11,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 
 import io.canvass.raft.core.Configuration;
@@ -55,6 +56,7 @@ public final class GrpcTransport implements Transport {
     private final AtomicBoolean closed = new AtomicBoolean();
 
     private volatile boolean crashDetection = true;
+    private volatile IntSupplier requiredVersion = () -> TransportConfig.OLDEST_PROTOCOL_VERSION;
 
     /** The components that exist between start and close. */
     private record Running(
@@ -106,6 +108,16 @@ public final class GrpcTransport implements Transport {
     }
 
     /**
+     * Refuses peers whose highest protocol version is lower than the supplied one; by default none is. When the version
+     * rises, an older peer's streams close before they carry another request. Call this before {@link #start}.
+     *
+     * @param version called for each request, on any thread; must not block
+     */
+    public void requireVersion(IntSupplier version) {
+        requiredVersion = version;
+    }
+
+    /**
      * @throws TransportException if the address cannot be bound; the transport is then closed
      * @throws IllegalStateException if the transport was already started or closed
      */
@@ -147,7 +159,7 @@ public final class GrpcTransport implements Transport {
         StreamTable<PeerStream> table = new StreamTable<>(
                 config.clusterId(), config.self(), incarnation, config.protocolVersion(), random,
                 (peer, again) -> peerStarted(listener, peer, again));
-        Handshake handshake = new Handshake(config, table);
+        Handshake handshake = new Handshake(config, table, requiredVersion);
         InboundTls tls = new InboundTls(security, refusals, config.connectTimeout().toNanos());
         InboundStreams inbound = new InboundStreams(
                 table, handshake, listener, tls, refusals, drops, duplicates, loop, config.connectTimeout().toNanos());

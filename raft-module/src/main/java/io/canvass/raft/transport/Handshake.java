@@ -1,6 +1,7 @@
 package io.canvass.raft.transport;
 
 import java.util.Optional;
+import java.util.function.IntSupplier;
 
 import io.canvass.proto.raft.v1.Frame;
 import io.canvass.proto.raft.v1.Hello;
@@ -12,8 +13,10 @@ import io.canvass.raft.core.ReplicaKey;
 final class Handshake {
     private final TransportConfig config;
     private final StreamTable<?> table;
+    private final IntSupplier requiredVersion;
 
-    Handshake(TransportConfig config, StreamTable<?> table) {
+    Handshake(TransportConfig config, StreamTable<?> table, IntSupplier requiredVersion) {
+        this.requiredVersion = requiredVersion;
         this.config = config;
         this.table = table;
     }
@@ -82,6 +85,16 @@ final class Handshake {
                         .setProcess(table.incarnation().process())
                         .setRival(rival))
                 .build();
+    }
+
+    /** Why a peer with this highest version is too old, in words for both ends; empty if it is not. */
+    Optional<String> tooOld(ReplicaKey peer, int maxVersion) {
+        int required = requiredVersion.getAsInt();
+        return maxVersion >= required
+                ? Optional.empty()
+                : Optional.of(peer.nodeId() + " supports protocol versions up to " + maxVersion
+                        + ", but the cluster has agreed on version " + required + ". Upgrade " + peer.nodeId()
+                        + ", or remove the cap on its protocol version");
     }
 
     HelloVerdict judge(Frame first) {

@@ -1,5 +1,6 @@
 package io.canvass.raft.transport;
 
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -47,7 +48,7 @@ final class InboundStream extends ServerCall.Listener<Frame> implements PeerStre
         Deliveries open = deliveries;
         if (open == null) {
             greet(frame);
-        } else {
+        } else if (!refuseIfTooOld(Objects.requireNonNull(greeting.get()))) {
             take(frame, open);
         }
     }
@@ -68,6 +69,9 @@ final class InboundStream extends ServerCall.Listener<Frame> implements PeerStre
             refuseGreeting(RefusalReason.FOREIGN_CERTIFICATE, foreign.get(), session, 0);
             return;
         }
+        if (refuseIfTooOld(accepted)) {
+            return;
+        }
         switch (streams.table().greeted(this, accepted)) {
             case Welcome.Accepted<PeerStream>(Optional<PeerStream> replaced, var _) -> {
                 greeting.set(accepted);
@@ -82,6 +86,13 @@ final class InboundStream extends ServerCall.Listener<Frame> implements PeerStre
                 refuseGreeting(refused.reason(), refused.why(), session, refused.rival());
             }
         }
+    }
+
+    /** Sends no HelloAck, because an earlier release would report only its code, and not the reason in the status. */
+    private boolean refuseIfTooOld(Greeting peer) {
+        Optional<String> tooOld = streams.handshake().tooOld(peer.from(), peer.maxVersion());
+        tooOld.ifPresent(why -> refuse(RefusalReason.UNSUPPORTED_VERSION, why));
+        return tooOld.isPresent();
     }
 
     private void refuseGreeting(RefusalReason reason, String why, long session, long rival) {

@@ -19,6 +19,7 @@ import io.canvass.raft.core.MemberChange;
 import io.canvass.raft.core.MemberChange.Refusal;
 import io.canvass.raft.core.RaftConfig;
 import io.canvass.raft.core.ReplicaKey;
+import io.canvass.raft.transport.Ports;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -447,6 +448,20 @@ class MembersTest {
         change(new MemberChange.Update(full));
         assertThat(configuration().format()).isEqualTo(Configuration.NEWEST_FORMAT);
         assertThat(configuration().voters().getFirst().url()).isEqualTo("http://n1.example:8080");
+    }
+
+    @Test
+    void anObserverThatHasNeverConnectedDoesNotHoldBackMemberMetadata() throws Exception {
+        group = new LocalGroup(directory, 1);
+        group.start("n1");
+        group.awaitLeading();
+        change(new MemberChange.Add(new Member(ReplicaKey.ofNode("n9"), "127.0.0.1:" + Ports.next())));
+
+        Member self = configuration().voters().getFirst();
+        change(new MemberChange.Update(new Member(
+                self.key(), self.address(), "", Promotion.AUTO, (short) 0, (short) RaftConfig.NEWEST_VERSION)));
+
+        assertThat(configuration().format()).isEqualTo(Configuration.NEWEST_FORMAT);
     }
 
     private static RaftNodeConfig ofTheVersionBefore(RaftNodeConfig settings) {

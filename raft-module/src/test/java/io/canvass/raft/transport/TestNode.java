@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.IntSupplier;
 
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.Configuration.Member;
@@ -96,6 +97,13 @@ final class TestNode implements Transport.Listener, AutoCloseable {
         TransportConfig config = config(nodeId, 0);
         GrpcTransport transport = GrpcTransport.open(config, List.of(), resolver, PeerSecurity.plain());
         transport.crashDetection(false);
+        return new TestNode(config, transport, true);
+    }
+
+    static TestNode startRequiring(String nodeId, IntSupplier version) {
+        TransportConfig config = config(nodeId, 0);
+        GrpcTransport transport = GrpcTransport.open(config);
+        transport.requireVersion(version);
         return new TestNode(config, transport, true);
     }
 
