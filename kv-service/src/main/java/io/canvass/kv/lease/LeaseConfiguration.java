@@ -55,7 +55,6 @@ class LeaseConfiguration {
     @Bean(destroyMethod = "close")
     LeaseExpirer leaseExpirer(
             Replica replica,
-            KvStore store,
             VersionGate versions,
             SpaceGuard space,
             ForwardService forwards,
@@ -67,7 +66,7 @@ class LeaseConfiguration {
                 replica,
                 versions,
                 leases,
-                () -> store.state().appliedEpoch(),
+                () -> leases.reached().appliedEpoch(),
                 () -> new LeaseExpirer.Progress(
                         Collections.max(List.of(replica.stalledFor(), forwards.stalledFor())),
                         replica.unreachedFor(),

@@ -8,6 +8,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -15,6 +16,7 @@ import io.canvass.kv.replica.RaftAccess;
 import io.canvass.kv.replica.VersionGate;
 import io.canvass.kv.store.LeaseClock;
 import io.canvass.proto.kv.v1.Command;
+import io.canvass.proto.kv.v1.LeaseCheckpoint;
 import io.canvass.proto.kv.v1.LeaseExpire;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.raft.core.Bytes;
@@ -25,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Proposes the expiry of leases on the leader.
+ * Proposes the expiry of leases, and their checkpoints, on the leader.
  *
  * <ul>
  *   <li>The lease clock starts once an entry of the leader's epoch is applied, so that it knows all earlier grants and
@@ -42,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * <p>Everything except {@link #start} and {@link #close} runs on one executor, which must be single-threaded.
  */
 final class LeaseExpirer implements AutoCloseable {
-    /** Maximum number of leases per expiry entry. */
+    /** Maximum number of leases per expiry or checkpoint. */
     static final int MAX_DUE = 1000;
 
     /**
@@ -51,6 +53,10 @@ final class LeaseExpirer implements AutoCloseable {
      */
     private static final int HANDOVER_TIMEOUTS = 15;
 
+    /** The margin in recorded deadlines covers a delay this short, so it does not hold back the lease time. */
+    private static final long COVERED_DELAY_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private static final Command CHECKPOINT = command(LeaseCheckpoint.getDefaultInstance());
     private static final Logger LOG = LoggerFactory.getLogger(LeaseExpirer.class);
 
     private final RaftAccess raft;
@@ -65,6 +71,7 @@ final class LeaseExpirer implements AutoCloseable {
 
     private long epoch;
     private boolean inFlight;
+    private boolean checkpointInFlight;
     private long lastTickNanos;
     private long hadSpaceNanos;
     private boolean listening;
@@ -85,7 +92,7 @@ final class LeaseExpirer implements AutoCloseable {
      */
     record Progress(Duration stalledFor, Duration unreachedFor, boolean diskFull) {}
 
-    /** @param appliedEpoch the epoch of the last entry that the store has applied */
+    /** @param appliedEpoch the epoch of the last entry whose changes the lease clock has */
     LeaseExpirer(
             RaftAccess raft,
             VersionGate versions,
@@ -123,6 +130,7 @@ final class LeaseExpirer implements AutoCloseable {
             long delayNanos = times.stalls().delayNanos(stalledNanos(now), now);
             if (mayEnd(now, wasPaused)) {
                 end(now - delayNanos);
+                checkpoint(now, Math.max(0, delayNanos - COVERED_DELAY_NANOS));
             }
         } catch (RuntimeException e) {
             LOG.warn("Lease expiry failed: {}", e.toString());
@@ -138,7 +146,8 @@ final class LeaseExpirer implements AutoCloseable {
         if (epoch == 0) {
             return 0;
         }
-        long stalled = Math.max(current.stalledFor().toNanos(), untilHandover(times.longestLookupNanos(now)));
+        long lookup = times.lookupNanos(now).map(this::untilHandover).max().orElse(0);
+        long stalled = Math.max(current.stalledFor().toNanos(), lookup);
         return Math.max(stalled, Math.max(untilHandover(current.unreachedFor().toNanos()), untilHandover(now - hadSpaceNanos)));
     }
 
@@ -202,18 +211,39 @@ final class LeaseExpirer implements AutoCloseable {
 
     private void propose(LeaseExpire due, long deadlineNanos) {
         inFlight = true;
+        propose(command(due), (applied, failure) -> ended(deadlineNanos, applied, failure));
+    }
+
+    private void checkpoint(long now, long lagNanos) {
+        if (epoch == 0 || checkpointInFlight || !versions.admits(CHECKPOINT, raft.configuration())) {
+            return;
+        }
+        times.clock().checkpoint(now, lagNanos, MAX_DUE).ifPresent(checkpoint -> {
+            checkpointInFlight = true;
+            propose(command(checkpoint), (_, failure) -> {
+                checkpointInFlight = false;
+                if (failure == null) {
+                    tick();
+                } else {
+                    LOG.debug("A lease checkpoint was not applied", failure);
+                }
+            });
+        });
+    }
+
+    private void propose(Command command, BiConsumer<@Nullable Applied<Result>, @Nullable Throwable> then) {
         CompletableFuture<Applied<Result>> proposal;
         try {
-            proposal = raft.propose(Bytes.wrap(command(due).toByteArray()));
+            proposal = raft.propose(Bytes.wrap(command.toByteArray()));
         } catch (RuntimeException e) {
             proposal = CompletableFuture.failedFuture(e);
         }
         // Do not block the replica's thread.
         CompletableFuture<?> _ = proposal.whenComplete((applied, failure) -> {
             try {
-                executor.execute(() -> ended(deadlineNanos, applied, failure));
+                executor.execute(() -> then.accept(applied, failure));
             } catch (RejectedExecutionException _) {
-                LOG.debug("Dropped the result of a lease expiry during shutdown");
+                LOG.debug("Dropped the result of a lease expiry or checkpoint during shutdown");
             }
         });
     }
@@ -235,6 +265,10 @@ final class LeaseExpirer implements AutoCloseable {
 
     private static Command command(LeaseExpire expire) {
         return Command.newBuilder().setLeaseExpire(expire).build();
+    }
+
+    private static Command command(LeaseCheckpoint checkpoint) {
+        return Command.newBuilder().setLeaseCheckpoint(checkpoint).build();
     }
 
     @Override

@@ -28,7 +28,8 @@ import io.canvass.raft.runtime.Leadership;
  * <ul>
  *   <li>It asks the leader to restart the TTLs in memory. That leader then ends none of them early.
  *   <li>It makes a linearizable read. If its state is then in that leader's epoch, no later leader had committed an entry when the
- *       renewal arrived. Each later leader therefore restarts all TTLs after that time.
+ *       renewal arrived. Each later leader therefore restarts the TTL after that time, or has a checkpoint that
+ *       includes the renewal.
  * </ul>
  *
  * <p>The leader's state may be behind, so the leases and the rights are checked again after the read. This class refuses nothing: it

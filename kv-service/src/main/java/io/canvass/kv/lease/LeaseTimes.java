@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 
 import io.canvass.kv.replica.KeepAlives;
 import io.canvass.kv.store.KvQueries;
@@ -79,8 +80,9 @@ public final class LeaseTimes implements StoreObserver, KeepAlives {
         return stalls;
     }
 
-    long longestLookupNanos(long nowNanos) {
-        return lookups.values().stream().mapToLong(since -> nowNanos - since).max().orElse(0);
+    /** How long each read of a lock's lease has been waiting. */
+    LongStream lookupNanos(long nowNanos) {
+        return lookups.values().stream().mapToLong(since -> nowNanos - since);
     }
 
     long nanoTime() {
@@ -119,6 +121,7 @@ public final class LeaseTimes implements StoreObserver, KeepAlives {
 
     private void load(KvStore from) {
         migrating = from.state().migrating();
+        clock.applied(List.of(new LeaseChange.TimeReached(from.checkpointTime())), nanoTime());
         long last = 0;
         boolean more = !migrating;
         while (more) {

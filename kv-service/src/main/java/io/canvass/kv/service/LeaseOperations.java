@@ -164,7 +164,7 @@ public final class LeaseOperations {
             List<LeaseInfo> shown = page.leases().stream().filter(queries::isListed).toList();
             Map<Long, Long> left = deadlines.remainingMillis(shown.stream().map(LeaseInfo::getId).toList(), whom);
             if (left.isEmpty() && !shown.isEmpty()) {
-                // Do not wait for a silent leader again. Its successor starts every TTL from the beginning.
+                // Do not wait for a silent leader again. The order is then that of the TTLs.
                 whom = LeaseDeadlines.Whom.THIS_NODE;
             }
             long nowMillis = Duration.ofNanos(System.nanoTime() - startNanos).toMillis();

@@ -115,11 +115,6 @@ final class ApplyBatch implements AutoCloseable {
         return system.withResults && knownFormat >= KeyLayout.ETCD_FORMAT;
     }
 
-    /** Whether the log has a command of {@link Commands#ETCD_USERS_VERSION}. */
-    boolean hasEtcdUsersFormat() {
-        return hasEtcdFormat() && knownFormat >= KeyLayout.ETCD_USERS_FORMAT;
-    }
-
     long stateHash() {
         return stateHash;
     }

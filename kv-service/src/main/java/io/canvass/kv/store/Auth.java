@@ -84,7 +84,8 @@ final class Auth {
     }
 
     private static boolean isUpkeep(Command command) {
-        return command.hasCompact() || command.hasLeaseExpire() || command.hasRaiseRevision() || command.hasFirstRevision();
+        return command.hasCompact() || command.hasLeaseExpire() || command.hasLeaseCheckpoint()
+                || command.hasRaiseRevision() || command.hasFirstRevision();
     }
 
     private static LongStream namedLeases(Command command) {

@@ -20,6 +20,7 @@ import io.canvass.proto.kv.v1.Compact;
 import io.canvass.proto.kv.v1.Compacted;
 import io.canvass.proto.kv.v1.Delete;
 import io.canvass.proto.kv.v1.Deleted;
+import io.canvass.proto.kv.v1.LeaseCheckpoint;
 import io.canvass.proto.kv.v1.LeaseGrant;
 import io.canvass.proto.kv.v1.LeaseKeepAlives;
 import io.canvass.proto.kv.v1.LeasesRenewed;
@@ -173,6 +174,9 @@ final class CommandBatch implements AutoCloseable {
             if (version >= Commands.ETCD_VERSION) {
                 batch.raiseFormat(version >= Commands.ETCD_USERS_VERSION ? KeyLayout.ETCD_USERS_FORMAT : KeyLayout.ETCD_FORMAT);
             }
+            if (version >= Commands.CHECKPOINTS_VERSION) {
+                batch.raiseFormat(KeyLayout.CHECKPOINTS_FORMAT);
+            }
         } else if (version >= RaftConfig.LOCK_CLAIMS_VERSION) {
             batch.raiseFormat(KeyLayout.CLAIMS_FORMAT);
         } else if (version >= RaftConfig.PRINCIPALS_VERSION) {
@@ -219,6 +223,7 @@ final class CommandBatch implements AutoCloseable {
             case LEASE_KEEP_ALIVES -> keepAlive(command.getLeaseKeepAlives(), command.getAuthority());
             case LEASE_REVOKE -> expiry.revoke(command.getLeaseRevoke().getLease());
             case LEASE_EXPIRE -> expiry.expire(command.getLeaseExpire(), entry.epoch());
+            case LEASE_CHECKPOINT -> checkpoint(command.getLeaseCheckpoint(), entry);
             case LOCK_ACQUIRE -> locks.acquire(command.getLockAcquire());
             case LOCK_RELEASE -> locks.release(command.getLockRelease());
             case ROLE_PUT -> auth.put(command.getRolePut());
@@ -266,7 +271,16 @@ final class CommandBatch implements AutoCloseable {
         return Result.newBuilder().setDeleted(deleted);
     }
 
+    /** A former leader may have missed renewals, so its checkpoint is ignored. */
+    private Result.Builder checkpoint(LeaseCheckpoint checkpoint, Entry entry) throws RocksDBException {
+        if (checkpoint.getEpoch() == entry.epoch()) {
+            leases.checkpoint(checkpoint);
+        }
+        return Result.newBuilder();
+    }
+
     private Result.Builder raise(long by) throws RocksDBException {
+        leases.voidCheckpoints();
         if (batch.isMigrating()) {
             migration.raiseAtEnd(by);
         } else {
@@ -352,14 +366,6 @@ final class CommandBatch implements AutoCloseable {
     /** The lease changes in this batch, in order. */
     List<LeaseChange> leaseChanges() {
         return batch.leaseChanges();
-    }
-
-    /** See {@link KvStore#versionInUse}. */
-    int versionInUse() {
-        if (batch.hasEtcdFormat()) {
-            return batch.hasEtcdUsersFormat() ? Commands.ETCD_USERS_VERSION : Commands.ETCD_VERSION;
-        }
-        return batch.system().withResults ? Commands.AT_MOST_ONCE_VERSION : Commands.FIRST_VERSION;
     }
 
     /** The tokens of the tickets that reached the front of their queue or were removed. */

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.store.model.Commands;
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.KeyState;
 import io.canvass.kv.store.model.StoreException;
@@ -47,7 +48,7 @@ import io.canvass.raft.core.Bytes;
  */
 final class KeyLayout {
     /** The newest format that this release supports. */
-    static final long FORMAT = 8;
+    static final long FORMAT = 9;
 
     /** The store is upgraded to this format by the first command that needs {@link SystemLayout} rows. */
     static final long SYSTEM_FORMAT = 2;
@@ -69,6 +70,9 @@ final class KeyLayout {
 
     /** The store is upgraded to this format by the first command that needs protocol version 11. */
     static final long ETCD_USERS_FORMAT = 8;
+
+    /** The store is upgraded to this format by the first command that needs protocol version 12. */
+    static final long CHECKPOINTS_FORMAT = 9;
 
     /** The format of a new store. */
     static final long OLDEST_FORMAT = 1;
@@ -98,6 +102,17 @@ final class KeyLayout {
     private static final int END_BYTES = 2;
 
     private KeyLayout() {}
+
+    /** See {@link KvStore#versionInUse}. */
+    static int versionInUse(long format) {
+        if (format >= ETCD_USERS_FORMAT) {
+            return format >= CHECKPOINTS_FORMAT ? Commands.CHECKPOINTS_VERSION : Commands.ETCD_USERS_VERSION;
+        }
+        if (format >= RESULTS_FORMAT) {
+            return format >= ETCD_FORMAT ? Commands.ETCD_VERSION : Commands.AT_MOST_ONCE_VERSION;
+        }
+        return Commands.FIRST_VERSION;
+    }
 
     static byte[] number(long number) {
         return ByteBuffer.allocate(Long.BYTES).putLong(number).array();

@@ -84,6 +84,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
             active = new ActiveDatabase(directory, database);
             state = new AtomicReference<>(database.state(database.latest()));
             auth = loadAuth(database);
+            versionInUse = KeyLayout.versionInUse(database.newestFormat());
             // There is no WAL, so everything found at startup is durable.
             durableIndex = state.get().appliedIndex();
             samples.replaced(state.get());
@@ -258,9 +259,8 @@ public final class KvStore implements StateMachine<Result>, KvReader {
         try (CommandBatch batch = new CommandBatch(database, state.get(), auth, samples)) {
             List<Result> results = filling.fill(batch);
             AuthState authBefore = auth;
-            int version = batch.versionInUse();
             commit(database, batch, entries.subList(0, results.size()));
-            versionInUse = version;
+            versionInUse = KeyLayout.versionInUse(database.newestFormat());
             tell(state.get(), batch, authBefore);
             return results;
         }
@@ -290,8 +290,8 @@ public final class KvStore implements StateMachine<Result>, KvReader {
     }
 
     /**
-     * The highest version that a command in the log needs, if that is {@link Commands#AT_MOST_ONCE_VERSION} or later. Otherwise 0,
-     * and also until the next entry after a start. No I/O.
+     * The highest version that a command in the log needs, if that is {@link Commands#AT_MOST_ONCE_VERSION} or later. Otherwise 0.
+     * No I/O.
      */
     public int versionInUse() {
         return versionInUse;
@@ -412,6 +412,14 @@ public final class KvStore implements StateMachine<Result>, KvReader {
     public Optional<Ticket> ticket(LockSpace space, Bytes name, Bytes owner) {
         LockName lock = new LockName((byte) space.getNumber(), name.array());
         return read((source, view) -> SystemReads.ticket(source, view.options(), lock, owner.array()));
+    }
+
+    /** The lease time of the last checkpoint. */
+    public CheckpointTime checkpointTime() {
+        return readEvenIfMigrating((source, view) -> source
+                .get(source.system(), view.options(), SystemLayout.checkpointTime())
+                .map(CheckpointTime::decode)
+                .orElse(CheckpointTime.NONE));
     }
 
     /** One object for each read that a virtual thread is making now. May be called from any thread. */
@@ -619,6 +627,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
     private void switchTo(Path staged, Database incoming) {
         active.replace(staged, incoming, () -> {
             auth = loadAuth(incoming);
+            versionInUse = KeyLayout.versionInUse(incoming.newestFormat());
             state.set(incoming.state(incoming.latest()));
             samples.replaced(state.get());
             reclamation.replaced();

@@ -9,10 +9,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 
 import io.canvass.kv.store.RequestLock.Held;
 import io.canvass.proto.kv.v1.DueLease;
 import io.canvass.proto.kv.v1.ExtendResponse;
+import io.canvass.proto.kv.v1.IdleLease;
+import io.canvass.proto.kv.v1.LeaseCheckpoint;
 import io.canvass.proto.kv.v1.LeaseExpire;
 import io.canvass.proto.kv.v1.LeaseInfo;
 
@@ -21,10 +24,12 @@ import io.canvass.proto.kv.v1.LeaseInfo;
  * expiries. The state machine rechecks the epoch and the renewal count, so a stale proposal has no effect.
  *
  * <ul>
- *   <li>A new leader does not know the old deadlines. It gives every lease its full TTL plus one election timeout.
+ *   <li>A new leader keeps the deadlines that a {@link #checkpoint} has recorded. It gives every other lease its full
+ *       TTL plus one election timeout.
  *   <li>A TTL runs from the time the leader received the last keep-alive or, if that time is unknown, from the time the
  *       keep-alive was applied.
- *   <li>{@link #extend} restarts a TTL without an entry, unless an expiry that could end the lease may be on its way.
+ *   <li>{@link #extend} restarts a TTL without an entry, unless an expiry or checkpoint that could end the lease may
+ *       be in the log.
  *   <li>A lease therefore never expires early. Under a stable leader, it expires late by at most one tick plus the time
  *       to commit the expiry and a logged keep-alive.
  * </ul>
@@ -32,9 +37,20 @@ import io.canvass.proto.kv.v1.LeaseInfo;
  * <p>The caller supplies monotonic time in nanoseconds, with any origin. Thread-safe.
  */
 public final class LeaseClock {
+    /** Shorter leases get no checkpoints. */
+    private static final long LONG_TTL_NANOS = TimeUnit.MINUTES.toNanos(1);
+    /** A long lease is idle after this time plus a fraction of its TTL. */
+    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+    private static final int IDLE_FRACTION = 8;
+    /** Added to a recorded deadline, because the lease time runs on for a few seconds after a leader has failed. */
+    private static final long MARGIN_NANOS = TimeUnit.SECONDS.toNanos(10);
+    /** The most that a new leader adds to a long TTL, however long its election timeout is. */
+    private static final long MAX_ADDED_NANOS = TimeUnit.SECONDS.toNanos(3);
+
     private enum Phase {
         LIVE,
-        /** An expiry with the current epoch and renewal count may have been proposed. Only an entry can cancel it. */
+        /** An expiry or checkpoint with the current renewal count may be in the log. Only an entry can cancel it. */
         CONTESTED,
         ENDING
     }
@@ -42,42 +58,82 @@ public final class LeaseClock {
     /**
      * @param deadlineNanos meaningful only while this node is the leader
      * @param dueNanos when to propose the expiry: at the deadline, and again later if the lease still exists
+     * @param idleNanos when to propose a checkpoint, if the lease needs one
+     * @param recordedMillis the deadline in the lease's checkpoint, or 0
      */
-    private record Timed(long id, long ttlNanos, long renewals, String owner, Phase phase, long deadlineNanos, long dueNanos) {
+    private record Timed(
+            long id, long ttlNanos, long renewals, String owner, Phase phase, long deadlineNanos, long dueNanos,
+            long idleNanos, long recordedMillis) {
         Timed until(long nanos) {
-            return new Timed(id, ttlNanos, renewals, owner, phase, nanos, nanos);
+            return new Timed(id, ttlNanos, renewals, owner, phase, nanos, nanos, idleNanos, recordedMillis);
         }
 
         Timed dueAgain(long nanos) {
-            return new Timed(id, ttlNanos, renewals, owner, phase, deadlineNanos, nanos);
+            return new Timed(id, ttlNanos, renewals, owner, phase, deadlineNanos, nanos, idleNanos, recordedMillis);
         }
 
         /** A lease that is ending stays so. */
         Timed in(Phase next) {
-            return phase == Phase.ENDING ? this : new Timed(id, ttlNanos, renewals, owner, next, deadlineNanos, dueNanos);
+            return phase == Phase.ENDING
+                    ? this
+                    : new Timed(id, ttlNanos, renewals, owner, next, deadlineNanos, dueNanos, idleNanos, recordedMillis);
+        }
+
+        Timed idleAt(long nanos) {
+            return new Timed(id, ttlNanos, renewals, owner, phase, deadlineNanos, dueNanos, nanos, recordedMillis);
+        }
+
+        Timed recorded(long millis) {
+            return new Timed(id, ttlNanos, renewals, owner, phase, deadlineNanos, dueNanos, idleNanos, millis);
+        }
+
+        Timed renewedUntil(long nanos) {
+            return until(nanos).idleAt(nanos - ttlNanos + idleAfterNanos());
+        }
+
+        /** A leader that fails before the checkpoint prolongs the lease by this time. */
+        long idleAfterNanos() {
+            return IDLE_NANOS + ttlNanos / IDLE_FRACTION;
+        }
+
+        boolean needsCheckpoint() {
+            return ttlNanos >= LONG_TTL_NANOS && recordedMillis == 0 && phase != Phase.ENDING;
         }
     }
 
     private final RequestLock lock = new RequestLock();
     private final TreeMap<Long, Timed> leases = new TreeMap<>();
-    /** The leases ordered by due time. Compares differences, because {@code nanoTime} values may overflow. */
-    private final NavigableSet<Timed> byDue = new TreeSet<>(
-            (one, other) -> {
-                int order = Long.signum(one.dueNanos() - other.dueNanos());
-                return order != 0 ? order : Long.compare(one.id(), other.id());
-            });
+    private final NavigableSet<Timed> byDue = orderedBy(Timed::dueNanos);
+    /** The leases that need a checkpoint once they are idle. */
+    private final NavigableSet<Timed> byIdle = orderedBy(Timed::idleNanos);
+
+    private final CheckpointClock leaseTime = new CheckpointClock();
     /** The receive time of the latest keep-alive that is not yet applied, by lease. */
     private final TreeMap<Long, Long> received = new TreeMap<>();
 
     private long epoch;
     private volatile boolean leading;
     private long repeatNanos;
+    /** The number of leases that have a checkpoint. */
+    private int recorded;
+    /** Whether the last checkpoint had no space for all idle leases. */
+    private boolean moreIdle;
+
+    /** Compares differences, because {@code nanoTime} values may overflow. */
+    private static NavigableSet<Timed> orderedBy(ToLongFunction<Timed> nanos) {
+        return new TreeSet<>((one, other) -> {
+            int order = Long.signum(nanos.applyAsLong(one) - nanos.applyAsLong(other));
+            return order != 0 ? order : Long.compare(one.id(), other.id());
+        });
+    }
 
     /** Forgets all leases after a snapshot is installed. The caller then reloads them with {@link #load}. */
     public void clear() {
         try (Held _ = lock.hold()) {
             leases.clear();
             byDue.clear();
+            byIdle.clear();
+            recorded = 0;
             received.clear();
         }
     }
@@ -88,16 +144,17 @@ public final class LeaseClock {
             long ttlNanos = TimeUnit.MILLISECONDS.toNanos(lease.getTtlMillis());
             // A former leader's clock can still be running, and has forgotten which expiries it proposed.
             Phase phase = lease.getEnding() ? Phase.ENDING : Phase.CONTESTED;
-            put(new Timed(lease.getId(), ttlNanos, lease.getRenewals(), lease.getOwner().intern(), phase, 0, 0)
-                    .until(lease.getEnding() ? nowNanos : nowNanos + ttlNanos));
+            put(new Timed(lease.getId(), ttlNanos, lease.getRenewals(), lease.getOwner().intern(), phase, 0, 0, 0, 0)
+                    .recorded(lease.getDeadlineMillis())
+                    .renewedUntil(lease.getEnding() ? nowNanos : nowNanos + ttlNanos));
         }
     }
 
     /**
-     * Called when this node is the leader, and has applied the expiries of all earlier epochs.
+     * Called when this node is the leader, and this clock has the changes of all earlier epochs.
      *
      * @param newEpoch the epoch in which proposals from {@link #due} are valid
-     * @param electionTimeoutNanos added to every TTL, and used as the retry interval for expiries
+     * @param electionTimeoutNanos added to a restarted TTL, and used as the retry interval for proposals
      */
     public void lead(long newEpoch, long nowNanos, long electionTimeoutNanos) {
         try (Held _ = lock.hold()) {
@@ -106,9 +163,25 @@ public final class LeaseClock {
             repeatNanos = electionTimeoutNanos;
             received.clear();
             byDue.clear();
-            leases.replaceAll((id, lease) -> lease.in(Phase.LIVE).until(nowNanos + electionTimeoutNanos + lease.ttlNanos()));
-            byDue.addAll(leases.values());
+            byIdle.clear();
+            recorded = 0;
+            leaseTime.lead(nowNanos);
+            leases.replaceAll((_, lease) -> inherited(lease, nowNanos));
+            leases.values().forEach(this::index);
         }
+    }
+
+    private Timed inherited(Timed lease, long nowNanos) {
+        if (lease.phase() == Phase.ENDING) {
+            return lease.until(nowNanos);
+        }
+        if (leaseTime.isValid(lease.recordedMillis())) {
+            return lease.in(Phase.CONTESTED).until(leaseTime.nanos(lease.recordedMillis()));
+        }
+        long addedNanos = lease.ttlNanos() >= LONG_TTL_NANOS ? Math.min(repeatNanos, MAX_ADDED_NANOS) : repeatNanos;
+        // This leader may not last either, so the lease is idle at once. Those with the oldest renewals come first.
+        long idleNanos = lease.idleNanos() - lease.idleAfterNanos();
+        return lease.in(Phase.LIVE).recorded(0).until(nowNanos + addedNanos + lease.ttlNanos()).idleAt(idleNanos);
     }
 
     /** Called when this node loses leadership. */
@@ -136,7 +209,7 @@ public final class LeaseClock {
             }
             ExtendResponse.Builder extended = ExtendResponse.newBuilder();
             for (Timed lease : found) {
-                put(lease.until(later(lease.deadlineNanos(), nowNanos + lease.ttlNanos())));
+                put(lease.renewedUntil(later(lease.deadlineNanos(), nowNanos + lease.ttlNanos())));
                 extended.setEpoch(epoch).addRenewals(lease.renewals());
             }
             return extended.build();
@@ -201,6 +274,9 @@ public final class LeaseClock {
                     case LeaseChange.Renewed renewed -> renewed(renewed, nowNanos);
                     case LeaseChange.Ending ending -> Optional.ofNullable(leases.get(ending.lease()))
                             .ifPresent(lease -> put(lease.in(Phase.ENDING).until(nowNanos)));
+                    case LeaseChange.Checkpointed idle -> Optional.ofNullable(leases.get(idle.lease()))
+                            .ifPresent(lease -> put(lease.in(Phase.CONTESTED).recorded(idle.deadlineMillis())));
+                    case LeaseChange.TimeReached reached -> leaseTime.reached(reached.time(), nowNanos);
                     case LeaseChange.Ended ended -> {
                         remove(ended.lease());
                         received.remove(ended.lease());
@@ -221,7 +297,8 @@ public final class LeaseClock {
             deadline = later(deadline, known.deadlineNanos());
         }
         // A million leases have few owners, so they share the names.
-        put(new Timed(renewed.lease(), ttlNanos, renewed.renewals(), renewed.owner().intern(), Phase.LIVE, deadline, deadline));
+        put(new Timed(renewed.lease(), ttlNanos, renewed.renewals(), renewed.owner().intern(), Phase.LIVE, 0, 0, 0, 0)
+                .renewedUntil(deadline));
     }
 
     /**
@@ -245,6 +322,41 @@ public final class LeaseClock {
             }
             return expire.getDueCount() == 0 ? Optional.empty() : Optional.of(expire.build());
         }
+    }
+
+    /**
+     * Returns a command that records the lease time and the deadlines of idle leases, if one is due. A lease needs only
+     * one checkpoint until it is renewed, so the commands do not grow with the age of the leases.
+     *
+     * @param lagNanos how far the recorded time must stay behind, because renewals may be waiting
+     * @param limit maximum number of leases; positive
+     */
+    public Optional<LeaseCheckpoint> checkpoint(long nowNanos, long lagNanos, int limit) {
+        try (Held _ = lock.hold()) {
+            boolean due = hasIdle(nowNanos) ? moreIdle || leaseTime.isDue(nowNanos) : recorded > 0 && leaseTime.isDue(nowNanos);
+            if (!leading || !due) {
+                return Optional.empty();
+            }
+            LeaseCheckpoint.Builder checkpoint =
+                    LeaseCheckpoint.newBuilder().setEpoch(epoch).setTimeMillis(leaseTime.millis(nowNanos - lagNanos));
+            while (checkpoint.getIdleCount() < limit && hasIdle(nowNanos)) {
+                Timed lease = byIdle.first();
+                long leftNanos = lease.deadlineNanos() - nowNanos;
+                long grantedNanos = Math.max(leftNanos, Math.min(leftNanos + MARGIN_NANOS, lease.ttlNanos()));
+                checkpoint.addIdle(IdleLease.newBuilder()
+                        .setLease(lease.id())
+                        .setRenewals(lease.renewals())
+                        .setDeadlineMillis(leaseTime.millis(nowNanos + grantedNanos) + 1));
+                put(lease.in(Phase.CONTESTED).idleAt(nowNanos + repeatNanos));
+            }
+            moreIdle = hasIdle(nowNanos);
+            leaseTime.proposed(nowNanos);
+            return Optional.of(checkpoint.build());
+        }
+    }
+
+    private boolean hasIdle(long nowNanos) {
+        return !byIdle.isEmpty() && byIdle.first().idleNanos() - nowNanos <= 0;
     }
 
     /** The earliest deadline of the command's leases, or {@code nowNanos} if none of them still exists. */
@@ -298,13 +410,23 @@ public final class LeaseClock {
     private void put(Timed lease) {
         remove(lease.id());
         leases.put(lease.id(), lease);
+        index(lease);
+    }
+
+    private void index(Timed lease) {
         byDue.add(lease);
+        if (lease.needsCheckpoint()) {
+            byIdle.add(lease);
+        }
+        recorded += lease.recordedMillis() == 0 ? 0 : 1;
     }
 
     private void remove(long id) {
         Timed known = leases.remove(id);
         if (known != null) {
             byDue.remove(known);
+            byIdle.remove(known);
+            recorded -= known.recordedMillis() == 0 ? 0 : 1;
         }
     }
 }

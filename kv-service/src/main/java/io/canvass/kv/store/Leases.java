@@ -10,6 +10,8 @@ import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.kv.store.model.CommandRefusals;
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.StoreException;
+import io.canvass.proto.kv.v1.IdleLease;
+import io.canvass.proto.kv.v1.LeaseCheckpoint;
 import io.canvass.proto.kv.v1.Refused;
 import io.canvass.raft.core.Bytes;
 import org.rocksdb.RocksDBException;
@@ -120,6 +122,38 @@ final class Leases {
         batch.fold(HashChain.Event.LEASE_RENEWED, NOTHING, id, ttlMillis);
         batch.leaseChanged(new LeaseChange.Renewed(id, ttlMillis, renewed.renewals(), renewed.owner()));
         return renewed;
+    }
+
+    /**
+     * Stores the lease time, and the deadlines of the leases that were not renewed since the leader found them idle.
+     * The state hash omits both, because they only advise the next leader, whose expiries are hashed.
+     */
+    void checkpoint(LeaseCheckpoint checkpoint) throws RocksDBException {
+        write(storedTime().orElse(CheckpointTime.NONE).advancedTo(checkpoint.getTimeMillis()));
+        for (IdleLease idle : checkpoint.getIdleList()) {
+            Optional<LeaseRecord> lease = stored(idle.getLease()).filter(one -> one.renewals() == idle.getRenewals());
+            if (lease.isPresent()) {
+                write(idle.getLease(), lease.get().withDeadline(idle.getDeadlineMillis()));
+                batch.leaseChanged(new LeaseChange.Checkpointed(idle.getLease(), idle.getDeadlineMillis()));
+            }
+        }
+    }
+
+    /** A restore or recovery may have lost renewals, so its first leader must restart every TTL. */
+    void voidCheckpoints() throws RocksDBException {
+        Optional<CheckpointTime> time = storedTime();
+        if (time.isPresent()) {
+            write(time.get().voided());
+        }
+    }
+
+    private Optional<CheckpointTime> storedTime() {
+        return batch.row(SystemLayout.checkpointTime()).map(CheckpointTime::decode);
+    }
+
+    private void write(CheckpointTime time) throws RocksDBException {
+        batch.putRow(SystemLayout.checkpointTime(), time.encode());
+        batch.leaseChanged(new LeaseChange.TimeReached(time));
     }
 
     /** @param id the ID of a usable lease */

@@ -52,7 +52,7 @@ final class Migration {
                     TOKEN_ROTATE, AUTH_EDIT ->
                 Optional.empty();
             case PUT, DELETE, DELETE_RANGE, TXN, ADD, LEASE_GRANT, LEASE_KEEP_ALIVE, LEASE_KEEP_ALIVES, LEASE_REVOKE, LEASE_EXPIRE,
-                    LOCK_ACQUIRE, LOCK_RELEASE, KIND_NOT_SET ->
+                    LOCK_ACQUIRE, LOCK_RELEASE, LEASE_CHECKPOINT, KIND_NOT_SET ->
                 Optional.of(CommandRefusals.of(Refused.Reason.MIGRATING, MigratingException.IN_PROGRESS + ".").build());
         };
     }

@@ -22,7 +22,7 @@ import io.canvass.raft.core.Bytes;
  *       0</td><td>{@link StoredResults}: sequence, time, digest length (1 byte), digest, result</td></tr>
  *   <tr><td>3 eviction order</td><td>sequence</td><td>the idempotency key</td></tr>
  *   <tr><td>4 lease</td><td>ID</td><td>{@link LeaseRecord}: TTL in milliseconds, renewals, attachment count, flags (1
- *       byte) and, from format 3, an optional owner</td></tr>
+ *       byte), from format 9 an optional deadline, and from format 3 an optional owner</td></tr>
  *   <tr><td>5 attachment</td><td>lease, then either 1 and a user key, or 2 and a ticket's row key without its
  *       type</td><td>empty</td></tr>
  *   <tr><td>6 lock</td><td>space (1 byte), name</td><td>the holder's token, the number of waiters</td></tr>
@@ -39,6 +39,7 @@ import io.canvass.raft.core.Bytes;
  *   <tr><td>15 migrated part</td><td>number</td><td>some changes of an incomplete revision, as in {@code changes}</td></tr>
  *   <tr><td>20 authentication is required</td><td>none</td><td>empty, from format 8</td></tr>
  *   <tr><td>24 automatic compaction</td><td>none</td><td>{@link QuietCheck}: first and last revision, from format 8</td></tr>
+ *   <tr><td>26 lease time</td><td>none</td><td>{@link CheckpointTime}, from format 9</td></tr>
  * </table>
  */
 final class SystemLayout {
@@ -59,6 +60,7 @@ final class SystemLayout {
     static final byte MIGRATED_PART = 15;
     static final byte AUTH_REQUIRED = 20;
     static final byte AUTOMATIC_COMPACTION = 24;
+    static final byte CHECKPOINT_TIME = 26;
 
     static final byte ATTACHED_KEY = 1;
     static final byte ATTACHED_TICKET = 2;
@@ -98,6 +100,10 @@ final class SystemLayout {
 
     static byte[] automaticCompaction() {
         return new byte[] {AUTOMATIC_COMPACTION};
+    }
+
+    static byte[] checkpointTime() {
+        return new byte[] {CHECKPOINT_TIME};
     }
 
     static byte[] migration() {

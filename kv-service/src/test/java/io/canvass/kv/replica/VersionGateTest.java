@@ -21,6 +21,7 @@ import io.canvass.proto.kv.v1.FirstRevision;
 import io.canvass.proto.kv.v1.Grant;
 import io.canvass.proto.kv.v1.Idempotency;
 import io.canvass.proto.kv.v1.KeyRange;
+import io.canvass.proto.kv.v1.LeaseCheckpoint;
 import io.canvass.proto.kv.v1.LeaseExpire;
 import io.canvass.proto.kv.v1.LeaseGrant;
 import io.canvass.proto.kv.v1.LeaseKeepAlive;
@@ -122,7 +123,7 @@ class VersionGateTest {
         assertThat(List.of(put, delete)).allMatch(command -> Commands.requiredVersion(command) == Commands.FIRST_VERSION);
         Command raise = Command.newBuilder().setRaiseRevision(RaiseRevision.getDefaultInstance()).build();
         assertThat(Commands.requiredVersion(raise)).isEqualTo(RaftConfig.MEMBERS_VERSION);
-        assertThat(Command.KindCase.values()).as("a new kind needs a version and a line here").hasSize(23);
+        assertThat(Command.KindCase.values()).as("a new kind needs a version and a line here").hasSize(24);
         List<Command> ofTransactions = List.of(
                 Command.newBuilder().setCompact(Compact.getDefaultInstance()).build(),
                 Command.newBuilder().setDeleteRange(DeleteRange.getDefaultInstance()).build(),
@@ -201,6 +202,8 @@ class VersionGateTest {
                 Command.newBuilder().setMigration(MigrationStep.newBuilder().setLongKeys(true)),
                 Command.newBuilder().setTxn(Txn.newBuilder().setLargeDeletes(true)));
         assertThat(ofEtcdUsers).allMatch(command -> Commands.requiredVersion(command.build()) == Commands.ETCD_USERS_VERSION);
+        Command checkpoint = Command.newBuilder().setLeaseCheckpoint(LeaseCheckpoint.getDefaultInstance()).build();
+        assertThat(Commands.requiredVersion(checkpoint)).isEqualTo(Commands.CHECKPOINTS_VERSION);
         assertThatIllegalArgumentException().isThrownBy(() -> Commands.requiredVersion(Command.getDefaultInstance()));
     }
 
@@ -213,10 +216,11 @@ class VersionGateTest {
         Map<String, Integer> sizes = new TreeMap<>();
         messages.forEach((name, message) -> sizes.put(name, message.getFields().size()));
         enums.forEach((name, words) -> sizes.put(name, words.getValues().size()));
-        assertThat(sizes).hasToString("{Abandon=1, Add=5, AuthEdit=8, Authority=3, Claim=3, Command=26, Compact=3, Compare=11,"
+        assertThat(sizes).hasToString("{Abandon=1, Add=5, AuthEdit=8, Authority=3, Claim=3, Command=27, Compact=3, Compare=11,"
                 + " Content=3, Copy=1, Delete=3,"
                 + " DeleteRange=3, DueLease=2, Finish=3, FirstRevision=0, Follow=2, Get=1, Grant=3, Idempotency=6,"
-                + " KeyRange=4, LeaseExpire=3, LeaseGrant=2, LeaseKeepAlive=1, LeaseKeepAlives=1, LeaseRevoke=2, Load=2,"
+                + " IdleLease=3, KeyRange=4, LeaseCheckpoint=3,"
+                + " LeaseExpire=3, LeaseGrant=2, LeaseKeepAlive=1, LeaseKeepAlives=1, LeaseRevoke=2, Load=2,"
                 + " LockAcquire=8, LockRelease=4, LockSpace=3, Membership=2, MigratedKey=6, MigratedLease=2, MigrationStep=10, Operation=7,"
                 + " Order=5, Password=2, Permit=4,"
                 + " Precondition=4, PrincipalDelete=1, PrincipalPut=7, Put=8, RaiseRevision=1, Range=11, Relation=7,"

@@ -163,7 +163,7 @@ class LeaseClockTest {
         clock.load(LeaseInfo.newBuilder().setId(7).setTtlMillis(TTL).setEnding(true).build(), nanos(0));
         lead(4, 100);
 
-        assertThat(due(100 + TIMEOUT + TTL)).containsExactly(7L);
+        assertThat(due(100)).containsExactly(7L);
     }
 
     @Test

@@ -51,8 +51,8 @@ public final class Commands {
     /** The protocol version that adds etcd's users, its rules for leases, and its sizes. */
     public static final int ETCD_USERS_VERSION = 11;
 
-    /** The protocol version that records the cluster's agreed version, and adds lease checkpoints. */
-    public static final int AGREEMENT_VERSION = 12;
+    /** The protocol version that adds lease checkpoints. */
+    public static final int CHECKPOINTS_VERSION = 12;
 
     /**
      * Small enough that the revision can be raised thousands of times and stay below 2^53. JSON parsers may round larger
@@ -97,7 +97,7 @@ public final class Commands {
             case KIND_NOT_SET -> throw new IllegalArgumentException("the command has no kind");
             case COMPACT, DELETE_RANGE, TXN, ADD, LEASE_GRANT, LEASE_KEEP_ALIVE, LEASE_REVOKE, LEASE_EXPIRE,
                     LOCK_ACQUIRE, LOCK_RELEASE, ROLE_PUT, ROLE_DELETE, PRINCIPAL_PUT, PRINCIPAL_DELETE, TOKEN_ROTATE,
-                    FIRST_REVISION, LEASE_KEEP_ALIVES, MIGRATION, AUTH_EDIT ->
+                    FIRST_REVISION, LEASE_KEEP_ALIVES, MIGRATION, AUTH_EDIT, LEASE_CHECKPOINT ->
                 requireAllKnown(command);
         }
         if (command.hasIdempotency()) {
@@ -123,6 +123,9 @@ public final class Commands {
 
     /** Like {@link #requiredVersion}, but ignores the tag, which leaves no trace in the state. */
     public static int versionOfEffect(Command command) {
+        if (command.hasLeaseCheckpoint()) {
+            return CHECKPOINTS_VERSION;
+        }
         if (command.getTrusted() || command.getAuthority().getSharesLeases() || hasEtcdUsersOptions(command)) {
             return ETCD_USERS_VERSION;
         }
@@ -148,6 +151,7 @@ public final class Commands {
             case TOKEN_ROTATE -> RaftConfig.PRINCIPALS_VERSION;
             case FIRST_REVISION, LEASE_KEEP_ALIVES, MIGRATION -> ETCD_VERSION;
             case AUTH_EDIT -> ETCD_USERS_VERSION;
+            case LEASE_CHECKPOINT -> CHECKPOINTS_VERSION;
             case KIND_NOT_SET -> throw new IllegalArgumentException("the command has no kind");
         };
         Idempotency once = command.getIdempotency();

@@ -51,6 +51,30 @@ public class LeaseRenewals {
         }
     }
 
+    @Test
+    void theRemainingTimeOfAnAbandonedLeaseKeepsFallingWhenTheLeaderChanges() {
+        LocalNode first = cluster.awaitLeader();
+        long sentNanos = System.nanoTime();
+        String lease = first.http().send("POST", first.url() + "/v1/leases", "{\"ttl\":\"1h\"}").json().path("id").asString();
+        LocalNode second = cluster.others(first).findFirst().orElseThrow();
+        cluster.transferTo(second);
+        await().atMost(Duration.ofMinutes(1)).until(() -> remainingMillis(second, lease) < TTL.minusSeconds(2).toMillis());
+
+        for (LocalNode next : cluster.others(second).toList()) {
+            cluster.transferTo(next);
+            assertThat(remainingMillis(next, lease))
+                    .isLessThan(TTL.toMillis())
+                    .isGreaterThanOrEqualTo(TTL.minusNanos(System.nanoTime() - sentNanos).toMillis());
+        }
+        first.http().delete(first.url() + "/v1/leases/" + lease);
+    }
+
+    private static long remainingMillis(LocalNode node, String lease) {
+        return await().atMost(Duration.ofMinutes(1))
+                .until(() -> node.http().get(node.url() + "/v1/leases/" + lease).json().path("expiresInMs"), JsonNode::isNumber)
+                .asLong();
+    }
+
     /** A slow renewal rightly becomes an entry, and the leader has entries of its own, so one series without an entry is enough. */
     private void assertRenewsInMemory(LocalNode leader, String lease, Callable<Boolean> renewal) {
         LocalNode witness = cluster.others(leader).findFirst().orElseThrow();
