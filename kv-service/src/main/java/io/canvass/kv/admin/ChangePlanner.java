@@ -102,9 +102,13 @@ final class ChangePlanner {
         // A replaced voter is promoted again once it has caught up.
         Promotion promotion = isVoter(replace.getId()) ? Promotion.AUTO : lost.promotion();
         Member successor = described(
-                new ReplicaKey(replace.getId(), directory), address, replace.hasUrl() ? replace.getUrl() : lost.url(), promotion);
+                new ReplicaKey(replace.getId(), directory),
+                address,
+                replace.hasUrl() ? replace.getUrl() : lost.url(),
+                promotion);
         // With the same versions, a new disk neither lowers the agreed version nor makes an upgrade final.
-        return new MemberChange.Replace(lost.key(), AgreedVersion.withVersions(successor, lost.minVersion(), lost.maxVersion()));
+        return new MemberChange.Replace(
+                lost.key(), AgreedVersion.withVersions(successor, lost.minVersion(), lost.maxVersion()));
     }
 
     /** Whether the operator forced the change. */

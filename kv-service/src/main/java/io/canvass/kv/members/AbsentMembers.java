@@ -24,7 +24,11 @@ final class AbsentMembers {
     static List<MemberChange> wanted(RaftStatus status) {
         List<Member> members = status.configuration().members();
         List<Member> absent = members.stream().filter(member -> isAbsent(status, member)).toList();
-        int ofOthers = members.stream().filter(member -> !absent.contains(member)).mapToInt(Member::maxVersion).min().orElse(0);
+        int ofOthers = members.stream()
+                .filter(member -> !absent.contains(member))
+                .mapToInt(Member::maxVersion)
+                .min()
+                .orElse(0);
         List<MemberChange> wanted = new ArrayList<>();
         for (Member member : absent) {
             Member next = MembershipController.peer(status, member)
@@ -41,7 +45,8 @@ final class AbsentMembers {
     private static boolean isAbsent(RaftStatus status, Member member) {
         return AgreedVersion.isAssumed(member) && MembershipController.peer(status, member)
                 .filter(peer -> !peer.connected())
-                .filter(peer -> !status.configuration().isVoter(member.key()) || peer.stableMillis() >= VOTER_GONE.toMillis())
+                .filter(peer -> !status.configuration().isVoter(member.key())
+                        || peer.stableMillis() >= VOTER_GONE.toMillis())
                 .isPresent();
     }
 

@@ -173,7 +173,9 @@ final class MembershipController {
     }
 
     private static boolean isRolledBack(RaftStatus status, Member member) {
-        return peer(status, member).filter(peer -> peer.connected() && peer.maxVersion() < member.maxVersion()).isPresent();
+        return peer(status, member)
+                .filter(peer -> peer.connected() && peer.maxVersion() < member.maxVersion())
+                .isPresent();
     }
 
     /**

@@ -198,8 +198,8 @@ final class PendingJoins {
         int version = request.metadata().maxVersion();
         return version >= agreed
                 ? removal(request, status)
-                : Optional.of("the node supports protocol versions up to " + version + ", but the cluster has agreed on version "
-                        + agreed + ". Upgrade the node, or remove its kv.raft.protocol-version");
+                : Optional.of("the node supports protocol versions up to " + version + ", but the cluster has agreed"
+                        + " on version " + agreed + ". Upgrade the node, or remove its kv.raft.protocol-version");
     }
 
     /**

@@ -191,8 +191,8 @@ public final class Replica implements RaftAccess, PeerAccess {
                     raft, properties.raft().diskStallLimit(), RaftNodeConfig.MAX_PENDING_PROPOSALS, addresses(plan),
                     logPolicy(properties));
             ObservedStore machine = new ObservedStore(store, new WriteFates<>(new SecureRandom().nextLong()));
-            RaftNode<Result> node =
-                    RaftNode.start(config, raftStore, transport, machine, RaftListener.ofAll(List.of(required, listener)));
+            RaftListener listeners = RaftListener.ofAll(List.of(required, listener));
+            RaftNode<Result> node = RaftNode.start(config, raftStore, transport, machine, listeners);
             node.use(new HandoverSettings(properties.raft().priority(), properties.raft().handOverWhenSlow()));
             store.onDamage(node::quarantine);
             return new Replica(node, transport, machine, raftStore, raft.leaseNanos() > 0);

@@ -19,7 +19,7 @@ final class RequiredVersion implements RaftListener, IntSupplier {
     private final IntSupplier versionInUse;
     private volatile int configured;
 
-    /** @param versionInUse the version that the state needs, which a restored cluster has before its members' versions */
+    /** @param versionInUse the version that the state needs; a restored cluster has recorded no other yet */
     RequiredVersion(int ownVersion, IntSupplier versionInUse) {
         this.ownVersion = ownVersion;
         this.versionInUse = versionInUse;
@@ -29,8 +29,9 @@ final class RequiredVersion implements RaftListener, IntSupplier {
     public void membersChanged(Configuration configuration) {
         configured = AgreedVersion.requiredOfPeers(configuration);
         if (getAsInt() > ownVersion) {
-            LOG.warn("This node supports protocol versions up to {}, but its cluster has agreed on version {}, so the other"
-                    + " members refuse it. Upgrade this node, or remove its kv.raft.protocol-version", ownVersion, getAsInt());
+            LOG.warn("This node supports protocol versions up to {}, but its cluster has agreed on version {},"
+                    + " so the other members refuse it. Upgrade this node, or remove its kv.raft.protocol-version",
+                    ownVersion, getAsInt());
         }
     }
 

@@ -188,7 +188,8 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
             MemoryBudget.Hold hold) {
         CompletableFuture<Applied<Result>> proposal = keepAlives.concern(command)
                 ? keepAlives.during(command, () -> proposed(access, request.getEpoch(), command, bytes))
-                : proposed(access, request.getEpoch(), command, versions.marked(command, bytes, access.configuration()));
+                : proposed(access, request.getEpoch(), command,
+                        versions.marked(command, bytes, access.configuration()));
         // Apply the client's deadline to a copy of the future. Only the replica may complete the original.
         CompletableFuture<Applied<Result>> timed = proposal.copy();
         // Unlike orTimeout, this wakes no timer thread for each write.

@@ -61,7 +61,7 @@ public final class VersionGate {
         return isInUse(version) || allSupport(version, configuration);
     }
 
-    /** Whether every member must support the version, even one whose version is not recorded yet, as after a restore. */
+    /** Whether every member must support the version, even if none is recorded yet, as after a restore. */
     private boolean isInUse(int version) {
         return version >= Commands.AT_MOST_ONCE_VERSION && version <= versionInUse.getAsInt();
     }

@@ -290,8 +290,8 @@ public final class KvStore implements StateMachine<Result>, KvReader {
     }
 
     /**
-     * The highest version that a command in the log needs, if that is {@link Commands#AT_MOST_ONCE_VERSION} or later. Otherwise 0.
-     * No I/O.
+     * The highest version that a command in the log needs, if that is {@link Commands#AT_MOST_ONCE_VERSION} or
+     * later. Otherwise 0. No I/O.
      */
     public int versionInUse() {
         return versionInUse;

@@ -76,7 +76,8 @@ public final class LeaseClock {
         Timed in(Phase next) {
             return phase == Phase.ENDING
                     ? this
-                    : new Timed(id, ttlNanos, renewals, owner, next, deadlineNanos, dueNanos, idleNanos, recordedMillis);
+                    : new Timed(
+                            id, ttlNanos, renewals, owner, next, deadlineNanos, dueNanos, idleNanos, recordedMillis);
         }
 
         Timed idleAt(long nanos) {
@@ -333,7 +334,9 @@ public final class LeaseClock {
      */
     public Optional<LeaseCheckpoint> checkpoint(long nowNanos, long lagNanos, int limit) {
         try (Held _ = lock.hold()) {
-            boolean due = hasIdle(nowNanos) ? moreIdle || leaseTime.isDue(nowNanos) : recorded > 0 && leaseTime.isDue(nowNanos);
+            boolean due = hasIdle(nowNanos)
+                    ? moreIdle || leaseTime.isDue(nowNanos)
+                    : recorded > 0 && leaseTime.isDue(nowNanos);
             if (!leading || !due) {
                 return Optional.empty();
             }

@@ -387,13 +387,17 @@ class LeaderAdminTest {
 
     @Test
     void neitherANewMemberNorANewDiskChangesTheAgreedVersion() {
-        ChangePlanner planner = new ChangePlanner(Statuses.leader().configuration(Statuses.speaking(12, 12, 11), 5, true).get());
-        ReplaceMember newDisk = ReplaceMember.newBuilder().setId("kv-2").setDirectoryId(Uuids.bytes(OTHER_DISK)).build();
+        ChangePlanner planner =
+                new ChangePlanner(Statuses.leader().configuration(Statuses.speaking(12, 12, 11), 5, true).get());
+        ReplaceMember newDisk =
+                ReplaceMember.newBuilder().setId("kv-2").setDirectoryId(Uuids.bytes(OTHER_DISK)).build();
 
         assertThat(planner.add(AddMember.newBuilder().setId("kv-8").setAddress("kv-8:9080").build()))
-                .isInstanceOfSatisfying(MemberChange.Add.class, add -> assertThat(add.member().maxVersion()).isEqualTo((short) 11));
+                .isInstanceOfSatisfying(MemberChange.Add.class,
+                        add -> assertThat(add.member().maxVersion()).isEqualTo((short) 11));
         assertThat(planner.replace(newDisk, ChangePlanner.Force.YES))
-                .isInstanceOfSatisfying(MemberChange.Replace.class, by -> assertThat(by.by().maxVersion()).isEqualTo((short) 11));
+                .isInstanceOfSatisfying(MemberChange.Replace.class,
+                        by -> assertThat(by.by().maxVersion()).isEqualTo((short) 11));
     }
 
     private AdminReply ask(AdminRequest.Builder request) {

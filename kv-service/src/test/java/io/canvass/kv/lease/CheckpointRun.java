@@ -97,7 +97,8 @@ final class CheckpointRun implements AutoCloseable {
         }
 
         RaftAccess access() {
-            return (RaftAccess) Proxy.newProxyInstance(RaftAccess.class.getClassLoader(), new Class<?>[] {RaftAccess.class},
+            return (RaftAccess) Proxy.newProxyInstance(RaftAccess.class.getClassLoader(),
+                    new Class<?>[] {RaftAccess.class},
                     (_, method, arguments) -> switch (method.getName()) {
                         case "leadership" -> new Leadership(ReplicaKey.ofNode("leader"), epoch, leads());
                         case "configuration" -> members;
@@ -135,7 +136,8 @@ final class CheckpointRun implements AutoCloseable {
 
     private CompletableFuture<Applied<Result>> append(Node by, EntryKind kind, Bytes data) {
         long commitAt = Math.max(now + random.nextLong(1, 3 * STEP), log.isEmpty() ? 0 : log.getLast().commitAt());
-        log.add(new Appended(new Entry(log.size() + 1L, epoch, kind, 1, data), commitAt, by, new CompletableFuture<>()));
+        log.add(new Appended(
+                new Entry(log.size() + 1L, epoch, kind, 1, data), commitAt, by, new CompletableFuture<>()));
         return log.getLast().answer();
     }
 
@@ -182,7 +184,8 @@ final class CheckpointRun implements AutoCloseable {
         Node asked = leader.orElseThrow();
         Lease lease = leases.get(id);
         if (lease != null && asked.times.reached().appliedEpoch() == epoch) {
-            asked.times.remainingNanos(id).ifPresent(nanos -> promise(lease, now + TimeUnit.NANOSECONDS.toMillis(nanos)));
+            asked.times.remainingNanos(id)
+                    .ifPresent(nanos -> promise(lease, now + TimeUnit.NANOSECONDS.toMillis(nanos)));
         }
     }
 

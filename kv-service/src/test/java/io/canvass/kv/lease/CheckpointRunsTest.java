@@ -61,7 +61,8 @@ class CheckpointRunsTest {
                 long id = lease.getKey();
                 if (run.now() >= renewAt.getOrDefault(id, 0L)) {
                     run.renew(id);
-                    renewAt.put(id, run.now() > 3 * MINUTE ? Long.MAX_VALUE : run.now() + random.nextLong(lease.getValue()));
+                    long next = run.now() + random.nextLong(lease.getValue());
+                    renewAt.put(id, run.now() > 3 * MINUTE ? Long.MAX_VALUE : next);
                 }
             }
             if (run.now() >= changeAt) {
@@ -72,12 +73,15 @@ class CheckpointRunsTest {
             run.ask(1L + random.nextInt(ttls.size()));
             ttls.forEach((id, ttl) -> {
                 if (run.life(id) > bound(ttl)) {
-                    throw new AssertionError("Lease " + id + " with a TTL of " + ttl + " has lived for " + run.life(id));
+                    throw new AssertionError("A lease with a TTL of " + ttl + " has lived for " + run.life(id));
                 }
             });
         }
-        System.out.println(change + " every " + term + " ms: the longest life is "
-                + ttls.keySet().stream().mapToLong(id -> 100 * run.life(id) / bound(ttls.getOrDefault(id, 0L))).max().orElseThrow()
+        long percent = ttls.entrySet().stream()
+                .mapToLong(lease -> 100 * run.life(lease.getKey()) / bound(lease.getValue()))
+                .max()
+                .orElseThrow();
+        System.out.println(change + " every " + term + " ms: the longest life is " + percent
                 + "% of its bound, with " + run.entries() + " entries in " + run.now() / 1000 + " s");
     }
 
@@ -94,7 +98,8 @@ class CheckpointRunsTest {
             run.change(Change.TRANSFER);
             run.pass(10 * MINUTE);
 
-            assertThat(run.entries() - granted).as("about one in 5 s, whatever the number of leases").isLessThan(23 * 12 + 100);
+            assertThat(run.entries() - granted).as("about one in 5 s, whatever the number of leases")
+                    .isLessThan(23 * 12 + 100);
             assertThat(leases).allMatch(run::exists);
         }
     }

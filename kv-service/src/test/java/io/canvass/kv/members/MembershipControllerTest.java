@@ -219,7 +219,8 @@ class MembershipControllerTest {
         for (Member absent : List.of(unnamed(OBSERVER), AgreedVersion.assume(unnamed(OBSERVER), 1))) {
             members(List.of(described(replica(1))), List.of(absent));
             peers(gone(absent, 0, absent.key()));
-            assertThat(AbsentMembers.wanted(status.get())).containsExactly(new MemberChange.Update(AgreedVersion.assume(absent, 2)));
+            assertThat(AbsentMembers.wanted(status.get()))
+                    .containsExactly(new MemberChange.Update(AgreedVersion.assume(absent, 2)));
         }
         var _ = raft.changesLater();
         ticks(1);
@@ -233,7 +234,8 @@ class MembershipControllerTest {
         peers(gone(absent, AbsentMembers.VOTER_GONE.toMillis() - 1, absent.key()));
         assertThat(AbsentMembers.wanted(status.get())).isEmpty();
         peers(gone(absent, AbsentMembers.VOTER_GONE.toMillis(), absent.key()));
-        assertThat(AbsentMembers.wanted(status.get())).containsExactly(new MemberChange.Update(AgreedVersion.assume(absent, 2)));
+        assertThat(AbsentMembers.wanted(status.get()))
+                .containsExactly(new MemberChange.Update(AgreedVersion.assume(absent, 2)));
     }
 
     @Test
@@ -247,7 +249,8 @@ class MembershipControllerTest {
         Member seen = unnamed(replica(2));
         members(List.of(newer, seen), List.of());
         peers(gone(seen, 60_000, replica(2)));
-        assertThat(AbsentMembers.wanted(status.get())).containsExactly(new MemberChange.Update(AgreedVersion.withVersions(seen, 0, 2)));
+        assertThat(AbsentMembers.wanted(status.get()))
+                .containsExactly(new MemberChange.Update(AgreedVersion.withVersions(seen, 0, 2)));
     }
 
     @Test

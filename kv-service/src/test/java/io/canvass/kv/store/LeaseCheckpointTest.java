@@ -41,7 +41,8 @@ class LeaseCheckpointTest {
 
     private static Command.Builder checkpoint(long epoch) {
         IdleLease.Builder idle = IdleLease.newBuilder().setLease(LEASE).setDeadlineMillis(DEADLINE);
-        return Command.newBuilder().setLeaseCheckpoint(LeaseCheckpoint.newBuilder().setEpoch(epoch).setTimeMillis(TIME).addIdle(idle));
+        return Command.newBuilder()
+                .setLeaseCheckpoint(LeaseCheckpoint.newBuilder().setEpoch(epoch).setTimeMillis(TIME).addIdle(idle));
     }
 
     private static long deadline(KvStore store) {
@@ -55,7 +56,8 @@ class LeaseCheckpointTest {
             apply(store, Command.newBuilder().setPut(Put.newBuilder().setKey(copyFromUtf8("k")).setLease(LEASE)));
             store.checkpoint(directory.resolve("copy"));
         }
-        try (KvStore restarted = KvStore.open(directory.resolve("state")); KvStore other = KvStore.open(directory.resolve("other"))) {
+        try (KvStore restarted = KvStore.open(directory.resolve("state"));
+                KvStore other = KvStore.open(directory.resolve("other"))) {
             other.install(directory.resolve("copy"));
             assertThat(List.of(restarted, other)).allSatisfy(store -> {
                 assertThat(deadline(store)).isEqualTo(DEADLINE);

@@ -44,7 +44,11 @@ public record Voters(Map<String, Vitals> reports, int size) {
 
     /** The longest time for which a voter's calls to the leader are unanswered, among the times up to the limit. */
     public long longestUnansweredNanos(long limitNanos) {
-        return reports.values().stream().mapToLong(Vitals::unansweredNanos).filter(nanos -> nanos <= limitNanos).max().orElse(0);
+        return reports.values().stream()
+                .mapToLong(Vitals::unansweredNanos)
+                .filter(nanos -> nanos <= limitNanos)
+                .max()
+                .orElse(0);
     }
 
     int majority() {

@@ -18,7 +18,8 @@ import static org.awaitility.Awaitility.await;
 @Tag("promise")
 class AbsentMemberIT {
     private static final Duration LIMIT = LocalNode.START_LIMIT;
-    private static final String REFUSAL = "kv-2 supports protocol versions up to 11, but the cluster has agreed on version";
+    private static final String REFUSAL =
+            "kv-2 supports protocol versions up to 11, but the cluster has agreed on version";
 
     @RegisterExtension
     private final LocalCluster cluster = LocalCluster.of(1, "--kv.shutdown.lame-duck=0s");
@@ -28,8 +29,10 @@ class AbsentMemberIT {
         LocalNode leader = cluster.awaitLeader();
         assertLeasesWork(leader);
         LocalNode older = cluster.add("kv-2", "--kv.raft.protocol-version=11");
-        String member = "{\"id\":\"kv-2\",\"address\":\"" + older.settings().peerAddress() + "\",\"promote\":\"manual\"}";
-        await().atMost(LIMIT).until(() -> leader.http().send("POST", leader.url() + "/v1/cluster/members", member), Http.Reply::isSuccess);
+        String member = "{\"id\":\"kv-2\",\"address\":\"" + older.settings().peerAddress()
+                + "\",\"promote\":\"manual\"}";
+        await().atMost(LIMIT).until(
+                () -> leader.http().send("POST", leader.url() + "/v1/cluster/members", member), Http.Reply::isSuccess);
         assertLeasesWork(leader);
 
         leader.kill();
@@ -38,10 +41,12 @@ class AbsentMemberIT {
         assertLeasesWork(leader);
 
         older.start();
-        await("the reason on both sides").atMost(LIMIT).until(() -> leader.log().contains(REFUSAL) && older.log().contains(REFUSAL));
+        await("the reason on both sides").atMost(LIMIT)
+                .until(() -> leader.log().contains(REFUSAL) && older.log().contains(REFUSAL));
         assertLeasesWork(leader);
         assertThat(older.isReady()).isFalse();
-        assertThat(await().atMost(LIMIT).ignoreExceptions().until(() -> older.logIndex("lastIndex"), _ -> true)).isZero();
+        assertThat(await().atMost(LIMIT).ignoreExceptions().until(() -> older.logIndex("lastIndex"), _ -> true))
+                .isZero();
     }
 
     private static void assertLeasesWork(LocalNode node) {

@@ -55,10 +55,12 @@ public class LeaseRenewals {
     void theRemainingTimeOfAnAbandonedLeaseKeepsFallingWhenTheLeaderChanges() {
         LocalNode first = cluster.awaitLeader();
         long sentNanos = System.nanoTime();
-        String lease = first.http().send("POST", first.url() + "/v1/leases", "{\"ttl\":\"1h\"}").json().path("id").asString();
+        String lease =
+                first.http().send("POST", first.url() + "/v1/leases", "{\"ttl\":\"1h\"}").json().path("id").asString();
         LocalNode second = cluster.others(first).findFirst().orElseThrow();
         cluster.transferTo(second);
-        await().atMost(Duration.ofMinutes(1)).until(() -> remainingMillis(second, lease) < TTL.minusSeconds(2).toMillis());
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> remainingMillis(second, lease) < TTL.minusSeconds(2).toMillis());
 
         for (LocalNode next : cluster.others(second).toList()) {
             cluster.transferTo(next);
@@ -71,7 +73,8 @@ public class LeaseRenewals {
 
     private static long remainingMillis(LocalNode node, String lease) {
         return await().atMost(Duration.ofMinutes(1))
-                .until(() -> node.http().get(node.url() + "/v1/leases/" + lease).json().path("expiresInMs"), JsonNode::isNumber)
+                .until(() -> node.http().get(node.url() + "/v1/leases/" + lease).json().path("expiresInMs"),
+                        JsonNode::isNumber)
                 .asLong();
     }
 
