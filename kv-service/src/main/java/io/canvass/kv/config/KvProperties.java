@@ -538,11 +538,11 @@ public record KvProperties(
     /**
      * @param maxStreams Maximum number of open watch streams and long polls on this node. Ten watchers of an etcd stream
      *     count as one
-     * @param bufferSize Maximum size of the keys and values buffered for one stream. A stream that exceeds it is closed
-     *     as lagging
+     * @param bufferSize Maximum size of the keys and values buffered for one stream. A stream that exceeds it continues
+     *     from history
      * @param bufferRevisions Maximum number of revisions buffered for one stream
      * @param maxBufferedSize Maximum size of all stream buffers together, counting shared data once. Above it, the
-     *     slowest stream is closed
+     *     slowest stream continues from history
      * @param progressInterval Time between progress events on a stream. The node also uses these events to detect
      *     disconnected clients
      * @param maxWait Maximum wait time of a long poll

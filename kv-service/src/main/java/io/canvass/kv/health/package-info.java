@@ -1,8 +1,8 @@
 /**
  * Health probes, reports and metrics, served from memory.
  *
- * <p>For probes, read {@code NodeHealth}, then {@code Outage}. For reports, read {@code RaftEndpoint}. Each class whose name
- * ends in {@code Meters} stands alone.
+ * <p>For probes, read {@code NodeHealth}, then {@code Outage}. For reports, read {@code RaftEndpoint}. Each class whose
+ * name ends in {@code Meters} stands alone.
  */
 @NullMarked
 package io.canvass.kv.health;

@@ -10,6 +10,9 @@ public interface Outages {
      */
     Optional<String> cannotServe();
 
-    /** Whether the node has caught up after its start. Until then, its state may be older than what it has served before. */
+    /**
+     * Whether the node has caught up after its start. Until then, its state may be older than what it has served
+     * before.
+     */
     boolean hasCaughtUp();
 }

@@ -116,7 +116,8 @@ public final class Waits {
     }
 
     static Refusal outOfService(String reason) {
-        return Refusal.of(Refusal.Kind.OUT_OF_SERVICE, reason + ". No request can wait on this node. Use another node.");
+        return Refusal.of(
+                Refusal.Kind.OUT_OF_SERVICE, reason + ". No request can wait on this node. Use another node.");
     }
 
     /** Returns true for the first call only. */

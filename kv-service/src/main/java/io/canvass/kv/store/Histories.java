@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 
 import io.canvass.kv.store.KvQueries.Change;
@@ -84,6 +85,7 @@ final class Histories {
         private long oldest;
         private long newest;
         private Predicate<KeyLayout.Changed> selected = _ -> true;
+        private LongUnaryOperator wanted = LongUnaryOperator.identity();
         private int skipped;
         private int count;
         private long bytes;
@@ -106,6 +108,7 @@ final class Histories {
 
         Feed select(FeedSelection selection) {
             newest = Math.min(newest, selection.through());
+            wanted = selection.next();
             selected = changed -> switch (changed.kind()) {
                 case KeyLayout.PUT -> selection.puts().test(Bytes.wrap(changed.key()));
                 case KeyLayout.DELETE -> selection.deletions().test(Bytes.wrap(changed.key()));
@@ -119,12 +122,11 @@ final class Histories {
             if (from.revision() < oldest) {
                 throw compacted(from.revision());
             }
-            long expected = from.revision();
+            long expected = nextToRead(from.revision());
             try (Cursor rows = database.cursor(database.changes(), view.options(), KeyLayout.changesBetween(expected, newest))) {
-                for (rows.first(); rows.isValid(); rows.next()) {
+                for (rows.first(); rows.isValid(); ) {
                     long revision = KeyLayout.number(rows.key());
                     requireNoGap(expected, revision);
-                    expected = revision + 1;
                     int skip = revision == from.revision() ? from.skip() : 0;
                     byte[] row = rows.value();
                     if (isUnknown(row)) {
@@ -133,10 +135,22 @@ final class Histories {
                     if (!add(revision, skip, ByteBuffer.wrap(row))) {
                         return full();
                     }
+                    expected = nextToRead(revision + 1);
+                    if (expected == revision + 1) {
+                        rows.next();
+                    } else {
+                        rows.seek(KeyLayout.number(expected));
+                    }
                 }
             }
             requireNoGap(expected, newest + 1);
             return new FeedPage(revisions, FeedPosition.at(Math.max(from.revision(), newest + 1)), newest);
+        }
+
+        /** The compact revision is always read, because its changes may be unknown, or missing in {@code versions}. */
+        private long nextToRead(long revision) {
+            boolean skips = revision > view.state().compactRevision() && revision <= newest;
+            return skips ? Math.min(wanted.applyAsLong(revision), newest + 1) : revision;
         }
 
         /** A command that skips revisions marks them as compacted, because their changes are unknown. */

@@ -3,6 +3,7 @@ package io.canvass.kv.store;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 
 import io.canvass.kv.store.model.KeySpan;
@@ -81,11 +82,31 @@ public interface KvQueries extends KvReader {
     }
 
     /**
-     * Some changes of keys. Each change is tested once, in order. Changes of locks are never selected.
+     * Begins to find the revisions from {@code from} on that have a selected change in the span. The store must have
+     * reached the selection's last revision.
+     *
+     * @throws UnsupportedOperationException if this is a view for requests
+     */
+    default ChangeScan scanChanges(KeySpan span, long from, FeedSelection selection) {
+        throw new UnsupportedOperationException("This view of the store cannot scan for changes");
+    }
+
+    /**
+     * Some changes of keys. Each change that is read is tested once, in order. Changes of locks are never selected.
      *
      * @param through the last revision
+     * @param next returns the first revision from a given one on that may have a selected change; those before it are
+     *     not read. It is called with rising revisions
      */
-    record FeedSelection(long through, Predicate<Bytes> puts, Predicate<Bytes> deletions) {}
+    record FeedSelection(long through, Predicate<Bytes> puts, Predicate<Bytes> deletions, LongUnaryOperator next) {
+        public FeedSelection(long through, Predicate<Bytes> puts, Predicate<Bytes> deletions) {
+            this(through, puts, deletions, LongUnaryOperator.identity());
+        }
+
+        public FeedSelection onlyAt(LongUnaryOperator revisions) {
+            return new FeedSelection(through, puts, deletions, revisions);
+        }
+    }
 
     /** Whether changes include the previous value. */
     enum Previous {

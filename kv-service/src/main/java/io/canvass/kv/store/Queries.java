@@ -96,6 +96,11 @@ final class Queries implements KvQueries {
     }
 
     @Override
+    public ChangeScan scanChanges(KeySpan span, long from, FeedSelection selection) {
+        return new ChangeScan(store, span, from, selection);
+    }
+
+    @Override
     public QuietCheck quietSince(KeySpan span, long from, FeedSelection selection) {
         return new QuietCheck(store, span, from, selection);
     }

@@ -24,12 +24,13 @@ import io.canvass.raft.core.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads history for the watchers of a group that are behind. They share pages, which have only their keys. A revision that
- * exceeds a page is read separately for each watcher, because deleting a range can have gigabytes of previous values. Not
- * thread-safe.
+ * Reads history for the watchers of a group that are behind. They share pages, which have only their keys, and skip the
+ * revisions that a {@link FeedPlan} rules out. A revision that exceeds a page is read separately for each watcher,
+ * because deleting a range can have gigabytes of previous values. Not thread-safe.
  */
 final class CatchUp {
     private final KvQueries queries;
+    private final FeedPlan plan;
     private final SubscriptionIndex<Watcher> index;
     private final WatchGroup.Meter meter;
     private final WatchGroup.Mode mode;
@@ -53,8 +54,11 @@ final class CatchUp {
     private record Large(long revision, SequencedSet<Watcher> unserved) {}
 
     /** @param index all watchers of the group */
-    CatchUp(KvQueries queries, SubscriptionIndex<Watcher> index, WatchGroup.Meter meter, WatchGroup.Mode mode) {
+    CatchUp(
+            KvQueries queries, ChangeScans scans, SubscriptionIndex<Watcher> index, WatchGroup.Meter meter,
+            WatchGroup.Mode mode) {
         this.queries = queries;
+        this.plan = new FeedPlan(scans);
         this.index = index;
         this.meter = meter;
         this.mode = mode;
@@ -103,9 +107,7 @@ final class CatchUp {
         fromOldest = !fromOldest;
         from = fromOldest ? positions.getMin() : positions.getMax();
         List<Watcher> sharing = behind.stream().filter(this::isReader).toList();
-        Previous previous = sharing.stream().anyMatch(watcher -> watcher.previous() == Previous.WITH) ? Previous.WITH : Previous.WITHOUT;
-        FeedSelection wanted = select(through, (key, kind) -> !readersOf(key, kind).isEmpty());
-        FeedPage page = meter.read(() -> queries.selectedChanges(wanted, FeedPosition.at(from), mode.batchChanges, mode.pageBytes, previous));
+        FeedPage page = meter.read(() -> readPage(sharing, through));
         if (page.revisions().size() == 1 && !page.revisions().getFirst().complete()) {
             large = new Large(page.next().revision(), concernedBy(page.next().revision()));
         } else {
@@ -115,6 +117,25 @@ final class CatchUp {
         }
         readers = sharing;
         return true;
+    }
+
+    /** While the plan is not ready, the page is empty and ends where it began. */
+    private FeedPage readPage(List<Watcher> sharing, long through) {
+        if (plan.scan(sharing, through)) {
+            return new FeedPage(List.of(), FeedPosition.at(from), from - 1);
+        }
+        boolean withPrevious = sharing.stream().anyMatch(watcher -> watcher.previous() == Previous.WITH);
+        Previous previous = withPrevious ? Previous.WITH : Previous.WITHOUT;
+        FeedSelection wanted = select(through, this::isWanted).onlyAt(plan.revisions(sharing));
+        return queries.selectedChanges(wanted, FeedPosition.at(from), mode.batchChanges, mode.pageBytes, previous);
+    }
+
+    private boolean isWanted(Bytes key, Watcher.Kind kind) {
+        boolean wanted = !readersOf(key, kind).isEmpty();
+        if (!wanted) {
+            plan.skipped();
+        }
+        return wanted;
     }
 
     private boolean isReader(Watcher watcher) {

@@ -68,8 +68,6 @@ public sealed interface Delivery {
         SHUTDOWN,
         /** The node can no longer read its state. */
         DAMAGED,
-        /** The client read too slowly. */
-        LAGGING,
         /** A revision was compacted between its parts. */
         COMPACTED,
         /** The caller has lost its right to read a watcher's keys. */

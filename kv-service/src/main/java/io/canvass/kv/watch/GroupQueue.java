@@ -36,7 +36,6 @@ final class GroupQueue {
     private int batched;
     private @Nullable Gap gap;
     private boolean accepting = true;
-    private boolean overflowEnds;
 
     private volatile Optional<End> end = Optional.empty();
 
@@ -88,11 +87,10 @@ final class GroupQueue {
         }
         Entry entry = tail;
         if (entry == null || entry.shared != shared) {
-            // One large revision does not show that the client is slow.
+            // Reading one large revision from history would cost each group more than queueing it.
             boolean continues = entry != null && entry.shared.revision() == shared.revision();
-            overflowEnds &= !continues;
             if (!accepting || isFull(continues ? WatchGroup.Mode.MULTIPLEXED : mode)) {
-                overflow(shared.revision());
+                drop(shared.revision(), shared.revision());
                 return;
             }
             entry = new Entry(shared, change);
@@ -122,37 +120,28 @@ final class GroupQueue {
         };
     }
 
-    /** Whether the queue is more than half way to ending its group. */
+    /** Whether a single watcher's queue is more than half full, or has overflowed since its last poll. */
     synchronized boolean isLagging() {
-        return overflowEnds && (bytes > hub.limits().bufferSize().toBytes() / 2 || entries > hub.limits().bufferRevisions() / 2);
+        KvProperties.Watch limits = hub.limits();
+        return mode == WatchGroup.Mode.SINGLE
+                && (!accepting || bytes > limits.bufferSize().toBytes() / 2 || entries > limits.bufferRevisions() / 2);
     }
 
-    /** Call it when no watcher is behind. Returns false if the queue waits for the hub to finish a revision. */
-    synchronized boolean markCaughtUp() {
-        boolean empty = gap == null && head == null;
-        overflowEnds |= empty && mode == WatchGroup.Mode.SINGLE;
-        return empty;
+    /** False also if the queue waits for the hub to finish a revision. */
+    synchronized boolean isEmpty() {
+        return gap == null && head == null;
     }
 
     /** Frees the queue, because all queues together are too large. */
     synchronized void evict() {
         if (tail != null) {
-            overflow(tail.shared.revision());
-        }
-    }
-
-    private void overflow(long revision) {
-        if (overflowEnds) {
-            end(End.LAGGING);
-        } else {
-            drop(revision, revision);
+            drop(tail.shared.revision(), tail.shared.revision());
         }
     }
 
     /** Records that the queued revisions and the given ones must be read from history. */
     synchronized void drop(long from, long through) {
         gap = new Gap(gap != null ? gap.from() : Math.min(oldest(), from), through);
-        overflowEnds = false;
         if (accepting) {
             accepting = false;
             clear();

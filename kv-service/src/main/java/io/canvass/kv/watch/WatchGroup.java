@@ -54,11 +54,11 @@ public final class WatchGroup implements AutoCloseable {
     /** The watcher that has got some parts of a revision, but not the last. */
     private @Nullable Watcher unfinished;
 
-    /** The sizes of deliveries, and what happens to a slow client. */
+    /** The sizes of deliveries and of the queue. */
     public enum Mode {
-        /** One watcher, as in {@code /v1}. Once it has caught up, it ends as lagging if its queue overflows. */
+        /** One watcher, as in {@code /v1}. */
         SINGLE(16 << 10, 256, 64 << 10, 4 << 20),
-        /** Any number, as in etcd's API. They continue from history. Many clients accept only 4 MiB in one message. */
+        /** Any number, as in etcd's API. Many clients accept only 4 MiB in one message. */
         MULTIPLEXED(1 << 20, 1000, 1 << 20, PART_BYTES);
 
         // Revisions are combined up to a batch, or a page of history. One revision is split if it exceeds a part.
@@ -269,7 +269,7 @@ public final class WatchGroup implements AutoCloseable {
     }
 
     private Delivery idle(long hubPosition) {
-        if (catchUp != null || !queue.markCaughtUp() || (progress != null && progress.isOwed())) {
+        if (catchUp != null || !queue.isEmpty() || (progress != null && progress.isOwed())) {
             hub.wakeOnAdvance(queue);
             if (hub.through() > hubPosition) {
                 return Delivery.AGAIN;
@@ -335,7 +335,7 @@ public final class WatchGroup implements AutoCloseable {
     }
 
     private CatchUp catchUp() {
-        catchUp = catchUp != null ? catchUp : new CatchUp(queries, watchers, meter, queue.mode);
+        catchUp = catchUp != null ? catchUp : new CatchUp(queries, hub.scans(), watchers, meter, queue.mode);
         return catchUp;
     }
 

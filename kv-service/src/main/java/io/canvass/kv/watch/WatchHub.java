@@ -45,6 +45,7 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
     private static final int LARGE_PAGES = 4;
 
     private final KvQueries queries;
+    private final ChangeScans scans;
     private final KvProperties.Watch limits;
     private final Thread reader = Thread.ofPlatform().name("kv-watch").daemon(true).unstarted(this::run);
 
@@ -105,6 +106,7 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
 
     public WatchHub(KvQueries queries, KvProperties.Watch limits) {
         this.queries = queries;
+        this.scans = new ChangeScans(queries);
         this.limits = limits;
     }
 
@@ -150,7 +152,8 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
      * @throws StoreException if the state cannot be read
      */
     public void requireHistory(long from) {
-        queries.selectedChanges(new FeedSelection(from, _ -> false, _ -> false), FeedPosition.at(from), 1, 0, Previous.WITHOUT);
+        FeedSelection nothing = new FeedSelection(from, _ -> false, _ -> false, _ -> Long.MAX_VALUE);
+        queries.selectedChanges(nothing, FeedPosition.at(from), 1, 0, Previous.WITHOUT);
     }
 
     /**
@@ -405,6 +408,15 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
         meters.ended(meters.goodbyes, reason.name());
     }
 
+    /** Counts and logs a stream that has ended because its client stopped reading. */
+    public void countLagging() {
+        meters.ended(meters.lagging, "the client stopped reading (server.tomcat.connection-timeout)");
+    }
+
+    ChangeScans scans() {
+        return scans;
+    }
+
     WatchMeters meters() {
         return meters;
     }
@@ -419,7 +431,10 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
         return open.get();
     }
 
-    /** The number of watches whose buffer is more than half full. Scans all of them, so use it only for metrics. */
+    /**
+     * The number of watches whose buffer is more than half full, or has overflowed. Scans all of them, so use it only
+     * for metrics.
+     */
     public int laggingCount() {
         lock.lock();
         try {

@@ -32,7 +32,6 @@ final class WatchMeters implements MeterBinder {
 
     void ended(End end) {
         switch (end) {
-            case LAGGING -> ended(lagging, "the client read too slowly (kv.watch.buffer-size, buffer-revisions, max-buffered-size)");
             case COMPACTED -> ended(compacted, "its next revision is compacted (kv.history.max-age, max-revisions, max-size, or by a client)");
             case SHUTDOWN, DAMAGED, REVOKED -> ended(goodbyes, end.name());
         }
@@ -53,7 +52,7 @@ final class WatchMeters implements MeterBinder {
                 .description("Open watches and long polls")
                 .register(registry);
         Gauge.builder("kv.watch.lagging", hub, WatchHub::laggingCount)
-                .description("Streams whose buffer is more than half full")
+                .description("Streams whose buffer is more than half full, or has overflowed")
                 .register(registry);
         Gauge.builder("kv.watch.buffered", hub, WatchHub::bufferedBytes)
                 .baseUnit("bytes")

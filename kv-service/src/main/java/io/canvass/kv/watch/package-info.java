@@ -6,7 +6,8 @@
  *   <li>{@code WatchHub} reads the change feed once, finds the watchers in a {@code SubscriptionIndex}, and fills each
  *       {@code GroupQueue}.
  *   <li>{@code Batch} divides some revisions among a group's watchers.
- *   <li>{@code CatchUp} reads history for watchers that are behind.
+ *   <li>{@code CatchUp} reads history for watchers that are behind. Its {@code FeedPlan} skips other keys' changes,
+ *       with the node's {@code ChangeScans}.
  * </ol>
  *
  * <p>{@code GroupProgress} answers etcd's requests for progress. {@code ChangeSignal} wakes long polls and the streams of locks.

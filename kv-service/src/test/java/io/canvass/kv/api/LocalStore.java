@@ -22,6 +22,7 @@ import com.google.protobuf.ByteString;
 import io.canvass.kv.replica.Replication;
 import io.canvass.kv.replica.Replication.ClusterView;
 import io.canvass.kv.replica.Replication.Staleness;
+import io.canvass.kv.store.ChangeScan;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.KvQueries.FeedPage;
 import io.canvass.kv.store.KvQueries.FeedPosition;
@@ -219,6 +220,17 @@ public final class LocalStore implements Replication, KvQueries, AutoCloseable {
         return result;
     }
 
+    /** Applies the commands as one batch of the log. */
+    public synchronized void applyTogether(List<Command> batch) {
+        List<Entry> entries = new ArrayList<>();
+        for (Command command : batch) {
+            index++;
+            Bytes encoded = Bytes.wrap(command.toByteArray());
+            entries.add(new Entry(index, HEALTHY.epoch(), EntryKind.COMMAND, clockMillis, encoded));
+        }
+        store.apply(entries);
+    }
+
     public synchronized KvStore store() {
         return store;
     }
@@ -366,6 +378,11 @@ public final class LocalStore implements Replication, KvQueries, AutoCloseable {
     @Override
     public FeedPage selectedChanges(FeedSelection selection, FeedPosition from, int maxChanges, long maxBytes, Previous previous) {
         return queries().selectedChanges(selection, from, maxChanges, maxBytes, previous);
+    }
+
+    @Override
+    public ChangeScan scanChanges(KeySpan span, long from, FeedSelection selection) {
+        return queries().scanChanges(span, from, selection);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.canvass.kv.watch;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
@@ -64,6 +65,14 @@ final class FeedStore implements AutoCloseable {
         Txn.Builder txn = Txn.newBuilder();
         keys.forEach(key -> txn.addThen(Operation.newBuilder().setPut(putOf(key, value))));
         return apply(Command.newBuilder().setTxn(txn).build());
+    }
+
+    /** Writes each key in a revision of its own, with one batch of the log. */
+    void putEach(Stream<String> keys, String value) {
+        AtomicLong index = new AtomicLong(store.state().appliedIndex());
+        store.apply(keys.map(key -> Bytes.wrap(Command.newBuilder().setPut(putOf(key, value)).build().toByteArray()))
+                .map(command -> new Entry(index.incrementAndGet(), EPOCH, EntryKind.COMMAND, TIME_MILLIS, command))
+                .toList());
     }
 
     /** Deletes the keys from {@code start} to before {@code end} in one revision. */

@@ -15,7 +15,6 @@ import io.canvass.kv.store.KvQueries.FeedPosition;
 import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.store.KvQueries.RevisionChanges;
 import io.canvass.kv.store.model.KeySpan;
-import io.canvass.kv.watch.Delivery.End;
 import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -145,10 +144,7 @@ class WatchConcurrencyTest {
                             seen.add(word(revision.revision(), revision.changes()));
                         }
                         case Delivery.Idle quiet -> {}
-                        case Delivery end -> {
-                            assertThat(end).isEqualTo(End.LAGGING);
-                            return;
-                        }
+                        case Delivery end -> throw new AssertionError("The watch ended: " + end);
                     }
                     assertThat(watch.through()).isGreaterThanOrEqualTo(through);
                     through = watch.through();

@@ -1,10 +1,11 @@
 package io.canvass.kv.watch;
 
 import java.io.IOException;
-import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -12,6 +13,7 @@ import java.util.concurrent.Executor;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.api.ApiTest;
+import io.canvass.kv.api.HttpPath;
 import io.canvass.kv.api.LocalStore;
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
@@ -182,10 +184,6 @@ class WatchStreamsTest {
         writer.get();
         for (long revision = synced + 1; revision <= store.revision(); revision++) {
             Event next = stream.next();
-            if (next.name().equals("lagging")) {
-                stream = events("prefix=list/&initial=true", "Last-Event-ID: " + (revision - 1));
-                next = stream.next();
-            }
             assertThat(next.id()).as(next.text()).contains(revision);
         }
     }
@@ -351,26 +349,51 @@ class WatchStreamsTest {
 
     /** The clients keep their connections open but read nothing. */
     @Test
-    void stalledClientsReleaseTheirMemoryAndDoNotBlockOthers() throws IOException {
-        String value = "v".repeat(32_000);
-        long lagging = SERVER.hub().meters().lagging.sum();
-        for (int i = 0; i < 50; i++) {
-            Socket socket = EventStream.request(http, url("prefix=slow/"));
-            open.add(socket);
+    void stalledClientsAreDisconnectedAndDoNotBlockOthers() throws IOException {
+        byte[] value = new byte[32_000];
+        Arrays.fill(value, (byte) 'v');
+        TestServer server = TestServer.start(TestServer.SMALL, "--server.tomcat.connection-timeout=3s");
+        Wire wire = new Wire(server.port());
+        WatchHub hub = server.hub();
+        try (EventStream reading = EventStream.open(wire, url("prefix=fast/"))) {
+            for (int i = 0; i < 50; i++) {
+                String[] path = i % 2 == 0 ? new String[0] : new String[] {HttpPath.TOMCAT.header().strip()};
+                open.add(EventStream.request(wire, url("prefix=slow/"), path));
+            }
+            await().until(() -> hub.openCount() == 51);
+            // Write until the sockets and buffers are full.
+            for (int i = 0; i < 500; i++) {
+                server.store().seed(Bytes.ofUtf8("slow/a"), value);
+                assertThat(hub.bufferedBytes())
+                        .as("what waits for all")
+                        .isLessThanOrEqualTo(TestServer.WATCHES.maxBufferedSize().toBytes() + (1 << 20));
+            }
+            await().untilAsserted(() -> assertThat(hub.meters().lagging.sum()).isEqualTo(50));
+            await().until(() -> hub.openCount() == 1);
+            assertThat(hub.bufferedBytes()).isZero();
+            long own = server.store().seed(Bytes.ofUtf8("fast/a"), value).modRevision();
+            reading.block();
+            assertThat(reading.next().id()).contains(own);
+        } finally {
+            server.stop();
         }
-        await().until(() -> SERVER.hub().openCount() == 50);
-        EventStream reading = events("prefix=fast/");
-        // Write until the sockets and buffers are full.
-        for (int i = 0; i < 5000 && SERVER.hub().meters().lagging.sum() < lagging + 50; i++) {
-            put("slow/a", value);
-            assertThat(SERVER.hub().bufferedBytes())
-                    .as("what waits for all")
-                    .isLessThanOrEqualTo(TestServer.WATCHES.maxBufferedSize().toBytes() + (1 << 20));
+    }
+
+    /** As when a follower catches up, or many leases expire: one batch of the log exceeds the stream's buffer. */
+    @Test
+    void aBurstOfRevisionsEndsNoStreamThatIsRead() {
+        EventStream stream = events("prefix=burst/&prev=true");
+        long first = store.revision() + 1;
+        Put.Builder put = Put.newBuilder()
+                .setKey(ByteString.copyFromUtf8("burst/a"))
+                .setValue(ByteString.copyFromUtf8("v".repeat(1000)));
+
+        store.applyTogether(Collections.nCopies(1000, Command.newBuilder().setPut(put).build()));
+
+        for (long revision = first; revision < first + 1000; revision++) {
+            Event next = stream.next();
+            assertThat(next.id()).as(next.name()).contains(revision);
         }
-        await().untilAsserted(() -> assertThat(SERVER.hub().meters().lagging.sum() - lagging).isEqualTo(50));
-        assertThat(SERVER.hub().bufferedBytes()).isZero();
-        long own = put("fast/a", "x");
-        assertThat(reading.next().id()).contains(own);
     }
 
     @Test

@@ -278,7 +278,7 @@ class WatchTest {
     }
 
     @Test
-    void aSlowWatchEndsAsLaggingAndFreesItsMemory() throws Exception {
+    void aSlowWatchFreesItsMemoryAndContinuesFromHistory() throws Exception {
         try (SingleWatch slow = watch(ALL, 1); SingleWatch other = watch(prefix("b"), 1)) {
             for (int i = 1; i <= 64; i++) {
                 feed.put("a", "x");
@@ -290,16 +290,17 @@ class WatchTest {
             feed.put("a", "x");
             feed.put("a", "x");
             await().untilAsserted(() -> assertThat(hub.bufferedBytes()).isZero());
-            assertThat(next(slow)).isEqualTo(End.LAGGING);
+            assertThat(hub.laggingCount()).isEqualTo(1);
             assertThat(slow.through()).as("sent as progress").isZero();
-            assertThat(hub.meters().lagging.sum()).isEqualTo(1);
             feed.put("b", "y");
             assertThat(words(other, 1)).as("others go on").containsExactly("67 b=y");
+            assertThat(words(slow, 67)).doesNotHaveDuplicates().startsWith("1 a=x").endsWith("66 a=x", "67 b=y");
+            assertThat(hub.laggingCount()).isZero();
         }
     }
 
     @Test
-    void aWatchThatStillReadsHistoryDoesNotEndAsLagging() throws Exception {
+    void aWatchThatStillReadsHistoryMissesNothingWhenItsBufferOverflows() throws Exception {
         IntStream.range(0, 3).forEach(_ -> feed.put("a", "x".repeat(60_000)));
         try (SingleWatch slow = watch(ALL, 1)) {
             IntStream.range(0, 100).forEach(_ -> feed.put("a", "y"));
@@ -328,12 +329,13 @@ class WatchTest {
             feed.put("a", "x".repeat(1000));
             feed.put("a", "x");
             await().until(() -> hub.through() == 3);
-            assertThat(next(slow)).isEqualTo(End.LAGGING);
+            assertThat(hub.bufferedBytes()).isZero();
+            assertThat(words(slow, 2)).endsWith("3 a=x");
         }
     }
 
     @Test
-    void theTotalLimitCountsSharedRevisionsOnceAndEndsTheSlowestWatch() throws Exception {
+    void theTotalLimitCountsSharedRevisionsOnceAndFreesTheSlowestWatch() throws Exception {
         String value = "x".repeat(10_000);
         hub = hub(FeedStore.limits(10, 45_000, 64, 45_000));
         try (SingleWatch slowest = watch(prefix("a"), 1);
@@ -345,11 +347,12 @@ class WatchTest {
             feed.put("b", value);
             await().until(() -> hub.through() == 4);
             assertThat(hub.bufferedBytes()).isBetween(40_000L, 45_000L);
-            assertThat(hub.meters().lagging.sum()).isZero();
+            assertThat(slowest.watcher.queue().isLagging()).isFalse();
             feed.put("b", value);
             await().untilAsserted(() -> assertThat(hub.through()).isEqualTo(5));
             assertThat(hub.bufferedBytes()).isBetween(40_000L, 45_000L);
-            assertThat(next(slowest)).isEqualTo(End.LAGGING);
+            assertThat(slowest.watcher.queue().isLagging()).as("overflowed").isTrue();
+            assertThat(word(next(slowest))).startsWith("1 a=x");
             assertThat(words(slow, 4)).map(word -> word.substring(0, 1)).containsExactly("2", "3", "4", "5");
             assertThat(words(same, 4)).map(word -> word.substring(0, 1)).containsExactly("2", "3", "4", "5");
         }

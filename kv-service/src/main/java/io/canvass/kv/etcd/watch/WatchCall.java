@@ -124,7 +124,7 @@ final class WatchCall implements StreamObserver<WatchRequest> {
         return switch (reason) {
             case SHUTDOWN -> EtcdError.STOPPED.status();
             case REVOKED -> Status.UNAVAILABLE.withDescription("canvass: A watcher has lost its permission. Resume the other watchers.");
-            case DAMAGED, LAGGING, COMPACTED ->
+            case DAMAGED, COMPACTED ->
                 Status.UNAVAILABLE.withDescription("canvass: This node cannot continue the stream. Resume its watchers.");
         };
     }

@@ -37,11 +37,6 @@ final class KeyEvents extends EventWriter implements StreamEvents.OfKeys {
         event("compacted", OptionalLong.empty(), json -> json.writeNumberProperty("compactRevision", compactRevision));
     }
 
-    @Override
-    public void lagging(long revision) throws IOException {
-        event("lagging", OptionalLong.empty(), json -> json.writeNumberProperty("revision", revision));
-    }
-
     /** A partial revision has {@code "more":true} and no ID, so a client that resumes there gets the whole revision again. */
     @Override
     public void change(RevisionChanges revision) throws IOException {

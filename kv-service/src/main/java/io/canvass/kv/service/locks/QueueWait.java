@@ -282,9 +282,9 @@ final class QueueWait {
     }
 
     /**
-     * The answer of a node that cannot serve; empty until the request has a place. The place stays for a retry on another
-     * node. The Java client repeats the request after "not applied", but would leave the queue after an unknown outcome.
-     * Thread-safe.
+     * The answer of a node that cannot serve; empty until the request has a place. The place stays for a retry on
+     * another node. The Java client repeats the request after "not applied", but would leave the queue after an unknown
+     * outcome. Thread-safe.
      */
     Optional<Refusal> shed(Wait wait) {
         Refusal failure = wait.refusal(Wait.End.OUT_OF_SERVICE);

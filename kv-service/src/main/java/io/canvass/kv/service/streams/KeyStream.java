@@ -1,6 +1,7 @@
 package io.canvass.kv.service.streams;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -20,6 +21,10 @@ import io.canvass.kv.watch.Watcher;
 final class KeyStream implements Waiting {
     /** After this many bytes, a stream lets other streams take their turn. */
     private static final long STEP_BYTES = 64L << 10;
+    /**
+     * A write that fails after this time was blocked, because the client did not read. A disconnect fails it at once.
+     */
+    private static final long BLOCKED_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final WatchGroup group;
     private final Watcher watcher;
@@ -49,6 +54,7 @@ final class KeyStream implements Waiting {
 
     @Override
     public Optional<CompletableFuture<?>> advance() throws IOException {
+        long beganNanos = System.nanoTime();
         try {
             return unsent.isPresent() ? sendExisting() : follow();
         } catch (RevisionCompactedException e) {
@@ -57,6 +63,11 @@ final class KeyStream implements Waiting {
             return Optional.empty();
         } catch (Refusal | BusyStoreException e) {
             return monitor.retry(e);
+        } catch (IOException e) {
+            if (System.nanoTime() - beganNanos >= BLOCKED_NANOS) {
+                monitor.countLagging();
+            }
+            throw e;
         }
     }
 
@@ -107,7 +118,6 @@ final class KeyStream implements Waiting {
     private Optional<CompletableFuture<?>> end(Delivery.End end) throws IOException {
         switch (end) {
             case COMPACTED -> out.compacted(queries.compactRevision());
-            case LAGGING -> out.lagging(group.through(watcher));
             case REVOKED -> out.goodbye(StreamEvents.Goodbye.REVOKED);
             case SHUTDOWN, DAMAGED -> monitor.goodbye(end);
         }

@@ -39,9 +39,6 @@ public interface StreamEvents {
 
         /** The last event, if the next revision has been compacted. */
         void compacted(long compactRevision) throws IOException;
-
-        /** The last event, if the client read too slowly. It can resume after this revision. */
-        void lagging(long revision) throws IOException;
     }
 
     /** The events of a stream of one lock or election. */

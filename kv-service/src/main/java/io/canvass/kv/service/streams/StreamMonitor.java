@@ -102,6 +102,10 @@ final class StreamMonitor {
         return mustEnd() ? Optional.empty() : Optional.of(wait.sleep(LOOK_NANOS));
     }
 
+    void countLagging() {
+        hub.countLagging();
+    }
+
     void goodbye(Delivery.End end) throws IOException {
         goodbye(end == Delivery.End.DAMAGED ? Goodbye.DAMAGED : Goodbye.SHUTDOWN);
     }
