@@ -35,12 +35,12 @@ final class DialledTls extends SslContext {
 
     @Override
     public SSLEngine newEngine(ByteBufAllocator allocator) {
-        return fresh().newEngine(allocator);
+        return tls.clientEngine(() -> fresh().newEngine(allocator));
     }
 
     @Override
     public SSLEngine newEngine(ByteBufAllocator allocator, String host, int port) {
-        return fresh().newEngine(allocator, host, port);
+        return tls.clientEngine(() -> fresh().newEngine(allocator, host, port));
     }
 
     @Override

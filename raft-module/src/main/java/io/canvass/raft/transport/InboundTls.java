@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import org.jspecify.annotations.Nullable;
 
@@ -42,10 +43,19 @@ final class InboundTls {
     /** Creates the handler for a TLS connection. Call it on the connection's event loop. */
     SslHandler handler(Channel channel) {
         PeerTls on = tls.orElseThrow();
-        SslHandler handler = new SslHandler(on.serverEngine());
+        SslHandler handler = new SslHandler(on.serverEngine(() -> {
+            // From the head of the pipeline, because gRPC's handler would wait for the open calls.
+            ChannelHandlerContext first = channel.pipeline().firstContext();
+            if (first != null) {
+                var _ = first.close();
+            }
+        }));
         handler.setHandshakeTimeout(handshakeNanos, TimeUnit.NANOSECONDS);
         Connection connection = new Connection(channel.localAddress(), channel.remoteAddress());
-        var _ = channel.closeFuture().addListener(_ -> certificates.remove(connection));
+        var _ = channel.closeFuture().addListener(_ -> {
+            certificates.remove(connection);
+            on.closed(handler.engine());
+        });
         var _ = handler.handshakeFuture().addListener(done -> {
             if (done.isSuccess()) {
                 on.certificate(handler.engine().getSession()).ifPresent(shown -> certificates.put(connection, shown));

@@ -2,14 +2,24 @@ package io.canvass.raft.transport;
 
 import java.security.GeneralSecurityException;
 import java.security.KeyManagementException;
+import java.security.PublicKey;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
@@ -25,10 +35,12 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.IdentityCipherSuiteFilter;
 import io.grpc.netty.shaded.io.netty.handler.ssl.JdkSslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 
+import static java.util.stream.Collectors.toSet;
+
 /**
  * Mutual TLS between nodes. A peer may act only as the nodes that its certificate names ({@link PeerIdentity}). Keys
- * and certificates can be replaced at any time without affecting open connections. TLS sessions are never resumed, so a
- * certificate that is no longer trusted cannot reconnect. Thread-safe.
+ * and certificates can be replaced at any time without affecting open connections. Removing a CA closes the connections
+ * that depend on it. TLS sessions are never resumed, so an untrusted certificate cannot reconnect. Thread-safe.
  */
 public final class PeerTls implements PeerSecurity {
     /** The ALPN protocol ID of HTTP/2 (RFC 9113, section 3.2). */
@@ -38,7 +50,10 @@ public final class PeerTls implements PeerSecurity {
 
     private final Mode mode;
     private final PeerIdentity identity;
-    private final AtomicReference<Material> material;
+    private volatile Material material;
+
+    /** How to close each connection. Weak, because gRPC does not report the end of a dialled one. Guarded by this. */
+    private final Map<SSLEngine, Consumer<SSLEngine>> connections = new WeakHashMap<>();
 
     /** The stages for enabling TLS in a running cluster with rolling restarts. */
     public enum Mode {
@@ -93,6 +108,27 @@ public final class PeerTls implements PeerSecurity {
             }
         }
 
+        private Set<PublicKey> authorities() {
+            return Stream.of(x509(trust).getAcceptedIssuers()).map(X509Certificate::getPublicKey).collect(toSet());
+        }
+
+        /** False during the handshake, which may use earlier material. */
+        private boolean trustsPeerOf(SSLEngine engine) {
+            try {
+                X509Certificate[] chain = Stream.of(engine.getSession().getPeerCertificates())
+                        .map(X509Certificate.class::cast)
+                        .toArray(X509Certificate[]::new);
+                if (engine.getUseClientMode()) {
+                    x509(trust).checkServerTrusted(chain, "UNKNOWN");
+                } else {
+                    x509(trust).checkClientTrusted(chain, "UNKNOWN");
+                }
+                return true;
+            } catch (SSLPeerUnverifiedException | CertificateException e) {
+                return false;
+            }
+        }
+
         private SSLEngine prepared(SSLEngine engine) {
             SSLParameters parameters = engine.getSSLParameters();
             parameters.setProtocols(protocols.toArray(String[]::new));
@@ -108,30 +144,58 @@ public final class PeerTls implements PeerSecurity {
     public PeerTls(Mode mode, PeerIdentity identity, Material material) {
         this.mode = mode;
         this.identity = identity;
-        this.material = new AtomicReference<>(material);
+        this.material = material;
     }
 
-    /** Replaces the material used for new connections. */
+    /**
+     * Replaces the material used for new connections. If it lacks one of the previous CAs, each open connection is
+     * verified again, and closed if that fails. Otherwise a leaked key would work for as long as its connection lasts.
+     */
     public void update(Material next) {
-        material.set(next);
+        Map<SSLEngine, Consumer<SSLEngine>> doubtful = new HashMap<>();
+        synchronized (this) {
+            // A mere renewal must not cut off the peers whose certificates have expired and are renewed next.
+            if (!next.authorities().containsAll(material.authorities())) {
+                doubtful.putAll(connections);
+            }
+            material = next;
+        }
+        doubtful.forEach((engine, close) -> {
+            if (!next.trustsPeerOf(engine)) {
+                close.accept(engine);
+            }
+        });
     }
 
     Mode mode() {
         return mode;
     }
 
-    /** Creates the engine for one incoming connection. */
-    SSLEngine serverEngine() {
-        Material current = material.get();
+    /** Creates the engine for one incoming connection. Call {@link #closed} at its end. */
+    synchronized SSLEngine serverEngine(Runnable close) {
+        Material current = material;
         SSLEngine engine = current.prepared(current.context(identity, Optional.empty()).createSSLEngine());
         engine.setUseClientMode(false);
         engine.setNeedClientAuth(true);
+        connections.put(engine, unused -> close.run());
+        return engine;
+    }
+
+    synchronized void closed(SSLEngine engine) {
+        connections.remove(engine);
+    }
+
+    /** @param create makes the engine for one outgoing connection, from a new {@link #dialling} context */
+    synchronized SSLEngine clientEngine(Supplier<SSLEngine> create) {
+        SSLEngine engine = create.get();
+        // Nothing more can be sent, and gRPC closes the connection when a write fails.
+        connections.put(engine, SSLEngine::closeOutbound);
         return engine;
     }
 
     /** Creates the context for one outgoing connection. */
     SslContext dialling(Optional<String> expected, ApplicationProtocolConfig protocol) {
-        Material current = material.get();
+        Material current = material;
         return new JdkSslContext(
                 current.context(identity, expected),
                 true,

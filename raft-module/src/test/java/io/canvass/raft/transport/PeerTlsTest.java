@@ -198,14 +198,14 @@ class PeerTlsTest {
         n1.awaitConnectedTo(n2);
         n2.awaitConnectedTo(n1);
 
-        // From now on, n1 trusts only the new CA and presents a certificate from it.
-        first.update(TestAuthority.material(foreign.issue("n1"), foreign));
+        // From now on, n1 also trusts the new CA and presents a certificate from it.
+        first.update(TestAuthority.material(foreign.issue("n1"), authority, foreign));
         n1.transport.send(n2.key, Lane.CONTROL, 1, Messages.heartbeat(n2.key));
         await().until(() -> n2.received.size() == 1);
         assertThat(n1.lost).isEmpty();
         assertThat(n2.lost).isEmpty();
 
-        // New connections use the new trust: a third node with a certificate from the old CA is refused.
+        // New connections use the new certificate: a third node that trusts only the old CA refuses it.
         node("n3", tls(authority.issue("n3"))).dial(n1.member());
         await().until(() -> n1.refusals(RefusalReason.TLS_HANDSHAKE) > 0);
         TestNode n4 = node("n4", new PeerTls(Mode.REQUIRE, IDENTITY, TestAuthority.material(foreign.issue("n4"), foreign)));
@@ -213,6 +213,33 @@ class PeerTlsTest {
         n1.awaitConnectedTo(n4);
         n4.awaitConnectedTo(n1);
         assertThat(n2.lost).as("connections to n1").isEmpty();
+    }
+
+    @Test
+    void removingACaClosesOnlyTheConnectionsThatDependOnIt() {
+        Issued own = foreign.issue("n1");
+        PeerTls changing = trustingBoth(own);
+        TestNode n1 = node("n1", changing);
+        TestNode leaked = node("n2", trustingBoth(authority.issue("n2")));
+        TestNode renewed = node("n3", trustingBoth(foreign.issue("n3")));
+        n1.dial(leaked.member(), renewed.member());
+        for (TestNode other : List.of(leaked, renewed)) {
+            other.dial(n1.member());
+            other.awaitConnectedTo(n1);
+            n1.awaitConnectedTo(other);
+        }
+
+        changing.update(TestAuthority.material(own, foreign));
+        await().until(() -> !leaked.isConnectedTo("n1") && n1.refusals(RefusalReason.TLS_HANDSHAKE) > 0);
+        n1.transport.send(leaked.key, Lane.CONTROL, 1, Messages.heartbeat(leaked.key));
+        await().until(() -> n1.detail("n2").contains("unable to find valid certification path"));
+        assertThat(leaked.received).isEmpty();
+        assertThat(renewed.lost).isEmpty();
+        assertThat(n1.isConnectedTo("n3")).isTrue();
+    }
+
+    private PeerTls trustingBoth(Issued own) {
+        return new PeerTls(Mode.REQUIRE, IDENTITY, TestAuthority.material(own, authority, foreign));
     }
 
     @Test
