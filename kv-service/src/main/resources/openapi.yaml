@@ -1405,6 +1405,19 @@ paths:
       responses:
         "200": {description: Ready}
         "503": {description: Not ready}
+  /v1/certificates:
+    get:
+      tags: [operations]
+      summary: Show the TLS certificates and CAs that this node has loaded
+      operationId: getLoadedCertificates
+      responses:
+        "200":
+          description: >-
+            The ID in `node`, and `http` and `peer` for the ports that use TLS. Each has the node's `certificate` and
+            a list of `trusted` CAs, with `sha256` (of the DER encoding), `subject`, `issuer` and `notAfter`
+          content:
+            application/json: {schema: {type: object}}
+        default: {$ref: '#/components/responses/Problem'}
   /v1/version:
     get:
       tags: [operations]

@@ -2,6 +2,7 @@ package io.canvass.kv.tls;
 
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -11,13 +12,14 @@ import org.springframework.boot.ssl.SslBundle;
 
 /**
  * Validates SSL bundles before a reload. Tomcat would accept a key that does not match the certificate, and then fail
- * every connection. {@link PeerBundle} makes further checks on the peer bundle.
+ * every connection. A refused bundle is not registered, so the registry always holds what the ports use.
  */
 final class CheckedBundles extends DefaultSslBundleRegistry {
     private static final Logger LOG = LoggerFactory.getLogger(CheckedBundles.class);
 
     private final String ofClients;
     private final String ofPeers;
+    private volatile Consumer<SslBundle> peerCheck = _ -> {};
 
     /**
      * @param ofClients the name of the HTTP port's bundle, or empty
@@ -28,12 +30,17 @@ final class CheckedBundles extends DefaultSslBundleRegistry {
         this.ofPeers = ofPeers;
     }
 
+    /** @param check throws an {@link IllegalArgumentException} whose message is part of a sentence */
+    void checkPeerBundleWith(Consumer<SslBundle> check) {
+        peerCheck = check;
+    }
+
     /** If the new bundle is invalid, logs the problem and keeps the previous one. */
     @Override
     public void updateBundle(String name, SslBundle next) {
         boolean shownToClients = name.equals(ofClients);
         if (shownToClients || name.equals(ofPeers)) {
-            Optional<String> problem = problem(name, next, shownToClients);
+            Optional<String> problem = problem(name, next);
             if (problem.isPresent()) {
                 LOG.error("The bundle {} was changed, but {}. The previous certificate stays in use. Correct the"
                         + " files to trigger another reload.", name, problem.get());
@@ -47,16 +54,15 @@ final class CheckedBundles extends DefaultSslBundleRegistry {
         }
     }
 
-    private Optional<String> problem(String name, SslBundle next, boolean shownToClients) {
+    private Optional<String> problem(String name, SslBundle next) {
         try {
             // Check that the trust store is readable too.
             next.getStores().getTrustStore();
+            if (name.equals(ofPeers)) {
+                peerCheck.accept(next);
+            }
             return CertificateReplacement.problem(getBundle(name), next, Instant.now());
         } catch (RuntimeException e) {
-            if (!shownToClients) {
-                // PeerBundle reports this problem.
-                return Optional.empty();
-            }
             return Optional.of(e instanceof IllegalArgumentException ? String.valueOf(e.getMessage()) : unreadable(e));
         }
     }

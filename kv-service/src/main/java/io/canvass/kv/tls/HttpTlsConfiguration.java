@@ -1,9 +1,12 @@
 package io.canvass.kv.tls;
 
+import java.util.Optional;
+
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.ssl.SslBundleRegistrar;
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
+import org.springframework.boot.web.server.Ssl;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
@@ -16,15 +19,22 @@ public class HttpTlsConfiguration {
      * @param ofPeers the name of the peer port's bundle, or empty
      */
     @Bean
-    DefaultSslBundleRegistry sslBundleRegistry(
+    CheckedBundles sslBundleRegistry(
             @Value("${server.ssl.bundle:}") String ofClients,
             @Value("${kv.peer.tls.bundle:}") String ofPeers,
             ObjectProvider<SslBundleRegistrar> registrars,
             Environment environment) {
-        DefaultSslBundleRegistry bundles = new CheckedBundles(ofClients, ofPeers);
+        CheckedBundles bundles = new CheckedBundles(ofClients, ofPeers);
         registrars.orderedStream().forEach(registrar -> register(registrar, bundles));
         HttpBundles.settings(environment).forEach((prefix, ssl) -> HttpBundles.open(prefix, ssl, bundles));
         return bundles;
+    }
+
+    @Bean
+    LoadedCertificates loadedCertificates(
+            @Value("${kv.peer.tls.bundle:}") String ofPeers, CheckedBundles bundles, Environment environment) {
+        Optional<Ssl> http = Optional.ofNullable(HttpBundles.settings(environment).get("server.ssl"));
+        return new LoadedCertificates(http, ofPeers, bundles);
     }
 
     /** Registers the configured bundles. If a file cannot be loaded or watched, the failure names the setting. */

@@ -13,6 +13,9 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
+
+import javax.net.ssl.X509TrustManager;
 
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundle;
@@ -111,6 +114,18 @@ record NodeCertificate(List<X509Certificate> chain) {
             throw new IllegalArgumentException("its private key does not match its certificate ("
                     + certificate.getSubjectX500Principal().getName() + ")");
         }
+    }
+
+    /** The certificates in the bundle's trust store. Empty if it has none. */
+    static List<X509Certificate> trustedBy(SslBundle bundle) {
+        if (bundle.getStores().getTrustStore() == null) {
+            return List.of();
+        }
+        return Stream.of(bundle.getManagers().getTrustManagers())
+                .filter(X509TrustManager.class::isInstance)
+                .flatMap(manager -> Stream.of(((X509TrustManager) manager).getAcceptedIssuers()))
+                .sorted(Comparator.comparing(X509Certificate::getNotAfter))
+                .toList();
     }
 
     X509Certificate own() {

@@ -39,6 +39,9 @@ public final class PeerBundle {
     public static PeerTls open(String nodeId, KvProperties.Tls settings, SslBundles bundles) {
         PeerBundle bundle = new PeerBundle(nodeId, settings.bundle(), identity(settings.identity()));
         PeerTls tls = new PeerTls(settings.mode(), bundle.identity, bundle.first(bundles));
+        if (bundles instanceof CheckedBundles reloading) {
+            reloading.checkPeerBundleWith(bundle::material);
+        }
         bundles.addBundleUpdateHandler(settings.bundle(), next -> bundle.reload(tls, next));
         return tls;
     }
@@ -56,7 +59,13 @@ public final class PeerBundle {
 
     private PeerTls.Material first(SslBundles bundles) {
         try {
-            return material(bundles.getBundle(name));
+            SslBundle bundle = bundles.getBundle(name);
+            Instant end = NodeCertificate.of(bundle).end();
+            if (end.isBefore(Instant.now())) {
+                LOG.error("The peer certificate expired at {}. Other nodes will reject this node until the certificate"
+                        + " is replaced", end);
+            }
+            return material(bundle);
         } catch (NoSuchSslBundleException e) {
             throw refused("there is no such bundle under spring.ssl.bundle.pem or spring.ssl.bundle.jks", e);
         } catch (IllegalArgumentException e) {
@@ -74,14 +83,9 @@ public final class PeerBundle {
     }
 
     private void reload(PeerTls tls, SslBundle next) {
-        try {
-            tls.update(material(next));
-            LOG.info("New connections between nodes use the reloaded certificate of bundle {}, which expires at {}",
-                    name, NodeCertificate.of(next).end());
-        } catch (RuntimeException e) {
-            LOG.error("The bundle {} was changed, but {}. The previous certificate stays in use. Correct the files to"
-                    + " trigger another reload.", name, e instanceof IllegalArgumentException ? e.getMessage() : innermost(e));
-        }
+        tls.update(material(next));
+        LOG.info("New connections between nodes use the reloaded certificate of bundle {}, which expires at {}",
+                name, NodeCertificate.of(next).end());
     }
 
     /** @throws IllegalArgumentException if the bundle is unusable; the message is part of a sentence */
@@ -97,10 +101,6 @@ public final class PeerBundle {
         if (bundle.getStores().getTrustStore() == null) {
             // The JVM's default trust store would accept a certificate from any public CA as a peer.
             throw new IllegalArgumentException("it has no trust store to verify peers with");
-        }
-        if (certificate.end().isBefore(Instant.now())) {
-            LOG.error("The peer certificate expired at {}. Other nodes will reject this node until the certificate is replaced",
-                    certificate.end());
         }
         SslOptions options = bundle.getOptions();
         return new PeerTls.Material(

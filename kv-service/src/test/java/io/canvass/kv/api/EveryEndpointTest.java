@@ -125,6 +125,7 @@ class EveryEndpointTest {
                     "{\"certificate\":\"dns:c\",\"roles\":[\"read\"]}", false, Right.ADMIN),
             rule("DELETE /v1/auth/certificates/{name}", "/v1/auth/certificates/gone", "", false, Right.ADMIN),
             rule("GET /v1/audit", "/v1/audit", "", false, Right.ADMIN),
+            rule("GET /v1/certificates", "/v1/certificates", "", false, Right.MONITOR),
             rule("GET /v1/alarms", "/v1/alarms", "", false, Right.MONITOR),
             rule("DELETE /v1/alarms", "/v1/alarms", "", false, Right.ADMIN),
             rule("GET /v1/cluster", "/v1/cluster", "", false, Right.MONITOR),

@@ -7,8 +7,12 @@ import java.io.InputStreamReader;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.HexFormat;
 
 import javax.net.ssl.SSLSocket;
 
@@ -22,6 +26,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import tools.jackson.databind.JsonNode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -140,8 +145,25 @@ class HttpCertificateRenewalTest {
         await().atMost(PATIENCE).until(() -> output.getAll().contains(NOT_TAKEN));
         assertThat(output).contains("its private key does not match its certificate").contains(GOES_ON);
         assertThat(shown()).isEqualTo(first.certificate());
+        assertReported(first);
 
         files.write(second);
         await().atMost(PATIENCE).until(() -> shown().equals(second.certificate()));
+        assertReported(second);
+    }
+
+    private void assertReported(Issued own) throws Exception {
+        JsonNode loaded = http.get("/v1/certificates").json();
+        assertThat(loaded.propertyNames()).containsExactly("node", "http");
+        JsonNode certificate = loaded.at("/http/certificate");
+        assertThat(certificate.path("sha256").asString()).isEqualTo(sha256(own.certificate()));
+        assertThat(certificate.path("subject").asString()).isEqualTo("CN=node");
+        assertThat(certificate.path("issuer").asString()).isEqualTo("CN=ours");
+        assertThat(own.certificate().getNotAfter()).isEqualTo(Instant.parse(certificate.path("notAfter").asString()));
+        assertThat(loaded.at("/http/trusted").findValuesAsString("sha256")).containsExactly(sha256(own.authority()));
+    }
+
+    private static String sha256(X509Certificate certificate) throws GeneralSecurityException {
+        return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded()));
     }
 }

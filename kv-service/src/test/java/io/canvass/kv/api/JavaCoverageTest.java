@@ -48,7 +48,8 @@ class JavaCoverageTest {
             "getMembers?", "The status has all members",
             "watch\\?(from-revision|events|max-staleness|max-lag|min-revision)",
             "A watch resumes by Last-Event-ID, and starts at a current node. A listener can filter",
-            "getMigration|applyMigrationStep|applyAccess", "They serve kvctl migrate-etcd and kvctl access apply",
+            "getMigration|applyMigrationStep|applyAccess|getLoadedCertificates",
+            "They serve kvctl migrate-etcd, kvctl access apply and kvctl init",
             "checkRoot|checkCredentials|getProblems?", "They serve load balancers, browsers and people");
 
     private static final Duration TIME = Duration.ofSeconds(5);

@@ -6,17 +6,18 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 import io.canvass.kv.config.InvalidSettingException;
 import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.tls.LoadedCertificates.Port;
 import io.canvass.raft.transport.PeerTls;
 import io.canvass.raft.transport.TestAuthority;
 import io.canvass.raft.transport.TestAuthority.Issued;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreDetails;
@@ -32,7 +33,7 @@ class PeerBundleTest {
     private static final Duration LONG = Duration.ofDays(90);
 
     private final TestAuthority authority = new TestAuthority("ours");
-    private final DefaultSslBundleRegistry bundles = new DefaultSslBundleRegistry();
+    private final CheckedBundles bundles = new CheckedBundles("", "peers");
 
     private SslBundle bundle(String certificate, String key, TestAuthority... trusted) {
         PemSslStoreDetails own = PemSslStoreDetails.forCertificates(certificate).withPrivateKey(key);
@@ -97,12 +98,32 @@ class PeerBundleTest {
 
     @Test
     void anInvalidReloadIsLoggedAndIgnored(CapturedOutput output) {
-        bundles.registerBundle("peers", bundle(authority.issue("kv-1")));
+        SslBundle first = bundle(authority.issue("kv-1"));
+        bundles.registerBundle("peers", first);
         open();
         bundles.updateBundle("peers", bundle(authority.issue("kv-2")));
         assertThat(output).contains("The bundle peers was changed, but its certificate (CN=node) names kv-2", "stays in use");
+        assertThat(bundles.getBundle("peers")).isSameAs(first);
         bundles.updateBundle("peers", bundle(authority.issue("kv-1")));
         assertThat(output.toString()).containsOnlyOnce("was changed, but");
+    }
+
+    @Test
+    void filesThatAreReplacedOneAfterAnotherAreLoadedOnlyWhenAllMatch() {
+        Issued old = authority.issue("kv-1");
+        SslBundle first = bundle(old);
+        bundles.registerBundle("peers", first);
+        open();
+        TestAuthority next = new TestAuthority("next");
+        Issued renewed = next.issue("kv-1");
+        LoadedCertificates loaded = new LoadedCertificates(Optional.empty(), "peers", bundles);
+
+        bundles.updateBundle("peers", bundle(old.certificatePem(), renewed.keyPem(), authority));
+        bundles.updateBundle("peers", bundle(renewed.certificatePem(), renewed.keyPem(), authority));
+        assertThat(loaded.peer()).contains(new Port(old.certificate(), List.of(authority.certificate())));
+
+        bundles.updateBundle("peers", bundle(renewed.certificatePem(), renewed.keyPem(), next));
+        assertThat(loaded.peer()).contains(new Port(renewed.certificate(), List.of(next.certificate())));
     }
 
     @Test
