@@ -9,6 +9,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
+import io.canvass.client.Denials.Credentials;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,7 @@ final class Call {
     private final ClusterBinding binding;
     private final Backoff backoff;
     private final Watchdog watchdog;
+    private final Denials denials;
     private Future<?> timeLimit = NO_TIMER;
     /** The timer for the next attempt or check. */
     private Future<?> next = NO_TIMER;
@@ -50,6 +52,7 @@ final class Call {
         this.binding = new ClusterBinding(calls, request);
         this.backoff = new Backoff(calls, request, attempts);
         this.watchdog = new Watchdog(this, attempts, calls.probes());
+        this.denials = new Denials(calls);
     }
 
     /** Cancelling the result closes the call's connections, and no further attempt begins. */
@@ -147,7 +150,8 @@ final class Call {
         }
         long since = binding.setHeaders();
         try {
-            attempts.send(attempt, secret.join(), (reply, thrown) -> finished(attempt, since, reply, thrown));
+            Credentials sent = denials.requireUntried(secret.join());
+            attempts.send(attempt, sent.token(), (reply, thrown) -> finished(attempt, sent, since, reply, thrown));
         } catch (RuntimeException e) {
             notSent(attempt, Results.reason(e));
             return;
@@ -174,15 +178,17 @@ final class Call {
         attempt();
     }
 
-    private void finished(Attempts.Attempt attempt, long since, @Nullable Reply reply, @Nullable Throwable failure) {
+    private void finished(Attempts.Attempt attempt, Credentials sent, long since,
+            @Nullable Reply reply, @Nullable Throwable failure) {
         // The caller's callbacks run without this call's lock.
-        if (take(attempt, since, reply, failure) && reply != null) {
+        if (take(attempt, sent, since, reply, failure) && reply != null) {
             result.complete(reply);
         }
     }
 
     /** Returns whether the reply is the call's result. */
-    private synchronized boolean take(Attempts.Attempt attempt, long since, @Nullable Reply reply, @Nullable Throwable failure) {
+    private synchronized boolean take(Attempts.Attempt attempt, Credentials sent, long since,
+            @Nullable Reply reply, @Nullable Throwable failure) {
         if (over || !attempts.end(attempt)) {
             return false;
         }
@@ -211,6 +217,11 @@ final class Call {
                 && (request.isRead() || !attempts.mayBeApplied())) {
             moveToAnotherCluster(attempt, reply, refusal);
         } else if (request.fallBackToPlainName(attempt.path(), refusal)) {
+            repeat(attempt);
+        } else if (denials.add(sent, refusal)) {
+            if (request.isUrgent()) {
+                attempts.failed(attempt);
+            }
             repeat(attempt);
         } else {
             refused(attempt, reply, refusal);

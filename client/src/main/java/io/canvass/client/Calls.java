@@ -53,7 +53,7 @@ final class Calls implements AutoCloseable {
     Calls(HttpClient.Builder http, Nodes nodes, Supplier<String> token, Duration timeout, CallObserver observer, LongUnaryOperator pauses) {
         this.pauses = pauses;
         this.connections = new Connections(http.executor(this::execute));
-        this.sockets = new DirectSockets(this, nodes, connections.http().sslContext());
+        this.sockets = new DirectSockets(this, nodes);
         this.observer = observer;
         this.nodes = nodes;
         this.tokens = new Tokens(this, token);

@@ -2,6 +2,7 @@ package io.canvass.client;
 
 import java.net.http.HttpClient;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -79,6 +80,16 @@ public final class CanvassClient implements AutoCloseable {
             return this;
         }
 
+        /**
+         * Reads the token from a file, and follows its changes within a second. The previous token stays in use while
+         * the file is missing or empty, or while the nodes do not know the new token yet.
+         *
+         * @throws IllegalArgumentException if the file cannot be read now, or holds no token
+         */
+        public Builder tokenFile(Path file) {
+            return token(new TokenFile(file, System::nanoTime));
+        }
+
         /** How long a call may take, all attempts included: 1 ms to 1 day. The default is 10 s. */
         public Builder timeout(Duration value) {
             if (value.compareTo(Duration.ofMillis(1)) < 0 || value.compareTo(Duration.ofDays(1)) > 0) {
@@ -139,6 +150,16 @@ public final class CanvassClient implements AutoCloseable {
     /** Returns the non-blocking API of this client. */
     public AsyncCanvassClient async() {
         return async;
+    }
+
+    /**
+     * Replaces the certificates for HTTPS. Later requests use new connections. Requests in flight, watches and waits
+     * continue on theirs.
+     */
+    public void updateSslContext(SSLContext value) {
+        if (calls.nodes().anyUsesHttps()) {
+            calls.connections().use(DeferredTls.withNames(value, calls.nodes().addresses()));
+        }
     }
 
     /** See {@link Calls#sendBlocking}. */

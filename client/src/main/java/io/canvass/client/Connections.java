@@ -8,6 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 
+import javax.net.ssl.SSLContext;
+
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +21,7 @@ final class Connections {
     private static final long MIN_AGE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final HttpClient.Builder builder;
+    private volatile SSLContext tls;
     // Guarded by this.
     /** Null after closing, because Java 17 stops an HTTP client's selector thread only after garbage collection. */
     private @Nullable HttpClient http;
@@ -36,6 +39,21 @@ final class Connections {
     Connections(HttpClient.Builder builder) {
         this.builder = builder;
         this.http = builder.build();
+        this.tls = http.sslContext();
+    }
+
+    /** What new connections use. */
+    SSLContext tls() {
+        return tls;
+    }
+
+    /** Later requests use new connections with this context. Requests in flight go on. */
+    synchronized void use(SSLContext next) {
+        if (http != null) {
+            builder.sslContext(next);
+            replace(http);
+            tls = next;
+        }
     }
 
     synchronized HttpClient http() {
@@ -83,10 +101,14 @@ final class Connections {
     synchronized void distrust(Pool suspect) {
         HttpClient old = http;
         if (old != null && suspect.equals(pool) && pool.mayHaveIdleConnections && System.nanoTime() - pool.createdNanos >= MIN_AGE_NANOS) {
-            http = builder.build();
-            pool = new Pool();
-            end(old, "shutdown");
+            replace(old);
         }
+    }
+
+    private void replace(HttpClient old) {
+        http = builder.build();
+        pool = new Pool();
+        end(old, "shutdown");
     }
 
     void close() {

@@ -20,6 +20,8 @@ import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
+import org.jspecify.annotations.Nullable;
+
 /** One blocking connection to a node. One thread uses it at a time, but any thread may close it. */
 final class DirectSocket {
     private static final int CONNECT_MILLIS = (int) Nodes.CONNECT_TIMEOUT.toMillis();
@@ -28,6 +30,7 @@ final class DirectSocket {
     private OutputStream out = OutputStream.nullOutputStream();
     private ReplyReader in = new ReplyReader(InputStream.nullInputStream());
     private long usedNanos;
+    private @Nullable SSLContext connectedWith;
 
     DirectSocket() throws ConnectException {
         try {
@@ -37,6 +40,10 @@ final class DirectSocket {
         }
     }
 
+    boolean uses(SSLContext tls) {
+        return tls.equals(connectedWith);
+    }
+
     /** Whether it is neither connected nor closed. */
     boolean isNew() {
         return !channel.isConnected() && channel.isOpen();
@@ -44,6 +51,7 @@ final class DirectSocket {
 
     /** Throws the same exceptions as the JDK's HTTP client. They tell a {@link Call} that nothing was sent. */
     void connect(URI node, SSLContext tls) throws ConnectException, HttpConnectTimeoutException, SSLHandshakeException {
+        connectedWith = tls;
         boolean secure = node.getScheme().equals("https");
         int defaultPort = secure ? 443 : 80;
         InetSocketAddress address = new InetSocketAddress(node.getHost(), node.getPort() < 0 ? defaultPort : node.getPort());

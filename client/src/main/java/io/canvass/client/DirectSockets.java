@@ -18,8 +18,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 
-import javax.net.ssl.SSLContext;
-
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +32,6 @@ final class DirectSockets {
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     private final Calls calls;
-    private final SSLContext tls;
     private final Set<URI> routes;
     private final @Nullable ProxySelector proxies = ProxySelector.getDefault();
     private volatile boolean off;
@@ -46,9 +43,8 @@ final class DirectSockets {
     private boolean sweepScheduled;
     private boolean closed;
 
-    DirectSockets(Calls calls, Nodes nodes, SSLContext tls) {
+    DirectSockets(Calls calls, Nodes nodes) {
         this.calls = calls;
-        this.tls = tls;
         this.routes = nodes.urls().stream().filter(DirectSockets::needsNoSettingOfTheJdk).collect(Collectors.toUnmodifiableSet());
     }
 
@@ -156,7 +152,7 @@ final class DirectSockets {
             }
         });
         if (socket.isNew()) {
-            socket.connect(route, tls);
+            socket.connect(route, calls.connections().tls());
         }
         Reply reply = socket.exchange(request, arrival);
         if (socket.isReusable() && inUse.getAndSet(false)) {
@@ -167,7 +163,7 @@ final class DirectSockets {
 
     private @Nullable DirectSocket take(URI route) {
         for (DirectSocket socket = poll(route); socket != null; socket = poll(route)) {
-            if (socket.isQuiet()) {
+            if (socket.uses(calls.connections().tls()) && socket.isQuiet()) {
                 return socket;
             }
             socket.close();

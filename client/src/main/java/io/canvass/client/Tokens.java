@@ -72,6 +72,13 @@ final class Tokens {
         }
     }
 
+    /** Reports that a node has not accepted the token. Does not block. */
+    void rejected(String secret) {
+        if (supplier instanceof TokenFile file) {
+            file.rejected(secret);
+        }
+    }
+
     /** Calls the supplier on this thread. */
     String now() {
         String secret;

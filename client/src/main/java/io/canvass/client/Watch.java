@@ -42,6 +42,7 @@ public final class Watch implements AutoCloseable, Open {
     /** Closes the current connection. */
     private volatile Runnable disconnect = () -> {};
     // Used only by the watch's thread.
+    private final Denials denials;
     private final Map<URI, Connections.Pool> suspects = new HashMap<>();
     /** Whether the current connection has reported progress. */
     private boolean progressed;
@@ -55,6 +56,7 @@ public final class Watch implements AutoCloseable, Open {
         this.calls = calls;
         this.feed = feed;
         this.listener = listener;
+        this.denials = new Denials(calls);
         this.reasons = new RouteFailures(calls.nodes());
     }
 
@@ -209,17 +211,21 @@ public final class Watch implements AutoCloseable, Open {
 
     /** @throws IOException when the stream should be resumed */
     private void follow(URI route, Request request, Duration patience) throws IOException {
-        Response response = open(route, request, patience);
+        inTokenSupplier = true;
+        Denials.Credentials sent = denials.requireUntried(calls.tokens().now());
+        inTokenSupplier = false;
+        Response response = open(route, Calls.request(route, request, sent.token()).build(), patience);
         try (InputStream raw = response.body(); WatchStream body = new WatchStream(raw, calls.timer())) {
             onClose(body::close);
             Reply reply = Reply.ofStream(response.info().statusCode(), response.info().headers(), body);
             suspects.remove(route);
             reply.cluster().ifPresent(calls::answeredBy);
             if (reply.status() != 200) {
-                refused(route, request, patience, reply);
+                refused(route, request, patience, sent, reply);
                 return;
             }
             reasons.answered(route);
+            denials.clear();
             BufferedReader lines = new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8));
             for (String line = lines.readLine(); line != null && !closed.isDone(); line = lines.readLine()) {
                 JsonObject event = parse(line);
@@ -248,10 +254,7 @@ public final class Watch implements AutoCloseable, Open {
     }
 
     /** The request has no timeout of its own, because from Java 26 that would also end the stream. */
-    private Response open(URI route, Request request, Duration patience) throws IOException {
-        inTokenSupplier = true;
-        HttpRequest built = Calls.request(route, request, calls.tokens().now()).build();
-        inTokenSupplier = false;
+    private Response open(URI route, HttpRequest built, Duration patience) throws IOException {
         if (closed.isDone()) {
             throw new IOException("The watch is closed");
         }
@@ -281,12 +284,13 @@ public final class Watch implements AutoCloseable, Open {
         }
     }
 
-    private void refused(URI route, Request request, Duration patience, Reply reply) throws IOException {
+    private void refused(URI route, Request request, Duration patience, Denials.Credentials sent, Reply reply)
+            throws IOException {
         CanvassException refusal = CanvassException.of(reply);
         if (refusal instanceof UnavailableException || Reply.isTemporary(reply.status())) {
             throw new IOException(refusal);
         }
-        if (!request.fallBackToPlainName(request.path(), refusal)) {
+        if (!denials.add(sent, refusal) && !request.fallBackToPlainName(request.path(), refusal)) {
             throw refusal;
         }
         follow(route, request, patience);

@@ -11,6 +11,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
@@ -26,14 +27,20 @@ public final class CanvassAutoConfiguration {
             CanvassProperties properties,
             Environment environment,
             ObjectProvider<CanvassConnectionDetails> connections,
-            ObjectProvider<ObservationRegistry> observations) {
+            ObjectProvider<ObservationRegistry> observations,
+            ObjectProvider<SslBundles> sslBundles) {
         CanvassClient.Builder builder = properties.clientBuilder(Binder.get(environment));
         String[] connected = connections.stream().flatMap(details -> details.nodes().stream()).toArray(String[]::new);
         if (connected.length > 0) {
             builder.nodes(connected);
         }
         observations.ifUnique(registry -> builder.observer(new MicrometerObserver(registry)));
-        return builder.build();
+        CanvassClient client = builder.build();
+        String bundle = properties.sslBundle();
+        if (bundle != null && !bundle.isBlank()) {
+            sslBundles.ifUnique(bundles -> BundleUpdates.follow(bundles, bundle, client));
+        }
+        return client;
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -18,7 +18,8 @@ import org.springframework.util.Assert;
 final class CanvassFailureAnalyzer implements FailureAnalyzer {
     private static final int MAX_CAUSES = 100;
     private static final Pattern SETTING = Pattern.compile("(?<![\\w./-])(spring\\.config\\.import|canvass\\."
-            + "(nodes|token|timeout|ssl-bundle|enabled|(config|discovery|health|leader|lock|shedlock)\\.[a-z.-]*[a-z]))");
+            + "(nodes|token-file|token|timeout|ssl-bundle|enabled|"
+            + "(config|discovery|health|leader|lock|shedlock)\\.[a-z.-]*[a-z]))");
 
     @Override
     public @Nullable FailureAnalysis analyze(Throwable failure) {

@@ -1,5 +1,8 @@
 package io.canvass.spring;
 
+import java.io.FileNotFoundException;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -12,6 +15,7 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.ssl.SslBundle;
+import org.springframework.util.ResourceUtils;
 import org.springframework.util.StringUtils;
 
 /**
@@ -32,6 +36,10 @@ public record CanvassProperties(
         if (token != null) {
             builder.token(token);
         }
+        String tokenFile = binder.bind("canvass.token-file", String.class).orElseGet(() -> "");
+        if (StringUtils.hasText(tokenFile)) {
+            builder.tokenFile(path(tokenFile));
+        }
         if (StringUtils.hasText(sslBundle)) {
             builder.sslContext(bundle(binder).createSslContext());
         }
@@ -39,6 +47,14 @@ public record CanvassProperties(
             builder.jdkHttpClientOnly();
         }
         return builder;
+    }
+
+    private static Path path(String location) {
+        try {
+            return ResourceUtils.getFile(location).toPath();
+        } catch (FileNotFoundException | InvalidPathException e) {
+            throw new IllegalArgumentException("canvass.token-file is \"" + location + "\", which is not a file", e);
+        }
     }
 
     private SslBundle bundle(Binder binder) {

@@ -1,16 +1,32 @@
 package io.canvass.spring;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 
+import io.canvass.client.Auth;
+import io.canvass.client.CanvassAdmin;
 import io.canvass.client.CanvassClient;
 import io.canvass.test.CanvassServer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -23,12 +39,107 @@ import static org.awaitility.Awaitility.await;
 class SecureStoreIT {
     static class App {}
 
+    @ImportAutoConfiguration(SslAutoConfiguration.class)
+    static class AppWithBundles {}
+
+    /** A key store with a self-signed certificate. */
+    private static Path newKeys(Path folder, String name) throws IOException, InterruptedException {
+        Path keys = folder.resolve(name + ".p12");
+        Process keytool = new ProcessBuilder(System.getProperty("java.home") + "/bin/keytool", "-genkeypair",
+                "-J-XX:TieredStopAtLevel=1", "-keyalg", "EC", "-alias", "own", "-dname", "CN=" + name,
+                "-ext", "san=ip:127.0.0.1", "-keystore", keys.toString(), "-storepass", "test-only").start();
+        assertThat(keytool.waitFor()).isZero();
+        return keys;
+    }
+
+    private static KeyStore.PrivateKeyEntry entry(Path keys) throws IOException, GeneralSecurityException {
+        char[] password = "test-only".toCharArray();
+        return (KeyStore.PrivateKeyEntry) KeyStore.getInstance(keys.toFile(), password)
+                .getEntry("own", new KeyStore.PasswordProtection(password));
+    }
+
+    private static String pem(String type, byte[] bytes) {
+        return "-----BEGIN %1$s-----\n%2$s\n-----END %1$s-----\n"
+                .formatted(type, Base64.getMimeEncoder().encodeToString(bytes));
+    }
+
+    private static String certificate(KeyStore.PrivateKeyEntry entry) throws GeneralSecurityException {
+        return pem("CERTIFICATE", entry.getCertificate().getEncoded());
+    }
+
+    private static void replace(Path file, String text) throws IOException {
+        Files.move(Files.writeString(file.resolveSibling("next"), text), file, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void aRunningApplicationFollowsItsTokenFileAndItsClientCertificate(@TempDir Path folder, CapturedOutput output)
+            throws Exception {
+        KeyStore.PrivateKeyEntry first = entry(newKeys(folder, "node"));
+        KeyStore.PrivateKeyEntry second = entry(newKeys(folder, "second"));
+        Path trusted = Files.writeString(folder.resolve("ca.crt"), certificate(first) + certificate(second));
+        Path own = Files.createDirectory(folder.resolve("own"));
+        replace(own.resolve("crt"), certificate(first));
+        replace(own.resolve("key"), pem("PRIVATE KEY", first.getPrivateKey().getEncoded()));
+        Path adminToken = Files.writeString(folder.resolve("token"), UUID.randomUUID().toString());
+        try (CanvassServer server = CanvassServer.start(
+                "server.ssl.bundle=node",
+                "server.ssl.client-auth=want",
+                "spring.ssl.bundle.pem.node.keystore.certificate="
+                        + Files.copy(own.resolve("crt"), folder.resolve("node.crt")).toUri(),
+                "spring.ssl.bundle.pem.node.keystore.private-key="
+                        + Files.copy(own.resolve("key"), folder.resolve("node.key")).toUri(),
+                "spring.ssl.bundle.pem.node.truststore.certificate=" + trusted.toUri(),
+                "kv.security.authentication=true",
+                "kv.security.admin-token-file=" + adminToken)) {
+            Function<Object, ConfigurableApplicationContext> start = tokenFile -> Applications.start(
+                    AppWithBundles.class,
+                    "spring.config.import=optional:canvass:app/",
+                    "spring.ssl.bundle.watch.file.quiet-period=100ms",
+                    "spring.ssl.bundle.pem.store.reload-on-update=true",
+                    "spring.ssl.bundle.pem.store.keystore.certificate=" + own.resolve("crt"),
+                    "spring.ssl.bundle.pem.store.keystore.private-key=" + own.resolve("key"),
+                    "spring.ssl.bundle.pem.store.truststore.certificate=" + trusted,
+                    "canvass.nodes=" + server.url().replace("http:", "https:"),
+                    "canvass.ssl-bundle=store",
+                    "canvass.token-file=" + tokenFile);
+            assertThatThrownBy(() -> start.apply(folder.resolve("missing")).close())
+                    .hasMessageContaining("canvass.token-file");
+            try (var operator = start.apply(adminToken.toUri())) {
+                CanvassAdmin admin = operator.getBean(CanvassClient.class).admin();
+                admin.putRole("app", List.of(Auth.Right.admin()));
+                Path token = folder.resolve("app.token");
+                replace(token, admin.createToken("app", List.of("app"), Optional.empty()).secret());
+                try (var app = start.apply(token)) {
+                    replace(token, admin.rotateToken("app", Duration.ZERO, Optional.empty()).secret());
+                    assertFollowsTheStore(app, "green");
+                }
+                admin.putCertificate("first", "cn:node", List.of("app"), Optional.empty());
+                admin.putCertificate("second", "cn:second", List.of("app"), Optional.empty());
+                try (var app = start.apply("")) {
+                    assertFollowsTheStore(app, "blue");
+                    replace(own.resolve("key"), pem("PRIVATE KEY", second.getPrivateKey().getEncoded()));
+                    // Both applications use these files.
+                    await().forever().until(() -> output.getAll().split("does not match its cert", -1).length > 2);
+                    assertFollowsTheStore(app, "yellow");
+                    replace(own.resolve("crt"), certificate(second));
+                    CanvassAdmin asked = app.getBean(CanvassClient.class).admin();
+                    await().forever().until(() -> asked.whoAmI().principal().contains("second"));
+                    admin.deleteCertificate("first");
+                    assertFollowsTheStore(app, "red");
+                }
+            }
+        }
+    }
+
+    private static void assertFollowsTheStore(ConfigurableApplicationContext app, String color) {
+        app.getBean(CanvassClient.class).put("app/color", color);
+        await().forever().until(() -> color.equals(app.getEnvironment().getProperty("color")));
+    }
+
     @Test
     void aWrongCertificateOrTokenStopsEvenAnOptionalImport(@TempDir Path folder) throws Exception {
-        Path keys = folder.resolve("node.p12");
-        Process keytool = new ProcessBuilder(System.getProperty("java.home") + "/bin/keytool", "-genkeypair", "-keyalg", "EC",
-                "-dname", "CN=node", "-ext", "san=ip:127.0.0.1", "-keystore", keys.toString(), "-storepass", "test-only").start();
-        assertThat(keytool.waitFor()).isZero();
+        Path keys = newKeys(folder, "node");
         String token = UUID.randomUUID().toString();
         try (CanvassServer server = CanvassServer.start(
                 "server.ssl.bundle=node",

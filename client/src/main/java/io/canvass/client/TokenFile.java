@@ -1,0 +1,124 @@
+package io.canvass.client;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The token in a file that may be replaced. A new token can reach the file before it reaches a node, so the former one
+ * stands in while the new one is rejected. Thread-safe.
+ */
+final class TokenFile implements Supplier<String> {
+    private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** The former token is forgotten when the new one has not been rejected for so long. */
+    private static final long PROBATION_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final int MAX_BYTES = 16 << 10;
+    /** A token is ASCII, so UTF-16 and UTF-32 only add zero bytes. Any of them may begin with a byte order mark. */
+    private static final Pattern CONTENT = Pattern.compile("[\\xef\\xbb\\xbf\\xfe\\xff]{0,3}\\s*+([!-~]++)\\s*+");
+
+    private final Path file;
+    private final LongSupplier clockNanos;
+    // Guarded by this.
+    private String current;
+    private @Nullable String former;
+    private boolean currentWasRejected;
+    /** When the current token was first read, or last rejected. */
+    private long doubtedNanos;
+    private long checkNanos;
+    private boolean warned;
+
+    /** @throws IllegalArgumentException if the file cannot be read or holds no token */
+    TokenFile(Path file, LongSupplier clockNanos) {
+        this.file = file;
+        this.clockNanos = clockNanos;
+        this.current = read();
+        this.checkNanos = clockNanos.getAsLong() + CHECK_NANOS;
+    }
+
+    @Override
+    public String get() {
+        long now = clockNanos.getAsLong();
+        if (isCheckDue(now)) {
+            // Without the lock, because a file system can hang.
+            try {
+                found(read(), now);
+            } catch (IllegalArgumentException e) {
+                warn(e);
+            }
+        }
+        return choose(now);
+    }
+
+    private synchronized boolean isCheckDue(long now) {
+        if (now - doubtedNanos > PROBATION_NANOS) {
+            former = null;
+            currentWasRejected = false;
+        }
+        return now - checkNanos >= 0;
+    }
+
+    private synchronized void found(String token, long now) {
+        checkNanos = now + CHECK_NANOS;
+        warned = false;
+        if (!token.equals(current)) {
+            former = currentWasRejected && former != null ? former : current;
+            current = token;
+            currentWasRejected = false;
+            doubtedNanos = now;
+        }
+    }
+
+    private synchronized void warn(IllegalArgumentException problem) {
+        if (!warned) {
+            warned = true;
+            System.getLogger(TokenFile.class.getName())
+                    .log(System.Logger.Level.WARNING, problem.getMessage() + " The previous token stays in use.");
+        }
+    }
+
+    private synchronized String choose(long now) {
+        return former != null && currentWasRejected && now - doubtedNanos < CHECK_NANOS ? former : current;
+    }
+
+    /** Reports that a node has not accepted the token. Does not block. */
+    synchronized void rejected(String token) {
+        checkNanos = clockNanos.getAsLong();
+        if (token.equals(current)) {
+            currentWasRejected = true;
+            doubtedNanos = checkNanos;
+        } else if (token.equals(former)) {
+            former = null;
+        }
+    }
+
+    private String read() {
+        if (!Files.isRegularFile(file)) {
+            throw invalid("is missing, or is not a regular file");
+        }
+        byte[] bytes;
+        try (InputStream in = Files.newInputStream(file)) {
+            bytes = in.readNBytes(MAX_BYTES + 1);
+        } catch (IOException e) {
+            throw invalid("cannot be read (" + e + ")");
+        }
+        Matcher content = CONTENT.matcher(new String(bytes, StandardCharsets.ISO_8859_1).replace("\0", ""));
+        if (bytes.length > MAX_BYTES || !content.matches()) {
+            throw invalid("must hold one token of visible ASCII characters, and nothing else");
+        }
+        return content.group(1);
+    }
+
+    private IllegalArgumentException invalid(String problem) {
+        return new IllegalArgumentException("The file " + file + " " + problem
+                + ". Check CanvassClient.Builder.tokenFile (canvass.token-file in Spring Boot).");
+    }
+}
