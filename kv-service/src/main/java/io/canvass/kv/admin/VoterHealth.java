@@ -49,7 +49,8 @@ public record VoterHealth(Duration electionTimeout, long maxLag) {
      * @param faults the problems that members report themselves, by node ID (see {@link VoterFaults})
      */
     Judgement ifStopped(RaftStatus status, String stopping, Map<String, String> faults) {
-        Tolerance after = tolerance(status, faults).without(stopping);
+        Tolerance before = tolerance(status, faults);
+        Tolerance after = before.without(stopping);
         List<String> current = after.healthy();
         List<String> against = after.voters().stream().filter(id -> !id.equals(stopping)).flatMap(id -> after.faultOf(id).stream()).toList();
         boolean votes = after.voters().contains(stopping);
@@ -57,7 +58,8 @@ public record VoterHealth(Duration electionTimeout, long maxLag) {
         String left = (votes ? "stopping " + stopping + " leaves " : "without " + stopping + ", which does not vote, there are ")
                 + current.size() + " of " + after.voters().size() + " voters up to date"
                 + (current.isEmpty() ? "" : " (" + String.join(", ", current) + ")") + ", and " + needed
-                + (needed == 1 ? " is" : " are") + " needed";
+                + (needed == 1 ? " is" : " are") + " needed"
+                + before.whyUnableToReturn(stopping).map(why -> "; " + why).orElse("");
         if (after.failures() >= 0) {
             return new Judgement(true, capitalised(left));
         }

@@ -17,6 +17,9 @@ public record Remedy(String text, String runbook) {
                     "Check the disk and the kernel's log. If this node leads, transfer leadership.", "docs/operate/disks.md");
             case "BACKUP_FAILED" -> runbook("Check the destination's network, free space and credentials. The leader tries again by itself.",
                     "backup-and-restore");
+            case "CERTIFICATE_EXPIRING", "CERTIFICATE_EXPIRED" -> new Remedy(
+                    "Renew the certificate or its CA, and replace the node's files before you restart any node.",
+                    "docs/operate/tls.md");
             case "STUCK" -> runbook("Keep the node's log, fix the cause that it names, and restart the node.", "alerts");
             case "CORRUPT" -> runbook("Check the disk, stop the node, run kvctl heal, and start it again.", "corrupt-replica");
             case "STATES_DIFFER" -> runbook("Take a snapshot of each replica, and then choose the one to keep.", "corrupt-replica");

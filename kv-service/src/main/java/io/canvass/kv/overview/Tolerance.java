@@ -18,8 +18,12 @@ import io.canvass.proto.kv.v1.Alarm;
  */
 public record Tolerance(List<String> voters, Map<String, String> faults) {
 
+    /** The node works only as long as its connections stay open. */
+    private static final String EXPIRED = "CERTIFICATE_EXPIRED";
+
     /** A node with one of these alarms cannot acknowledge writes, or soon will not. */
-    private static final Set<String> DISQUALIFYING = Set.of("CORRUPT", "STUCK", "DISK_LOW", "DISK_SLOW", "DISK_UNKNOWN");
+    private static final Set<String> DISQUALIFYING =
+            Set.of("CORRUPT", "STUCK", "DISK_LOW", "DISK_SLOW", "DISK_UNKNOWN", EXPIRED);
 
     public Tolerance {
         voters = List.copyOf(voters);
@@ -60,6 +64,11 @@ public record Tolerance(List<String> voters, Map<String, String> faults) {
 
     public Optional<String> faultOf(String id) {
         return Optional.ofNullable(faults.get(id));
+    }
+
+    /** The voter's fault, if it would keep the voter from returning after a stop. */
+    public Optional<String> whyUnableToReturn(String id) {
+        return faultOf(id).filter(fault -> fault.startsWith(id + " has the alarm " + EXPIRED));
     }
 
     /** The tolerance after this member has stopped. */

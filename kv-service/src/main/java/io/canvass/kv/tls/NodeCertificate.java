@@ -132,6 +132,41 @@ record NodeCertificate(List<X509Certificate> chain) {
         return chain.getFirst();
     }
 
+    /**
+     * The certificates that a client needs to be valid: the chain up to the first trusted issuer, and from there the
+     * trusted CAs up to the root. Of a CA that is trusted twice, the later expiry counts. Other CAs do not count.
+     */
+    List<X509Certificate> pathTo(List<X509Certificate> trusted) {
+        List<X509Certificate> path = new ArrayList<>(List.of(own()));
+        while (!isSignedBy(path.getLast(), path.getLast())) {
+            Optional<X509Certificate> next = nextIn(trusted, path).or(() -> nextIn(chain, path));
+            if (next.isEmpty()) {
+                break;
+            }
+            path.add(next.get());
+        }
+        return path;
+    }
+
+    private static Optional<X509Certificate> nextIn(List<X509Certificate> candidates, List<X509Certificate> path) {
+        return candidates.stream()
+                .filter(issuer -> !path.contains(issuer) && isSignedBy(path.getLast(), issuer))
+                .max(Comparator.comparing(X509Certificate::getNotAfter));
+    }
+
+    /** An old and a new CA often have the same name, so the signature decides. */
+    private static boolean isSignedBy(X509Certificate certificate, X509Certificate issuer) {
+        if (!certificate.getIssuerX500Principal().equals(issuer.getSubjectX500Principal())) {
+            return false;
+        }
+        try {
+            certificate.verify(issuer.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException _) {
+            return false;
+        }
+    }
+
     /** The latest "not before" time of the certificates in the chain. */
     Instant begin() {
         return chain.stream()

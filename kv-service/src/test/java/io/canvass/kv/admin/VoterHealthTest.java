@@ -3,7 +3,10 @@ package io.canvass.kv.admin;
 import java.util.List;
 import java.util.Map;
 
+import io.canvass.kv.overview.Tolerance;
+import io.canvass.kv.replica.Alarms;
 import io.canvass.kv.replica.Statuses;
+import io.canvass.proto.kv.v1.Alarm;
 import io.canvass.raft.runtime.RaftStatus;
 import org.junit.jupiter.api.Test;
 
@@ -20,6 +23,17 @@ class VoterHealthTest {
         assertThat(judgement.safe()).isTrue();
         assertThat(judgement.reason())
                 .isEqualTo("Stopping kv-2 leaves 2 of 3 voters up to date (kv-0, kv-1), and 2 are needed");
+    }
+
+    @Test
+    void aVoterWithAnExpiredCertificateCountsAsUnableToReturn() {
+        assertThat(Tolerance.reportedFault("kv-2", List.of(Alarms.of("CERTIFICATE_EXPIRING", "soon")), "")).isEmpty();
+        List<Alarm> expired = List.of(Alarms.of("CERTIFICATE_EXPIRED", "cannot return"));
+        Map<String, String> faults = Map.of("kv-2", Tolerance.reportedFault("kv-2", expired, "").orElseThrow());
+        assertThat(HEALTH.ifStopped(Situations.leader(), "kv-0", faults).safe()).isFalse();
+        VoterHealth.Judgement itself = HEALTH.ifStopped(Situations.leader(), "kv-2", faults);
+        assertThat(itself.safe()).isTrue();
+        assertThat(itself.reason()).endsWith("; kv-2 has the alarm CERTIFICATE_EXPIRED (cannot return)");
     }
 
     @Test

@@ -32,7 +32,7 @@ import static org.assertj.core.api.Assertions.within;
 class PeerBundleTest {
     private static final Duration LONG = Duration.ofDays(90);
 
-    private final TestAuthority authority = new TestAuthority("ours");
+    private final TestAuthority authority = new TestAuthority("ours", LONG.multipliedBy(4));
     private final CheckedBundles bundles = new CheckedBundles("", "peers");
 
     private SslBundle bundle(String certificate, String key, TestAuthority... trusted) {

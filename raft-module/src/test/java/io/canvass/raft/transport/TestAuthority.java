@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.Date;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 import javax.net.ssl.KeyManager;
@@ -41,13 +42,31 @@ public final class TestAuthority {
     private static final AtomicLong SERIAL = new AtomicLong(1);
 
     private final X500Name name;
-    private final KeyPair keys = newKeys();
+    private final KeyPair keys;
     private final X509Certificate certificate;
 
     public TestAuthority(String name) {
-        this.name = new X500Name("CN=" + name);
-        this.certificate = issue(this.name, keys, LONG, builder -> builder.addExtension(
+        this(name, LONG);
+    }
+
+    public TestAuthority(String name, Duration life) {
+        this(new X500Name("CN=" + name), newKeys(), life, Optional.empty());
+    }
+
+    private TestAuthority(X500Name name, KeyPair keys, Duration life, Optional<TestAuthority> parent) {
+        this.name = name;
+        this.keys = keys;
+        this.certificate = parent.orElse(this).issue(name, keys, life, builder -> builder.addExtension(
                 Extension.basicConstraints, true, new BasicConstraints(true)));
+    }
+
+    public TestAuthority intermediate(String name, Duration life) {
+        return new TestAuthority(new X500Name("CN=" + name), newKeys(), life, Optional.of(this));
+    }
+
+    /** A root with the same name and key. */
+    public TestAuthority renewed(Duration life) {
+        return new TestAuthority(name, keys, life, Optional.empty());
     }
 
     /** A certificate with its key and issuer. */

@@ -10,6 +10,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.CertificateExpiredException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -20,6 +21,7 @@ import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 
+import org.springframework.core.NestedExceptionUtils;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -153,6 +155,10 @@ public final class ClusterClient implements AutoCloseable {
     public ToolException noAnswer(IOException failure, int lost) {
         if (failure instanceof ConnectException || failure instanceof HttpConnectTimeoutException) {
             return new ToolException(ExitStatus.UNAVAILABLE, "No node answers at " + root + ". Check that it is running.");
+        }
+        if (NestedExceptionUtils.getRootCause(failure) instanceof CertificateExpiredException expired) {
+            return new ToolException(ExitStatus.UNAVAILABLE, "The certificate of " + root + " has expired ("
+                    + expired.getMessage() + "). Renew it, and replace the node's files.");
         }
         if (failure instanceof SSLException) {
             return new ToolException(failure instanceof SSLHandshakeException ? ExitStatus.UNAVAILABLE : lost,

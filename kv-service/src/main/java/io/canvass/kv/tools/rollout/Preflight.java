@@ -303,6 +303,8 @@ final class Preflight {
             String detail = (sentences.size() == 1 ? "alarm: " : "alarms: ") + String.join("; ", sentences);
             // A migration may need a rollout that raises the limit on values, and backups one that corrects their settings.
             sentences.removeIf(alarm -> alarm.startsWith("MIGRATING") || alarm.startsWith("BACKUP_FAILED"));
+            // The node can still return, and the rollout may bring its new certificate.
+            sentences.removeIf(alarm -> alarm.startsWith("CERTIFICATE_EXPIRING"));
             boolean onlySpace = sentences.stream().allMatch(alarm -> alarm.startsWith("DISK_LOW"));
             checks.add(new Check(sentences.isEmpty() ? Verdict.WARNING : Verdict.FAILED, name, detail, onlySpace ? Subject.DISK_SPACE : Subject.HEALTH));
         }

@@ -151,6 +151,15 @@ class PreflightTest {
     }
 
     @Test
+    void aCertificateBlocksTheRolloutOnlyAfterItsExpiry() {
+        answers.put("/n2" + HEALTH, health(2, "UP", "\"CERTIFICATE_EXPIRING: tomorrow\""));
+        assertThat(preflight()).isEqualTo(ExitStatus.DONE);
+        assertThat(out.toString()).contains("WARNING   n2         alarm: CERTIFICATE_EXPIRING");
+        answers.put("/n2" + HEALTH, health(2, "UP", "\"CERTIFICATE_EXPIRED: yesterday\""));
+        assertThat(preflight()).isEqualTo(ExitStatus.REFUSED);
+    }
+
+    @Test
     void failingBackupsDoNotBlockTheRolloutThatFixesThem() {
         answers.put("/n2" + HEALTH, health(2, "UP", "\"BACKUP_FAILED: no such bucket\""));
         assertThat(preflight()).isEqualTo(ExitStatus.DONE);
