@@ -15,6 +15,7 @@ import io.canvass.kv.security.DeniedException.Why;
 import io.canvass.kv.store.model.AuthState;
 import io.canvass.kv.store.model.CommandNeeds;
 import io.canvass.kv.store.model.Commands;
+import io.canvass.kv.store.model.EndedLogins;
 import io.canvass.kv.store.model.Principal;
 import io.canvass.kv.store.model.RequiredPermission;
 import io.canvass.kv.store.model.Right;
@@ -246,7 +247,7 @@ public final class Security {
 
     /** Denies the current request for a reason found during its execution. */
     public DeniedException forbidden(String detail) {
-        return denied(current(), Why.FORBIDDEN, detail);
+        return denied(current(), EndedLogins.isOne(detail) ? Why.UNAUTHENTICATED : Why.FORBIDDEN, detail);
     }
 
     /** Denies a path that has no access rule, even to admins. */

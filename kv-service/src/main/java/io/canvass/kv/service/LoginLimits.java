@@ -2,8 +2,10 @@ package io.canvass.kv.service;
 
 import java.time.Duration;
 
+import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.LoadingCache;
+import io.canvass.raft.core.Bytes;
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.TimeMeter;
 
@@ -17,6 +19,10 @@ final class LoginLimits {
 
     private final LoadingCache<String, Bucket> failures;
     private final LoadingCache<String, Bucket> hashes;
+    private final Cache<Guess, Boolean> counted =
+            Caffeine.newBuilder().maximumSize(MAX_SOURCES).expireAfterAccess(Duration.ofMinutes(1)).build();
+
+    private record Guess(String address, Bytes fingerprint) {}
 
     LoginLimits(TimeMeter clock) {
         failures = buckets(clock, FAILURES, FAILURES_PER_SECOND);
@@ -39,6 +45,13 @@ final class LoginLimits {
 
     void failed(String address, String user) {
         failures.get(address + " " + user).tryConsume(1);
+    }
+
+    /** Counts a wrong password once. Clients repeat an old password, and a repeat teaches a guesser nothing. */
+    void wrong(String address, String user, Bytes fingerprint) {
+        if (counted.asMap().putIfAbsent(new Guess(address, fingerprint), true) == null) {
+            failed(address, user);
+        }
     }
 
     void admitHash(String address) {

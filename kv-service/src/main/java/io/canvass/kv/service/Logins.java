@@ -72,7 +72,12 @@ public final class Logins {
                 security.requireKnown(new Call(nobody, request.method(), request.path(), request.remote(), request.id()));
             }
             return derived;
-        } catch (DeniedException | Refusal e) {
+        } catch (DeniedException e) {
+            // With the salt, because an earlier guess is a new one after the password has changed.
+            String salt = user(name).map(Credential.User::salt).orElse("");
+            limits.wrong(request.remote(), user, Passwords.fingerprint(name, password, salt));
+            throw e;
+        } catch (Refusal e) {
             // A refused hash counts too, because it shows that the guess is not a recently used password.
             limits.failed(request.remote(), user);
             throw e;

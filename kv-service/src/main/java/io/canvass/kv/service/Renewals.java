@@ -21,6 +21,7 @@ import io.canvass.kv.replica.ReplicationException.Reason;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.service.ClusterRefusals.Attempt;
 import io.canvass.kv.store.model.ApplyLimits;
+import io.canvass.kv.store.model.EndedLogins;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.LeaseKeepAlives;
 import io.canvass.proto.kv.v1.Refused;
@@ -168,7 +169,9 @@ public final class Renewals {
         if (!result.hasLeasesRenewed()) {
             // The command is valid, so either a migration is running or the principal has lost its right.
             boolean migrating = result.getRefused().getReason() == Refused.Reason.MIGRATING;
-            fail(batch, Refusal.of(migrating ? Refusal.Kind.MIGRATING : Refusal.Kind.FORBIDDEN, result.getRefused().getDetail()));
+            String detail = result.getRefused().getDetail();
+            Refusal.Kind denial = EndedLogins.isOne(detail) ? Refusal.Kind.UNAUTHENTICATED : Refusal.Kind.FORBIDDEN;
+            fail(batch, Refusal.of(migrating ? Refusal.Kind.MIGRATING : denial, detail));
             return;
         }
         unanswered.addAndGet(-batch.size());

@@ -14,6 +14,7 @@ import io.canvass.kv.store.model.AuthState;
 import io.canvass.kv.store.model.Branches;
 import io.canvass.kv.store.model.CommandNeeds;
 import io.canvass.kv.store.model.CommandRefusals;
+import io.canvass.kv.store.model.EndedLogins;
 import io.canvass.kv.store.model.Principal;
 import io.canvass.kv.store.model.Principal.Credential;
 import io.canvass.kv.store.model.RequiredPermission;
@@ -56,11 +57,11 @@ final class Auth {
             // A node that is behind may not know yet that authentication is required.
             return !state.isRequired() || command.getTrusted() || isUpkeep(command)
                     ? Optional.empty()
-                    : Optional.of(forbidden("Authentication is now required."));
+                    : Optional.of(forbidden(EndedLogins.NOW_REQUIRED));
         }
         Optional<Principal> author = author(command.getAuthority());
         if (author.isEmpty()) {
-            return Optional.of(forbidden("The principal '" + command.getAuthority().getPrincipal() + "' was deleted or replaced."));
+            return Optional.of(forbidden(EndedLogins.replaced(command.getAuthority().getPrincipal())));
         }
         for (RequiredPermission need : CommandNeeds.of(command)) {
             if (!state.grants(author.get(), need)) {

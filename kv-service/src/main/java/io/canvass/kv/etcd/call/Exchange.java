@@ -197,9 +197,20 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
             if (status.getCause() instanceof LimitReached reached) {
                 node.meters.refused(reached.limit());
             }
-            outbox.close(status.getCode() == Status.Code.UNAUTHENTICATED ? denial : status, trailers);
+            outbox.close(status.getCode() == Status.Code.UNAUTHENTICATED ? denial() : status, trailers);
             tellEnd();
         }
+    }
+
+    /**
+     * A call that outlives its credentials must end in a way that makes the client try again. Clients log in again when
+     * a single call's token is refused, but resume a stream only after {@code UNAVAILABLE}.
+     */
+    private Status denial() {
+        boolean single = getMethodDescriptor().getType().serverSendsOneMessage() || isSingleRenewal();
+        return isAnonymous() || (single && denial.getCode() != Status.Code.PERMISSION_DENIED)
+                ? denial
+                : Status.UNAVAILABLE.withDescription("canvass: The call's credentials have changed. Log in again.");
     }
 
     private void tellEnd() {

@@ -7,6 +7,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import javax.net.ssl.KeyManager;
@@ -114,9 +117,33 @@ class UsersTest {
     @Test
     void guessingIsLimitedAndDoesNotAffectOtherUsers() {
         user("guessed", "READ", "k");
-        assertThat(Stream.generate(() -> script.run("guessed:wrong UserList")).limit(1000).filter(answer -> !answer.equals(FAILED)).findFirst())
+        // Too long to be hashed, so that a slow machine also guesses faster than the limit.
+        Stream<String> guesses = IntStream.range(0, 1000).mapToObj(i -> "guessed:" + "x".repeat(72) + i + " UserList");
+        assertThat(guesses.map(script::run).filter(answer -> !answer.equals(FAILED)).findFirst())
                 .contains("RESOURCE_EXHAUSTED: etcdserver: too many requests");
         script.setUp(user("spared", "READ", "k"), "Range key: 'k'");
+    }
+
+    @Test
+    void clientsThatRepeatTheOldPasswordDoNotLockOutTheNewOne() {
+        user("changed", "READ", "k");
+        script.setUp(ADMIN, "UserChangePassword name: 'changed' password: 'new'");
+        assertThat(Stream.generate(() -> script.run("changed:hunter2 UserList")).limit(50)).containsOnly(FAILED);
+        script.setUp("changed:new", "Range key: 'k'");
+    }
+
+    @Test
+    void aWriteThatOverlapsAPasswordChangeMakesTheClientLogInAgain() {
+        String token = user("racing", "WRITE", "k");
+        Supplier<String> firstFailure = () -> Stream.generate(() -> script.run(token + " Put key: 'k'"))
+                .filter(answer -> !answer.isEmpty())
+                .findFirst()
+                .orElseThrow();
+        List<CompletableFuture<String>> writers = IntStream.range(0, 16)
+                .mapToObj(_ -> CompletableFuture.supplyAsync(firstFailure, Thread::startVirtualThread))
+                .toList();
+        script.setUp(ADMIN, "UserChangePassword name: 'racing' password: 'hunter2'");
+        assertThat(writers).map(CompletableFuture::join).containsOnly(INVALID_TOKEN);
     }
 
     @Test

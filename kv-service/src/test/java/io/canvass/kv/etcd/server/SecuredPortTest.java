@@ -192,12 +192,15 @@ class SecuredPortTest {
 
     @Test
     void revokingATokenEndsItsStreamBeforeTheNextEvent() throws Exception {
-        Watcher watcher = new Watcher(with(anonymous, "token", token("revoked")), "app/watched").readOn();
+        Channel revoked = with(anonymous, "token", token("revoked"));
+        Watcher watcher = new Watcher(revoked, "app/watched").readOn();
 
         administer("DELETE", "tokens/revoked", "");
         write(with(anonymous, "token", ADMIN), "app/watched");
 
-        assertThat(watcher.end.get().getDescription()).isEqualTo("etcdserver: invalid auth token");
+        assertThat(watcher.end.get().getCode()).as("the client may resume").isEqualTo(Status.Code.UNAVAILABLE);
+        assertThat(new Watcher(revoked, "app/watched").end.get().getDescription())
+                .isEqualTo("etcdserver: invalid auth token");
         assertThat(watcher.responses).allMatch(response -> response.getEventsCount() == 0);
     }
 
