@@ -1,5 +1,6 @@
 package io.canvass.kv.e2e.faults;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -42,10 +44,11 @@ class GuaranteesIT {
             MixedLoad.QUICK_PROGRESS).withEtcdPorts();
 
     @Test
-    void allGuaranteesHoldUnderKillsAndPauses() throws Exception {
+    void allGuaranteesHoldUnderKillsAndPauses(@TempDir Path folder) throws Exception {
         PeerCertificates certificates = new PeerCertificates(cluster, secured);
         certificates.requireRefusalOfStrangers();
-        certificates.rotateUnderLoad();
+        certificates.rotateUnderLoad(folder.resolve("token"));
+        certificates.requireAlarmAtExpiry();
         SharedCluster.empty(cluster.awaitLeader());
 
         RestrictedToken token = new RestrictedToken(cluster);

@@ -1,11 +1,15 @@
 package io.canvass.kv.e2e.faults;
 
 import java.net.Socket;
+import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -13,12 +17,14 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 
 import io.canvass.kv.e2e.harness.Balancer;
+import io.canvass.kv.e2e.harness.EtcdConnection;
 import io.canvass.kv.e2e.harness.LocalCluster;
 import io.canvass.kv.e2e.harness.LocalNode;
 import io.canvass.kv.e2e.harness.NodeCertificates;
 import io.canvass.kv.e2e.harness.Pace;
 import io.canvass.kv.e2e.harness.Secured;
 import io.canvass.kv.e2e.load.Workload;
+import io.canvass.kv.etcd.auth.Script;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.Configuration.Member;
 import io.canvass.raft.core.Lane;
@@ -32,6 +38,7 @@ import io.canvass.raft.transport.TestAuthority;
 import io.canvass.raft.transport.TestAuthority.Issued;
 import io.canvass.raft.transport.Transport;
 import io.canvass.raft.transport.TransportConfig;
+import tools.jackson.databind.JsonNode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -39,7 +46,6 @@ import static org.awaitility.Awaitility.await;
 /** Checks peer authentication and the rotation of certificates, on a {@link Secured} cluster in which no node has failed yet. */
 final class PeerCertificates {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
-    private static final String RELOADED = "New connections between nodes use the reloaded certificate";
 
     private final LocalCluster cluster;
     private final TestAuthority first;
@@ -54,26 +60,20 @@ final class PeerCertificates {
     }
 
     /**
-     * Replaces the CA and all certificates under load, which must fail no request and cause no election. Connections stay open, so
-     * a follower then restarts to test the new certificates between peers.
+     * Replaces the CA, all keys, a password and a token under load, which must fail no request and cause no election. A
+     * follower then restarts with its new files.
      */
-    void rotateUnderLoad() throws Exception {
+    void rotateUnderLoad(Path tokenFile) throws Exception {
         long epoch = cluster.awaitLeader().health().epoch();
         LocalNode node = cluster.nodes().getFirst();
         assertThat(shownBy(node, first)).isEqualTo(first.certificate().getSubjectX500Principal().getName());
         Pace pace = Pace.inBursts();
         try (Balancer balancer = new Balancer(cluster.urls(), node.access());
                 Workload workload = Workload.through(balancer, node.access(), pace)) {
-            // The order in docs/operate/tls.md: trust the new CA, replace the certificates, then remove the old CA.
-            pace.hurry(() -> {
-                rotate(1, id -> certificates.trust(id, first, second));
-                rotate(2, id -> certificates.issue(id, second.issue(id, "localhost")));
-                rotate(3, id -> certificates.trust(id, second));
-            });
+            changeCredentials(tokenFile, pace);
             workload.awaitProgress();
 
             assertThat(cluster.awaitLeader().health().epoch()).as("epoch").isEqualTo(epoch);
-            cluster.nodes().forEach(each -> assertThat(each.log()).doesNotContain("is disconnected"));
             assertThat(shownBy(node, second)).isEqualTo(second.certificate().getSubjectX500Principal().getName());
 
             LocalNode follower = cluster.others(cluster.awaitLeader()).findFirst().orElseThrow();
@@ -83,7 +83,7 @@ final class PeerCertificates {
             workload.awaitProgress();
             assertThat(cluster.awaitLeader().health().epoch()).as("epoch after the restart").isEqualTo(epoch);
             workload.stop();
-            System.out.printf("Rotation of the authority and all certificates: %d requests, %d writes acknowledged, failed: %s; longest"
+            System.out.printf("Change of all credentials: %d requests, %d writes acknowledged, failed: %s; longest"
                             + " pause between two writes %d ms%n",
                     balancer.requests(), workload.acknowledged(), balancer.failures(), workload.longestPause().toMillis());
             assertThat(balancer.failures()).as("requests that failed").isEmpty();
@@ -91,20 +91,68 @@ final class PeerCertificates {
         }
     }
 
-    private interface Step {
-        void on(String id);
-    }
-
-    /** Changes one node at a time, and waits for its reload. */
-    private void rotate(int times, Step step) {
-        for (LocalNode node : cluster.nodes()) {
-            step.on(node.id());
-            await(node + " takes it").atMost(PATIENCE).until(() -> reloads(node) >= times);
+    private void changeCredentials(Path tokenFile, Pace pace) throws Exception {
+        LocalNode leader = cluster.awaitLeader();
+        String admin = leader.access().token();
+        List<EtcdApplication> users = new ArrayList<>();
+        try (JavaApplication application = new JavaApplication(cluster, tokenFile);
+                EtcdConnection connection = new EtcdConnection(leader, leader.access().withToken(""))) {
+            Script root = new Script(connection.channel());
+            EtcdApplication.Password password = new EtcdApplication.Password(root, admin);
+            cluster.nodes().forEach(node -> users.add(new EtcdApplication(node, password)));
+            pace.hurry(this::changeAuthority);
+            password.change(root, admin, users);
+            application.rotateToken();
+            application.verify();
+            for (EtcdApplication user : users) {
+                user.verify();
+            }
+        } finally {
+            users.forEach(EtcdApplication::close);
         }
     }
 
-    private static int reloads(LocalNode node) {
-        return (int) node.log().lines().filter(line -> line.contains(RELOADED)).count();
+    /** The order in docs/operate/tls.md: trust the new CA, replace the certificates, then remove the old CA. */
+    private void changeAuthority() {
+        LocalNode target = cluster.nodes().getFirst();
+        try (GrpcTransport leaked = dial(target, tls(first.issue("kv-9")))) {
+            await().atMost(PATIENCE).until(() -> connection(leaked, target).connected());
+            rotate(id -> certificates.trust(id, first, second), "CN=cluster", 2);
+            rotate(id -> certificates.issue(id, second.issue(id, "localhost")), "CN=next", 2);
+            cluster.nodes().forEach(each -> assertThat(each.log()).doesNotContain("is disconnected"));
+            assertThat(connection(leaked, target).connected()).isTrue();
+            rotate(id -> certificates.trust(id, second), "CN=next", 1);
+            await("the end of the leaked key").atMost(PATIENCE).until(() -> !connection(leaked, target).connected());
+        }
+    }
+
+    /** Changes one node at a time, and waits until it reports this issuer and this number of CAs. */
+    private void rotate(Consumer<String> step, String issuer, int trusted) {
+        for (LocalNode node : cluster.nodes()) {
+            step.accept(node.id());
+            await(node + " takes it").atMost(PATIENCE).until(() -> {
+                JsonNode loaded = node.http().get(node.url() + "/v1/certificates").json();
+                return Stream.of("http", "peer").map(loaded::path).allMatch(port ->
+                        port.at("/certificate/issuer").asString().equals(issuer)
+                                && port.path("trusted").size() == trusted);
+            });
+        }
+    }
+
+    /** Gives a follower an expired copy of its CA, and then the valid one. Call this after the rotation. */
+    void requireAlarmAtExpiry() {
+        LocalNode leader = cluster.awaitLeader();
+        LocalNode expired = cluster.others(leader).findFirst().orElseThrow();
+        LocalNode other = cluster.others(leader).toList().getLast();
+        String safeToStop = leader.url() + "/v1/cluster/members/" + other.id() + "/safe-to-stop";
+        certificates.trust(expired.id(), second.renewed(Duration.ofHours(-1)));
+        await("the alarm").atMost(PATIENCE)
+                .until(() -> leader.http().get(safeToStop).body().contains("CERTIFICATE_EXPIRED"));
+        assertThat(leader.http().get(safeToStop).status()).isEqualTo(409);
+        JsonNode status = leader.http().get(leader.url() + "/v1/cluster/status").json();
+        assertThat(status.path("failureTolerance").asInt()).isZero();
+        certificates.trust(expired.id(), second);
+        await("the end of the alarm").atMost(PATIENCE).until(() -> leader.http().get(safeToStop).isSuccess());
     }
 
     /** Connects to the peer port with a certificate from this CA, and returns the issuer of the node's certificate. */
