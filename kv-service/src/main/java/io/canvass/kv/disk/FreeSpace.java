@@ -19,13 +19,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Monitors free disk space on a dedicated thread, so that a hung disk blocks no caller. A disk is low when its free
- * space falls below the reserve. To avoid flapping, it recovers only at 125% of the reserve. Thread-safe.
+ * space falls below the reserve. To avoid flapping, it recovers only at 125% of the reserve. The same holds for its
+ * inodes. Thread-safe.
  */
 public final class FreeSpace implements AutoCloseable {
     /** The reserve is at most the disk size divided by this. Otherwise a small disk would always be low. */
     static final int MAX_SHARE = 10;
     /** A low disk recovers when its free space exceeds the reserve by 1/HYSTERESIS of the reserve. */
     static final int HYSTERESIS = 4;
+    /** Enough for the flushes and compactions that follow the last write. */
+    private static final long RESERVE_INODES = 256;
     /** An alarm is raised if no measurement finishes within this many intervals. */
     private static final int LATE_INTERVALS = 10;
 
@@ -46,14 +49,22 @@ public final class FreeSpace implements AutoCloseable {
     }
 
     /** @param usableBytes the space available to this process */
-    record Capacity(long usableBytes, long totalBytes) {}
+    record Capacity(long usableBytes, long totalBytes, Inodes inodes) {
+        Capacity(long usableBytes, long totalBytes) {
+            this(usableBytes, totalBytes, Inodes.UNKNOWN);
+        }
+    }
 
     /**
      * The last measurement of one directory.
      *
      * @param reserveBytes the free space below which the disk is low
      */
-    public record Disk(Path directory, long freeBytes, long totalBytes, long reserveBytes, boolean low) {}
+    public record Disk(Path directory, long freeBytes, long totalBytes, long reserveBytes, Inodes inodes, boolean low) {
+        public Disk(Path directory, long freeBytes, long totalBytes, long reserveBytes, boolean low) {
+            this(directory, freeBytes, totalBytes, reserveBytes, Inodes.UNKNOWN, low);
+        }
+    }
 
     private record Reading(List<Disk> disks, Optional<String> failure, long atNanos) {}
 
@@ -85,6 +96,11 @@ public final class FreeSpace implements AutoCloseable {
         return reading.disks();
     }
 
+    /** The latest measurement of one of the directories. */
+    public Optional<Disk> disk(Path directory) {
+        return disks().stream().filter(disk -> disk.directory().equals(directory)).findFirst();
+    }
+
     /** A phrase that describes a low disk; empty if there is none. */
     public Optional<String> shortage() {
         return reading.disks().stream().filter(Disk::low).findFirst().map(FreeSpace::describe);
@@ -98,7 +114,9 @@ public final class FreeSpace implements AutoCloseable {
         if (!low.isEmpty()) {
             String others = low.stream().skip(1).map(disk -> "; space is also low for " + disk.directory()).collect(Collectors.joining());
             alarms.add(alarm("DISK_LOW", describe(low.getFirst()) + others + "; while this node is the leader, writes that need"
-                    + " space are rejected"));
+                    + " space are rejected. " + (lacksInodes(low.getFirst())
+                            ? "Delete unrelated files, or grow the disk"
+                            : "Delete keys and compact the history, or grow the disk")));
         }
         last.failure().ifPresent(why -> alarms.add(alarm("DISK_UNKNOWN", "free space could not be measured: " + why)));
         long age = clock.getAsLong() - last.atNanos();
@@ -110,8 +128,21 @@ public final class FreeSpace implements AutoCloseable {
     }
 
     private static String describe(Disk disk) {
+        if (lacksInodes(disk)) {
+            return "the disk that holds " + disk.directory() + " has only " + disk.inodes().free() + " of "
+                    + disk.inodes().total() + " inodes free (df -i)";
+        }
         return "the disk that holds " + disk.directory() + " has " + disk.freeBytes() + " of " + disk.totalBytes()
                 + " bytes free, less than the reserve of " + disk.reserveBytes() + " bytes (kv.disk.min-free)";
+    }
+
+    /** Whether a low disk has too few inodes to recover. */
+    private static boolean lacksInodes(Disk disk) {
+        return disk.inodes().free() < toRecover(reserve(RESERVE_INODES, disk.inodes().total()));
+    }
+
+    private static long toRecover(long reserve) {
+        return reserve + reserve / HYSTERESIS;
     }
 
     /** Not thread-safe. */
@@ -141,9 +172,10 @@ public final class FreeSpace implements AutoCloseable {
     private Disk measured(Path directory, boolean wasLow) throws IOException {
         Capacity room = meter.measure(directory);
         long reserve = reserve(reserveBytes, room.totalBytes());
-        long enough = wasLow ? reserve + reserve / HYSTERESIS : reserve;
-        boolean low = room.usableBytes() < enough;
-        Disk disk = new Disk(directory, room.usableBytes(), room.totalBytes(), reserve, low);
+        long inodes = reserve(RESERVE_INODES, room.inodes().total());
+        boolean low = room.usableBytes() < (wasLow ? toRecover(reserve) : reserve)
+                || room.inodes().free() < (wasLow ? toRecover(inodes) : inodes);
+        Disk disk = new Disk(directory, room.usableBytes(), room.totalBytes(), reserve, room.inodes(), low);
         if (low && !wasLow) {
             LOG.warn("Low disk space. While this node is the leader, writes that need space are rejected: {}", describe(disk));
         } else if (wasLow && !low) {
@@ -165,7 +197,7 @@ public final class FreeSpace implements AutoCloseable {
             existing = existing.getParent();
         }
         FileStore store = Files.getFileStore(existing);
-        return new Capacity(store.getUsableSpace(), store.getTotalSpace());
+        return new Capacity(store.getUsableSpace(), store.getTotalSpace(), Inodes.of(existing));
     }
 
     private static Alarm alarm(String code, String detail) {

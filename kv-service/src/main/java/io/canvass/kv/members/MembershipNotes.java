@@ -50,7 +50,7 @@ final class MembershipNotes {
             throw new InvalidSettingException(
                     "kv.data-dir", String.valueOf(file.toAbsolutePath().normalize().getParent()),
                     "the file " + file.getFileName() + " cannot be written there (" + e + ")",
-                    "check free space and permissions, and start this node again");
+                    "check free space, inodes (df -i) and permissions, and start this node again");
         }
         return next;
     }

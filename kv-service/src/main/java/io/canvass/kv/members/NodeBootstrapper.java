@@ -91,7 +91,7 @@ final class NodeBootstrapper implements Bootstrapper {
         } catch (IOException e) {
             throw new InvalidSettingException(
                     "kv.data-dir", properties.dataDir(), "it cannot be written to (" + e + ")",
-                    "check free space and permissions, and start this node again");
+                    "check free space, inodes (df -i) and permissions, and start this node again");
         }
     }
 

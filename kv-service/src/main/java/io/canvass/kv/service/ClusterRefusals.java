@@ -13,7 +13,8 @@ import io.canvass.kv.service.Refusal.Kind;
 /** Turns failures of replication into refusals. */
 final class ClusterRefusals {
     private static final String OTHER_NODE = "Send the request to another node.";
-    private static final String FREE_SPACE = "Reads and deletes still work. Writes resume when disk space is available.";
+    private static final String FREE_SPACE = "Reads and deletes still work. Writes resume when disk space is available."
+            + " Delete keys and compact the history, or grow the disk.";
 
     /** What the failed request tried to do. */
     enum Attempt {

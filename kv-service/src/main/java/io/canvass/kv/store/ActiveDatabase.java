@@ -98,7 +98,7 @@ final class ActiveDatabase {
     }
 
     private long lockToClose() {
-        database.historySpace().cancel();
+        database.upkeep().stop();
         return lock.writeLock();
     }
 }

@@ -44,7 +44,8 @@ final class Database implements AutoCloseable {
 
     private static final List<String> HISTORY_FAMILIES = List.of("versions", "changes");
 
-    private static final String CHECK_ACCESS = " Check the disk, and the owner and permissions of the files. Then try again.";
+    private static final String CHECK_ACCESS =
+            " Check the disk, its inodes (df -i), and the owner and permissions of the files. Then try again.";
 
     private final RocksDB rocks;
     private final List<ColumnFamilyHandle> handles;
@@ -57,17 +58,28 @@ final class Database implements AutoCloseable {
     private final Set<ReadView> pinned = new LinkedHashSet<>();
     private final EmptySpans withoutKeys = new EmptySpans();
     private final EmptySpans withoutRows = new EmptySpans();
+    private final RocksDbOptions rocksOptions;
+    private final CompactionBudget budget;
+    private final Compactions compactions;
     private final HistorySpace historySpace;
+    private final FileUpkeep upkeep;
     private final Object reclaiming = new Object();
     private Optional<byte[]> systemRow = Optional.empty();
     private boolean systemRowKnown;
     /** 0 until it is read. */
     private long newestFormat;
+    /** What the options are scaled to; 0 if they differ. Guarded by this. */
+    private long sliceBytes = RocksDbOptions.MAX_SLICE_BYTES;
 
-    private Database(RocksDB rocks, List<ColumnFamilyHandle> handles) {
+    private Database(
+            RocksDB rocks, List<ColumnFamilyHandle> handles, RocksDbOptions rocksOptions, CompactionBudget budget) {
         this.rocks = rocks;
         this.handles = handles;
-        this.historySpace = new HistorySpace(rocks, versions(), changes());
+        this.rocksOptions = rocksOptions;
+        this.budget = budget;
+        this.compactions = new Compactions(rocks, handles, budget);
+        this.historySpace = new HistorySpace(rocks, this, budget, compactions);
+        this.upkeep = new FileUpkeep(this, budget, compactions);
     }
 
     /** Opens a fully initialised store in any supported format. An append to its manifest that a power cut tore is dropped. */
@@ -167,15 +179,26 @@ final class Database implements AutoCloseable {
     private static Database openKnown(Path directory, RocksDbOptions rocksOptions, Opening opening) {
         List<ColumnFamilyDescriptor> families = new ArrayList<>();
         for (String name : FAMILIES) {
-            ColumnFamilyOptions options = HISTORY_FAMILIES.contains(name) ? rocksOptions.history() : rocksOptions.current();
+            ColumnFamilyOptions options = optionsOf(name, rocksOptions);
             families.add(new ColumnFamilyDescriptor(name.getBytes(StandardCharsets.US_ASCII), options));
         }
         List<ColumnFamilyHandle> handles = new ArrayList<>();
-        try {
-            return new Database(opening.open(rocksOptions.database(), directory.toString(), families, handles), handles);
+        try (DBOptions options = new DBOptions(rocksOptions.database())) {
+            CompactionBudget budget = new CompactionBudget(directory, rocksOptions.freeBytes());
+            try {
+                RocksDB rocks = opening.open(budget.applyTo(options), directory.toString(), families, handles);
+                return new Database(rocks, handles, rocksOptions, budget);
+            } catch (RocksDBException e) {
+                budget.close();
+                throw e;
+            }
         } catch (RocksDBException e) {
             throw cannotOpen(directory, e);
         }
+    }
+
+    private static ColumnFamilyOptions optionsOf(String family, RocksDbOptions rocksOptions) {
+        return HISTORY_FAMILIES.contains(family) ? rocksOptions.history() : rocksOptions.current();
     }
 
     /**
@@ -266,6 +289,10 @@ final class Database implements AutoCloseable {
         return e.getStatus() != null && e.getStatus().getCode() == Status.Code.Corruption;
     }
 
+    List<ColumnFamilyHandle> families() {
+        return handles;
+    }
+
     ColumnFamilyHandle meta() {
         return handles.get(1);
     }
@@ -340,6 +367,30 @@ final class Database implements AutoCloseable {
 
     HistorySpace historySpace() {
         return historySpace;
+    }
+
+    FileUpkeep upkeep() {
+        return upkeep;
+    }
+
+    /** Whether the unflushed writes fit into the free space that was last measured. */
+    boolean canFlush() throws RocksDBException {
+        long unflushed = rocks.getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables");
+        return unflushed + CompactionBudget.MARGIN_BYTES <= budget.freeBytes();
+    }
+
+    /** Adapts the size of flushes and compactions to the free space that was last measured. */
+    synchronized void scale() throws RocksDBException {
+        long wanted = budget.sliceBytes();
+        // A smaller write buffer causes a flush.
+        if (wanted != sliceBytes && canFlush()) {
+            sliceBytes = 0;
+            for (int i = 0; i < FAMILIES.size(); i++) {
+                ColumnFamilyOptions family = optionsOf(FAMILIES.get(i), rocksOptions);
+                rocks.setOptions(handles.get(i), RocksDbOptions.scaled(family, wanted));
+            }
+            sliceBytes = wanted;
+        }
     }
 
     ResultSummaries resultSummaries() {
@@ -455,6 +506,7 @@ final class Database implements AutoCloseable {
         synchronized (reclaiming) {
             write(batch);
         }
+        historySpace.deletedEverything();
     }
 
     /**
@@ -524,14 +576,16 @@ final class Database implements AutoCloseable {
     /** Discards unflushed writes. */
     @Override
     public void close() {
+        upkeep.stop();
         synchronized (pinned) {
             pinned.forEach(ReadView::release);
             pinned.clear();
         }
         handles.forEach(ColumnFamilyHandle::close);
-        historySpace.close();
+        compactions.close();
         latest.close();
         withoutWal.close();
         rocks.close();
+        budget.close();
     }
 }

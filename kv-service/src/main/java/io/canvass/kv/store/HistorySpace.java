@@ -1,75 +1,170 @@
 package io.canvass.kv.store;
 
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.StoreException;
 import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
+import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.TableProperties;
 
 /**
  * Frees the disk space of deleted history. RocksDB does that only when new writes trigger a compaction, so an idle store would
- * never shrink. Thread-safe.
+ * never shrink. Any thread may report deletions, and one thread at a time may free space.
  *
- * <p>The history is rewritten only if at least a third of its versions are deleted. The work per deletion is therefore constant,
- * whatever the size of the store.
+ * <p>The history is rewritten if at least a third of its versions or bytes are deleted. The work per deletion is therefore
+ * constant, whatever the size of the store. Less is enough when the disk needs the space.
  */
-final class HistorySpace implements AutoCloseable {
+final class HistorySpace {
     static final long WORTHWHILE_BYTES = 8 << 20;
+    private static final long WORTHWHILE_ON_LOW_DISK_BYTES = 256 << 10;
+    /** More than any store holds. */
+    private static final long EVERYTHING_BYTES = 1L << 46;
+    /** RocksDB's sizes include a sequence number for each row. */
+    private static final int ROW_BYTES = Long.BYTES;
 
     private final RocksDB rocks;
-    private final ColumnFamilyHandle versions;
-    private final ColumnFamilyHandle changes;
-    private final CompactRangeOptions options = new CompactRangeOptions().setExclusiveManualCompaction(false);
-    private boolean closed;
+    private final Database database;
+    private final CompactionBudget budget;
+    private final Compactions compactions;
+    /** Before compression, since the last rewrite. RocksDB's own compactions may have freed some of them. */
+    private final AtomicLong deletedBytes = new AtomicLong();
+    /** The value of {@link #deletedBytes} that was last found too small for the files. */
+    private long judgedBytes;
 
-    HistorySpace(RocksDB rocks, ColumnFamilyHandle versions, ColumnFamilyHandle changes) {
+    /** The rows of a column family in memory and in files, including deleted ones. */
+    private record Contents(long rows, long tombstones, long bytes) {}
+
+    HistorySpace(RocksDB rocks, Database database, CompactionBudget budget, Compactions compactions) {
         this.rocks = rocks;
-        this.versions = versions;
-        this.changes = changes;
+        this.database = database;
+        this.budget = budget;
+        this.compactions = compactions;
+    }
+
+    /** Call this after the deletions are written. */
+    void deleted(long bytes) {
+        deletedBytes.addAndGet(bytes);
+    }
+
+    void deletedEverything() {
+        deleted(EVERYTHING_BYTES);
+    }
+
+    /** Finds the bytes that were deleted before the database was opened. Reads all versions, if some are deleted. */
+    void recount() throws RocksDBException {
+        Contents stored = contents(database.versions());
+        if (stored.tombstones() == 0) {
+            return;
+        }
+        long liveBytes = 0;
+        byte[] kind = new byte[1];
+        try (ReadOptions once = new ReadOptions().setFillCache(false);
+                Cursor versions = database.cursor(database.versions(), once, KeySpan.ALL)) {
+            for (versions.first(); versions.isValid() && !compactions.isCancelled(); versions.next()) {
+                liveBytes += versions.key().length + ROW_BYTES + versions.value(kind);
+            }
+        }
+        deletedBytes.accumulateAndGet(stored.bytes() - liveBytes, Math::max);
     }
 
     /** Blocks until the space is free, or until {@link #cancel} is called. */
     void freeIfWorthwhile() throws RocksDBException {
-        if (!isWorthwhile()) {
+        long deleted = deletedBytes.get();
+        if (budget.isLow() && deleted >= WORTHWHILE_ON_LOW_DISK_BYTES) {
+            rewrite(database.families(), BottommostLevelCompaction.kSkip);
+        } else if (deleted >= Math.max(WORTHWHILE_BYTES, budget.spareBytes() / 4) || isThirdOfHistory(deleted)) {
+            rewrite(List.of(database.versions(), database.changes()), BottommostLevelCompaction.kSkip);
+        }
+    }
+
+    /** Like {@link #freeIfWorthwhile}, but rewrites every file. */
+    void freeAll() throws RocksDBException {
+        rewrite(database.families(), BottommostLevelCompaction.kForceOptimized);
+    }
+
+    private void rewrite(List<ColumnFamilyHandle> families, BottommostLevelCompaction lastLevel)
+            throws RocksDBException {
+        if (compactions.isCancelled()) {
             return;
         }
+        budget.measure();
+        if (!database.canFlush()) {
+            throw new StoreException("The disk has no space for the changes that are still in memory");
+        }
+        long deleted = deletedBytes.get();
+        database.scale();
+        database.flush();
         try {
-            rocks.compactRange(changes, null, null, options);
-            rocks.compactRange(versions, null, null, options);
+            rewriteEach(families, lastLevel);
+            deletedBytes.addAndGet(-deleted);
+            judgedBytes = 0;
         } catch (RocksDBException e) {
-            if (!options.canceled()) {
+            if (!compactions.isCancelled()) {
                 throw e;
             }
         }
     }
 
-    private boolean isWorthwhile() throws RocksDBException {
-        if (number("live-sst-files-size") + number("cur-size-all-mem-tables") < WORTHWHILE_BYTES) {
+    /** A column family that lacks space does not hold back the others. */
+    private void rewriteEach(List<ColumnFamilyHandle> families, BottommostLevelCompaction lastLevel)
+            throws RocksDBException {
+        Optional<RocksDBException> failure = Optional.empty();
+        for (ColumnFamilyHandle family : families) {
+            try {
+                compactions.rewrite(family, lastLevel);
+            } catch (RocksDBException e) {
+                if (Database.isDamage(e) || compactions.isCancelled()) {
+                    throw e;
+                }
+                failure = Optional.of(e);
+            }
+        }
+        if (failure.isPresent()) {
+            throw failure.get();
+        }
+    }
+
+    private boolean isThirdOfHistory(long deleted) throws RocksDBException {
+        if (deleted == judgedBytes || fileBytes(database.versions()) + fileBytes(database.changes()) < WORTHWHILE_BYTES) {
             return false;
         }
-        long rows = number("num-entries-active-mem-table") + number("num-entries-imm-mem-tables");
-        long tombstones = number("num-deletes-active-mem-table") + number("num-deletes-imm-mem-tables");
-        for (TableProperties table : rocks.getPropertiesOfAllTables(versions).values()) {
+        Contents versions = contents(database.versions());
+        if (3 * versions.tombstones() >= versions.rows() - versions.tombstones()
+                || 3 * deleted >= versions.bytes() + contents(database.changes()).bytes()) {
+            return true;
+        }
+        judgedBytes = deleted;
+        return false;
+    }
+
+    private long fileBytes(ColumnFamilyHandle family) throws RocksDBException {
+        return number(family, "live-sst-files-size") + number(family, "cur-size-all-mem-tables");
+    }
+
+    private Contents contents(ColumnFamilyHandle family) throws RocksDBException {
+        long rows = number(family, "num-entries-active-mem-table") + number(family, "num-entries-imm-mem-tables");
+        long tombstones = number(family, "num-deletes-active-mem-table") + number(family, "num-deletes-imm-mem-tables");
+        long bytes = rows == 0 ? 0 : number(family, "cur-size-all-mem-tables");
+        for (TableProperties table : rocks.getPropertiesOfAllTables(family).values()) {
             rows += table.getNumEntries();
             tombstones += table.getNumDeletions();
+            bytes += table.getRawKeySize() + table.getRawValueSize();
         }
-        return 3 * tombstones >= rows - tombstones;
+        return new Contents(rows, tombstones, bytes);
     }
 
-    private long number(String property) throws RocksDBException {
-        return rocks.getLongProperty(versions, "rocksdb." + property);
+    private long number(ColumnFamilyHandle family, String property) throws RocksDBException {
+        return rocks.getLongProperty(family, "rocksdb." + property);
     }
 
-    /** Stops the running rewrite and all later ones, so that the database can be closed without a long wait. */
-    synchronized void cancel() {
-        if (!closed) {
-            options.setCanceled(true);
-        }
-    }
-
-    @Override
-    public synchronized void close() {
-        closed = true;
-        options.close();
+    /** See {@link Compactions#cancel}. */
+    void cancel() {
+        compactions.cancel();
     }
 }

@@ -5,15 +5,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 
 import io.canvass.kv.store.model.AuthState;
 import io.canvass.kv.store.model.DamagedStateException;
+import io.canvass.kv.store.model.DiskReserve;
 import io.canvass.kv.store.model.EntryFaultException;
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.KeyState;
@@ -63,6 +67,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
     private volatile AuthState auth;
     private volatile int versionInUse;
     private volatile long durableIndex;
+    private volatile Supplier<DiskReserve> reserve = () -> DiskReserve.NONE;
 
     private long unflushedBytes;
 
@@ -94,6 +99,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
             throw e;
         }
         reclamation = new Reclamation(active, status, state::get, this::neededRevision);
+        startUpkeep(database);
         reclamation.beginIfDue();
     }
 
@@ -112,15 +118,25 @@ public final class KvStore implements StateMachine<Result>, KvReader {
     }
 
     static KvStore open(Path directory, StoreLimits limits, StateDirectories.Trace trace) {
+        return open(directory, limits, trace, CompactionBudget::usableBytes);
+    }
+
+    /** @param freeBytes measures the disk that holds a directory */
+    static KvStore open(
+            Path directory, StoreLimits limits, StateDirectories.Trace trace, ToLongFunction<Path> freeBytes) {
         StateDirectories directories = new StateDirectories(directory, trace);
         directories.createRoot();
-        RocksDbOptions rocksOptions = new RocksDbOptions(limits);
+        RocksDbOptions rocksOptions = new RocksDbOptions(limits, freeBytes);
         try {
             return new KvStore(directories, rocksOptions, limits, trace);
         } catch (RuntimeException e) {
             rocksOptions.close();
             throw e;
         }
+    }
+
+    private void startUpkeep(Database database) {
+        database.upkeep().start(status, () -> reserve.get());
     }
 
     private static AuthState loadAuth(Database from) {
@@ -339,6 +355,24 @@ public final class KvStore implements StateMachine<Result>, KvReader {
     /** The revision up to which compacted history is deleted. It can lag behind the compact revision. */
     public long reclaimedRevision() {
         return readEvenIfMigrating((source, view) -> source.reclaimed(view.options()));
+    }
+
+    /**
+     * Tells the store the free space below which writes are refused. Near it, the store frees space sooner.
+     *
+     * @param latest must not block
+     */
+    public void keepFree(Supplier<DiskReserve> latest) {
+        reserve = latest;
+    }
+
+    /**
+     * Rewrites all files in the background, which frees the space of the history up to {@link #reclaimedRevision}.
+     *
+     * @return a future that fails with a {@link StoreException} if the rewrite does, which leaves the store usable
+     */
+    public CompletableFuture<Void> rewriteFiles() {
+        return active.use(database -> database.upkeep().rewriteAll());
     }
 
     /** Names the ranges whose quiet watchers must be able to resume, however many keys around them are deleted. */
@@ -565,6 +599,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
         unflushedBytes = 0;
         active.use(database -> {
             StateDirectories.copyTo(directory, database);
+            database.upkeep().wake();
             return directory;
         });
     }
@@ -594,6 +629,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
             throw status.failed("A copy of the state could not be installed", e);
         }
         switchTo(staged, incoming);
+        startUpkeep(incoming);
         trace.reached(StateDirectories.Trace.Step.SWITCHED);
         StoreState installed = state.get();
         AuthState installedAuth = auth;

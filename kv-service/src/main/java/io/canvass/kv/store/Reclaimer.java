@@ -44,6 +44,8 @@ final class Reclaimer {
     private final WriteBatch writes;
     private final ReadOptions options;
     private final DeletionSummary deleted;
+    private final byte[] kind = new byte[1];
+    private long deletedBytes;
     private int changesLeft;
     private long bytesLeft = STEP_BYTES;
 
@@ -109,6 +111,7 @@ final class Reclaimer {
             writes.put(database.meta(), KeyLayout.RECLAIM_BASE_KEY, reached);
         }
         sink.write(writes);
+        database.historySpace().deleted(deletedBytes);
         return !done;
     }
 
@@ -124,7 +127,9 @@ final class Reclaimer {
                 if (changesLeft <= 0 || bytesLeft <= 0 || keys.size() >= STEP_KEYS) {
                     return end;
                 }
-                for (KeyLayout.Changed change : KeyLayout.changed(changes.value())) {
+                byte[] row = changes.value();
+                deletedBytes += Long.BYTES + row.length;
+                for (KeyLayout.Changed change : KeyLayout.changed(row)) {
                     changesLeft--;
                     if (change.kind() == KeyLayout.DELETE) {
                         deleted.add(change.key(), revision);
@@ -174,6 +179,7 @@ final class Reclaimer {
         Optional<byte[]> deletion =
                 versions.value()[0] == KeyLayout.DELETE ? Optional.of(versions.key()) : Optional.empty();
         for (versions.next(); isOfKey(versions, newest); versions.next()) {
+            deletedBytes += versions.key().length + versions.value(kind);
             remove(database.versions(), versions.key());
             if (KeyLayout.revisionOf(versions.key()) <= base) {
                 break;

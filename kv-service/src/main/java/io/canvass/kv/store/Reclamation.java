@@ -12,7 +12,7 @@ import io.canvass.kv.store.model.StoreException;
 import io.canvass.kv.store.model.StoreState;
 import org.rocksdb.RocksDBException;
 
-/** Deletes compacted history and frees its disk space, on a thread that exists only while there is work. */
+/** Deletes compacted history, on a thread that exists only while there is work. */
 final class Reclamation {
     /** The time between attempts while an observer still needs the history. */
     private static final long RETRY_NANOS = Duration.ofMillis(20).toNanos();
@@ -104,7 +104,7 @@ final class Reclamation {
             boolean more = Reclaimer.step(database, new StoreState(
                     state.appliedIndex(), state.appliedEpoch(), state.revision(), intact, state.keyCount(), state.stateHash()), watched);
             if (!more && intact == state.compactRevision()) {
-                database.historySpace().freeIfWorthwhile();
+                database.upkeep().wake();
             }
             return more;
         } catch (RocksDBException e) {

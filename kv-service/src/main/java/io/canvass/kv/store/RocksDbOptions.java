@@ -1,6 +1,8 @@
 package io.canvass.kv.store;
 
+import java.nio.file.Path;
 import java.util.List;
+import java.util.function.ToLongFunction;
 
 import io.canvass.kv.store.model.StoreLimits;
 import io.canvass.raft.storage.RocksLibrary;
@@ -14,6 +16,7 @@ import org.rocksdb.DBOptions;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
+import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.Options;
 import org.rocksdb.TablePropertiesCollectorFactory;
 
@@ -42,8 +45,13 @@ final class RocksDbOptions implements AutoCloseable {
      */
     private static final int FILES_BEFORE_THROTTLING = 64;
     private static final int FILES_BEFORE_STOPPING = 96;
-    /** Splits a rewrite of the whole history, so that it needs little free disk space. */
-    private static final long MAX_COMPACTION_BYTES = 256L << 20;
+    /** The size of a compaction, and of the first level of the history, on a disk with ample space. */
+    static final long MAX_SLICE_BYTES = 256L << 20;
+    private static final int FILES_PER_SLICE = 4;
+    /** RocksDB begins a new MANIFEST at this size, or at six times the size that its files need. */
+    private static final long MAX_MANIFEST_BYTES = 1L << 20;
+    /** Each compaction of the history leaves a range tombstone, and reads sort those that are in memory. */
+    private static final int MAX_UNFLUSHED_RANGE_DELETIONS = 1000;
     private static final int BLOOM_BITS_PER_KEY = 10;
     private static final double FILTER_SHARE_OF_MEMTABLE = 0.005;
     private static final int MAX_INFO_LOGS = 4;
@@ -58,6 +66,7 @@ final class RocksDbOptions implements AutoCloseable {
     /** Index and filter blocks may use this share before data blocks can evict them. */
     private static final double INDEX_SHARE_OF_CACHE = 0.8;
 
+    private final ToLongFunction<Path> freeBytes;
     private final Cache cache;
     private final BloomFilter filter;
     private final DBOptions database;
@@ -66,6 +75,12 @@ final class RocksDbOptions implements AutoCloseable {
     private final ColumnFamilyOptions history;
 
     RocksDbOptions(StoreLimits limits) {
+        this(limits, CompactionBudget::usableBytes);
+    }
+
+    /** @param freeBytes measures the disk that holds a directory */
+    RocksDbOptions(StoreLimits limits, ToLongFunction<Path> freeBytes) {
+        this.freeBytes = freeBytes;
         cache = new LRUCache(limits.blockCacheBytes(), SHARDS_BY_SIZE, false, INDEX_SHARE_OF_CACHE);
         filter = new BloomFilter(BLOOM_BITS_PER_KEY);
         database = new DBOptions()
@@ -79,6 +94,7 @@ final class RocksDbOptions implements AutoCloseable {
                 .setMaxOpenFiles(MAX_OPEN_FILES)
                 .setTableCacheNumshardbits(OPEN_FILE_SHARD_BITS)
                 .setMaxBackgroundJobs(MAX_BACKGROUND_JOBS)
+                .setMaxManifestFileSize(MAX_MANIFEST_BYTES)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setKeepLogFileNum(MAX_INFO_LOGS)
                 .setMaxLogFileSize(MAX_INFO_LOG_BYTES)
@@ -96,7 +112,7 @@ final class RocksDbOptions implements AutoCloseable {
         current.setMaxBytesForLevelBase(limits.writeBufferBytes());
         history = withCommonOptions(new ColumnFamilyOptions(), limits)
                 .setLevel0FileNumCompactionTrigger(HISTORY_FILES_PER_COMPACTION)
-                .setMaxCompactionBytes(MAX_COMPACTION_BYTES);
+                .setMaxBytesForLevelBase(MAX_SLICE_BYTES);
     }
 
     private ColumnFamilyOptions withCommonOptions(ColumnFamilyOptions family, StoreLimits limits) {
@@ -104,6 +120,9 @@ final class RocksDbOptions implements AutoCloseable {
                 .setMaxWriteBufferNumber(MAX_WRITE_BUFFERS)
                 .setLevel0SlowdownWritesTrigger(FILES_BEFORE_THROTTLING)
                 .setLevel0StopWritesTrigger(FILES_BEFORE_STOPPING)
+                .setMaxCompactionBytes(MAX_SLICE_BYTES)
+                .setTargetFileSizeBase(fileBytes(MAX_SLICE_BYTES))
+                .setMemtableMaxRangeDeletions(MAX_UNFLUSHED_RANGE_DELETIONS)
                 .setArenaBlockSize(ARENA_BLOCK_BYTES)
                 // Lets a lookup skip the memtables for a key that they lack, such as a new idempotency key.
                 .setMemtableWholeKeyFiltering(true)
@@ -120,6 +139,29 @@ final class RocksDbOptions implements AutoCloseable {
                         .setPartitionFilters(true)
                         .setPinTopLevelIndexAndFilter(true)
                         .setPinL0FilterAndIndexBlocksInCache(true));
+    }
+
+    static long fileBytes(long sliceBytes) {
+        return sliceBytes / FILES_PER_SLICE;
+    }
+
+    /**
+     * Returns the options with which a flush writes at most one slice, and a compaction reads about three. The largest
+     * compaction is that of level 0, which begins when that level has the size of the first level.
+     *
+     * @param family {@link #current} or {@link #history}
+     */
+    static MutableColumnFamilyOptions scaled(ColumnFamilyOptions family, long sliceBytes) {
+        return MutableColumnFamilyOptions.builder()
+                .setWriteBufferSize(Math.min(family.writeBufferSize(), sliceBytes))
+                .setMaxBytesForLevelBase(Math.min(family.maxBytesForLevelBase(), sliceBytes))
+                .setMaxCompactionBytes(sliceBytes)
+                .setTargetFileSizeBase(fileBytes(sliceBytes))
+                .build();
+    }
+
+    ToLongFunction<Path> freeBytes() {
+        return freeBytes;
     }
 
     DBOptions database() {

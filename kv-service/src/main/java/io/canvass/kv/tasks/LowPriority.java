@@ -21,7 +21,7 @@ public enum LowPriority {
      * RocksDB's compactions keep running while the JVM pauses for garbage collection, and would stretch that pause beyond the election
      * timeout. RocksDB itself offers only the lowest priority, with which any other busy process could stop them, and then writes.
      */
-    COMPACTIONS("rocksdb:low.*"),
+    COMPACTIONS("rocksdb:low.*|state-compactor"),
     /**
      * The optimizing compiler, TLS handshakes, the etcd port and the carriers of virtual threads. If the carriers ranked lower, new
      * requests would arrive faster than they begin, and those in progress would not continue.

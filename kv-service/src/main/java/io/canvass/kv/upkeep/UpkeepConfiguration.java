@@ -1,6 +1,5 @@
 package io.canvass.kv.upkeep;
 
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -16,6 +15,7 @@ import io.canvass.kv.replica.SpaceGuard;
 import io.canvass.kv.replica.VersionGate;
 import io.canvass.kv.store.CompactionPolicy;
 import io.canvass.kv.store.KvStore;
+import io.canvass.kv.store.model.DiskReserve;
 import io.canvass.kv.tasks.GuardedScheduler;
 import io.canvass.kv.watch.WatchHub;
 import io.canvass.raft.storage.Formation;
@@ -49,9 +49,7 @@ class UpkeepConfiguration {
     ReplicaChecks replicaChecks(
             Replica replica, KvStore store, CheckService service, SpaceGuard space, FreeSpace free,
             KvProperties properties) {
-        Path state = properties.stateDirectory();
-        LocalState own = new LocalState(
-                store, space, () -> free.disks().stream().filter(disk -> disk.directory().equals(state)).findFirst());
+        LocalState own = new LocalState(store, space, () -> free.disk(properties.stateDirectory()));
         ScheduledThreadPoolExecutor executor = new GuardedScheduler("kv-replica-checks");
         ReplicaChecks checks = new ReplicaChecks(
                 replica, replica, own, service, space, properties.check().interval(), executor);
@@ -107,6 +105,18 @@ class UpkeepConfiguration {
                 properties.check().scrubBytesPerSecond().toBytes());
         scrubber.start();
         return scrubber;
+    }
+
+    @Bean
+    StartupHook diskReserve(FreeSpace free, KvProperties properties) {
+        return new StartupHook() {
+            @Override
+            public void beforeApply(KvStore store) {
+                store.keepFree(() -> free.disk(properties.stateDirectory())
+                        .map(disk -> new DiskReserve(disk.reserveBytes(), disk.inodes().free()))
+                        .orElse(DiskReserve.NONE));
+            }
+        };
     }
 
     @Bean

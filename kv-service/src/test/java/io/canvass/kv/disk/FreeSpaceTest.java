@@ -22,6 +22,7 @@ class FreeSpaceTest {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     private final AtomicLong usable = new AtomicLong(TOTAL);
+    private final AtomicLong inodes = new AtomicLong(TOTAL);
     private final AtomicLong now = new AtomicLong();
     private final AtomicReference<String> failure = new AtomicReference<>("");
 
@@ -60,6 +61,19 @@ class FreeSpaceTest {
                 .asString()
                 .startsWith("DISK_LOW: ")
                 .contains("/data/raft", "12 of 100000 bytes", "1000", "kv.disk.min-free");
+    }
+
+    @Test
+    void aDiskWithFewInodesIsLowWhateverItsFreeSpace() {
+        FreeSpace space = space(RESERVE);
+        inodes.set(255);
+        assertThat(shortAt(space, TOTAL)).isTrue();
+        assertThat(AlarmTexts.of(space.alarms())).singleElement().asString()
+                .contains("DISK_LOW", "255 of 100000 inodes", "df -i");
+        inodes.set(319);
+        assertThat(shortAt(space, TOTAL)).isTrue();
+        inodes.set(320);
+        assertThat(shortAt(space, TOTAL)).isFalse();
     }
 
     @Test
@@ -118,7 +132,7 @@ class FreeSpaceTest {
                     if (!failure.get().isEmpty()) {
                         throw new IOException(failure.get());
                     }
-                    return new FreeSpace.Capacity(usable.get(), TOTAL);
+                    return new FreeSpace.Capacity(usable.get(), TOTAL, new Inodes(inodes.get(), TOTAL));
                 },
                 now::get);
     }

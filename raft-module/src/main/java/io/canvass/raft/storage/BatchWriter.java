@@ -102,8 +102,8 @@ final class BatchWriter implements AutoCloseable {
                         + " damaged: " + e.getMessage() + ". " + UnreadableException.REPLACE, e);
             }
             throw new StorageException("A write to " + directory + " failed: " + e.getMessage() + ". It may or may not"
-                    + " be on disk, so this node does not acknowledge it and stops writing. Check the disk and its free"
-                    + " space, then restart this node.", e);
+                    + " be on disk, so this node does not acknowledge it and stops writing. Check the disk, its free"
+                    + " space and its inodes (df -i), then restart this node.", e);
         } catch (RuntimeException | Error e) {
             firstFailure = e;
             throw e;

@@ -42,7 +42,8 @@ final class DirectoryErrors {
         }
         return of(directory, "a file system or RocksDB error (" + e.getMessage() + ")",
                 "a database that opens",
-                "Check the disk, free space, permissions and the limit of open files, then start this node again.", e);
+                "Check the disk, free space, inodes (df -i), permissions and the limit of open files, then start this"
+                        + " node again.", e);
     }
 
     private static UnreadableException caused(UnreadableException unreadable, Throwable cause) {

@@ -109,7 +109,7 @@ public final class DirectoryLock implements AutoCloseable {
     private static StorageException unlockable(Path directory, IOException e) {
         return DirectoryErrors.of(directory, "an error when locking " + FILE + " (" + e + ")",
                 "a writable local file system that supports file locks",
-                "Check permissions, free space, and where this directory is mounted from.", e);
+                "Check permissions, free space, inodes (df -i), and where this directory is mounted from.", e);
     }
 
     private void closeAfter(Throwable failure) {

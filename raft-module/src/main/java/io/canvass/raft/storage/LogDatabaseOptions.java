@@ -37,6 +37,8 @@ final class LogDatabaseOptions {
     /** Limits the WAL's disk space and its replay time at startup. */
     static final long WAL_BYTES_AT_MOST = 4 * LOG_MEMTABLE_BYTES;
 
+    /** RocksDB begins a new MANIFEST at this size, or at six times the size that its files need. */
+    private static final long MANIFEST_BYTES = MIB;
     private static final long LOG_BLOCK_BYTES = 64 << 10;
     private static final int BACKGROUND_JOBS = 2;
     private static final long INFO_LOG_FILES = 2;
@@ -79,6 +81,7 @@ final class LogDatabaseOptions {
                 .setMaxTotalWalSize(WAL_BYTES_AT_MOST)
                 // No automatic recovery: after a failed write or sync, the disk's contents are unknown.
                 .setMaxBgErrorResumeCount(0)
+                .setMaxManifestFileSize(MANIFEST_BYTES)
                 .setMaxOpenFiles(OPEN_FILES_AT_MOST)
                 .setMaxBackgroundJobs(BACKGROUND_JOBS)
                 .setStatistics(statistics)

@@ -33,7 +33,8 @@ final class StoreFormatter {
             database.write(batch);
         } catch (RocksDBException e) {
             throw DirectoryErrors.of(directory.path(), "an error when formatting it (" + e.getMessage() + ")",
-                    "a disk that can be written to", "Check free space and permissions, then restart this node to"
+                    "a disk that can be written to", "Check free space, inodes (df -i) and permissions, then restart"
+                            + " this node to"
                             + " format the directory again.", e);
         }
         directory.publishUnfinished();

@@ -15,6 +15,7 @@ import io.canvass.kv.service.Admission;
 import io.canvass.kv.service.Admission.Effect;
 import io.canvass.kv.service.Admitted;
 import io.canvass.kv.service.ClusterOperations;
+import io.canvass.kv.service.Defragmentation;
 import io.canvass.kv.store.model.RequiredPermission;
 import io.canvass.kv.store.model.Right;
 import io.canvass.proto.etcd.AlarmMember;
@@ -51,10 +52,11 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     private final ClusterOperations cluster;
     private final Admission admission;
     private final SnapshotStreams snapshots;
+    private final Defragmentation defragmentation;
 
     MaintenanceService(
             Calls calls, Headers headers, EtcdIds ids, LocalView view, NodeReports reports, ClusterOperations cluster, Admission admission,
-            SnapshotStreams snapshots) {
+            SnapshotStreams snapshots, Defragmentation defragmentation) {
         this.calls = calls;
         this.headers = headers;
         this.ids = ids;
@@ -63,6 +65,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         this.cluster = cluster;
         this.admission = admission;
         this.snapshots = snapshots;
+        this.defragmentation = defragmentation;
     }
 
     @Override
@@ -79,6 +82,9 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     @Override
     public void alarm(AlarmRequest request, StreamObserver<AlarmResponse> out) {
         calls.local(out, () -> {
+            if (request.getAction() == AlarmRequest.AlarmAction.DEACTIVATE) {
+                requireAdmin();
+            }
             List<AlarmMember> alarms = switch (request.getAction()) {
                 case GET -> alarms(request.getAlarm());
                 // Both alarms end with their cause.
@@ -107,13 +113,19 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         snapshots.send(calls.open(out, Effect.READ));
     }
 
-    /** Does nothing, because the store frees space by itself. */
     @Override
     public void defragment(DefragmentRequest request, StreamObserver<DefragmentResponse> out) {
         calls.local(out, () -> {
-            admission.authorize(Admitted.current().orElseThrow().call(), () -> ADMIN);
+            requireAdmin();
+            defragmentation.run().ifPresent(why -> {
+                throw Status.FAILED_PRECONDITION.withDescription("canvass: " + why).asRuntimeException();
+            });
             return DefragmentResponse.newBuilder().setHeader(headers.now()).build();
         });
+    }
+
+    private void requireAdmin() {
+        admission.authorize(Admitted.current().orElseThrow().call(), () -> ADMIN);
     }
 
     @Override

@@ -87,6 +87,19 @@ class FullDiskIT {
         awaitSpace();
     }
 
+    @Test
+    void aDiskWithFewInodesIsLow() throws IOException {
+        LocalNode node = follower();
+        Mounts.limitInodes(data(node), 1000);
+        Path others = Files.createDirectory(data(node).resolve("others"));
+        for (int i = 0; i < 880; i++) {
+            Files.createFile(others.resolve("file-" + i));
+        }
+        await("the alarm").atMost(SOON).until(() -> node.health().text().contains("of 1000 inodes free (df -i)"));
+        Mounts.limitInodes(data(node), 10_000);
+        awaitSpace();
+    }
+
     private void awaitSpace() {
         for (LocalNode node : cluster.nodes()) {
             await("the end of the alarm").atMost(SOON).until(() -> !node.health().text().contains("DISK_LOW"));

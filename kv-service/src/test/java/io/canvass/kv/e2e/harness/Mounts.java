@@ -62,6 +62,11 @@ public final class Mounts implements LocalCluster.Surroundings {
         run("mount", "-o", "remount,rw", data.toString());
     }
 
+    /** Sets the number of inodes, of which a node uses about 40. */
+    public static void limitInodes(Path data, int inodes) {
+        run("mount", "-o", "remount,nr_inodes=" + inodes, data.toString());
+    }
+
     /** Fills the disk until only {@code leftBytes} are free. */
     public static Path fill(Path data, long leftBytes) {
         Path filler = data.resolve("filler");

@@ -9,7 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
 import io.canvass.kv.etcd.EtcdNode;
 import io.canvass.kv.security.AuditLog;
@@ -18,14 +20,17 @@ import io.canvass.proto.etcd.AuthGrpc;
 import io.canvass.proto.etcd.AuthStatusRequest;
 import io.canvass.proto.etcd.AuthenticateRequest;
 import io.canvass.proto.etcd.ClusterGrpc;
+import io.canvass.proto.etcd.CompactionRequest;
 import io.canvass.proto.etcd.DefragmentRequest;
 import io.canvass.proto.etcd.HealthCheckRequest;
 import io.canvass.proto.etcd.HealthCheckResponse.ServingStatus;
 import io.canvass.proto.etcd.HealthGrpc;
+import io.canvass.proto.etcd.KVGrpc;
 import io.canvass.proto.etcd.MaintenanceGrpc;
 import io.canvass.proto.etcd.Member;
 import io.canvass.proto.etcd.MemberListRequest;
 import io.canvass.proto.etcd.MoveLeaderRequest;
+import io.canvass.proto.etcd.PutRequest;
 import io.canvass.proto.etcd.SnapshotRequest;
 import io.canvass.proto.etcd.StatusRequest;
 import io.canvass.proto.etcd.StatusResponse;
@@ -184,6 +189,31 @@ class ClusterCallsTest {
         assertThatThrownBy(() -> maintenance(reader).alarm(AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.ACTIVATE).build()))
                 .hasMessageStartingWith("UNIMPLEMENTED");
         assertThatThrownBy(() -> MaintenanceGrpc.newBlockingStub(node.channel()).status(STATUS)).hasMessageEndingWith("user name is empty");
+    }
+
+    @Test
+    void defragmentReturnsWhenTheSpaceOfCompactedHistoryIsFree() {
+        KVGrpc.KVBlockingStub keys = KVGrpc.newBlockingStub(as(ADMIN, node));
+        PutRequest.Builder put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("large"));
+        byte[] value = new byte[1 << 20];
+        Random random = new Random(1);
+        long revision = 0;
+        // Too little for the store to free it by itself.
+        for (int i = 0; i < 5; i++) {
+            random.nextBytes(value);
+            revision = keys.put(put.setValue(ByteString.copyFrom(value)).build()).getHeader().getRevision();
+        }
+        assertThat(keys.compact(CompactionRequest.newBuilder().setRevision(revision).build()).hasHeader()).isTrue();
+        assertThat(maintenance(ADMIN).defragment(DefragmentRequest.getDefaultInstance()).hasHeader()).isTrue();
+        await().atMost(PATIENCE).untilAsserted(
+                () -> assertThat(maintenance(ADMIN).status(STATUS).getDbSize()).isBetween(1L << 20, 2L << 20));
+    }
+
+    @Test
+    void onlyAnAdminMayDisarmAnAlarm() {
+        AlarmRequest disarm = AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.DEACTIVATE).build();
+        assertThatThrownBy(() -> maintenance(reader).alarm(disarm)).hasMessage(DENIED);
+        assertThat(maintenance(ADMIN).alarm(disarm).hasHeader()).isTrue();
     }
 
     @Test

@@ -1,0 +1,140 @@
+package io.canvass.kv.store;
+
+import java.io.File;
+import java.nio.file.Path;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+
+import io.canvass.kv.store.model.DiskReserve;
+import org.rocksdb.DBOptions;
+import org.rocksdb.Env;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileManager;
+
+/**
+ * The disk space that one database's compactions may use. A compaction writes its output before it deletes its input,
+ * and a write of the log that meets a full disk in that moment halts the node. So RocksDB may start a compaction only
+ * if its input fits into half of the free space, and compactions get smaller as the disk fills. Thread-safe.
+ */
+final class CompactionBudget implements AutoCloseable {
+    /** The free space of a file system that reports no size. */
+    static final long UNKNOWN_BYTES = 1L << 60;
+    /** Left for the log, however little is free. */
+    static final long MARGIN_BYTES = 4L << 20;
+
+    /** With fewer, the disk counts as full. A flush creates a file for each column family. */
+    private static final long MIN_FREE_INODES = 16;
+    private static final long MIN_SLICE_BYTES = 4L << 20;
+    /** A compaction of level 0 takes about three slices, and should need at most half of the spare space. */
+    private static final int SLICES_PER_SPARE = 6;
+    /** The files that are written today must still fit into the budget when only a tenth of the disk is free. */
+    private static final int SLICES_PER_DISK = 20;
+    /**
+     * A flush that exceeds RocksDB's limit on space is a fatal error. So the limit is out of reach, and the buffer that
+     * only compactions must leave takes all of it but their budget.
+     */
+    private static final long LIMIT_BYTES = 1L << 62;
+
+    private final Path directory;
+    private final ToLongFunction<Path> meter;
+    private final SstFileManager files;
+    private volatile Supplier<DiskReserve> reserve = () -> DiskReserve.NONE;
+    private volatile long reserveBytes;
+    private volatile long freeBytes;
+    private volatile long sliceBytes = RocksDbOptions.MAX_SLICE_BYTES;
+    private boolean enforced = true;
+
+    /** Call this before the database opens, because compactions begin at once. */
+    CompactionBudget(Path directory, ToLongFunction<Path> meter) throws RocksDBException {
+        this.directory = directory;
+        this.meter = meter;
+        files = new SstFileManager(Env.getDefault());
+        files.setMaxAllowedSpaceUsage(LIMIT_BYTES);
+        freeBytes = meter.applyAsLong(directory);
+        files.setCompactionBufferSize(LIMIT_BYTES - tableBytes(directory) - budgetBytes());
+    }
+
+    /** The space that this process can use on the directory's disk. */
+    static long usableBytes(Path directory) {
+        File file = directory.toFile();
+        long usable = file.getUsableSpace();
+        return usable == 0 && file.getTotalSpace() == 0 ? UNKNOWN_BYTES : Math.min(usable, UNKNOWN_BYTES);
+    }
+
+    private static long tableBytes(Path directory) {
+        File[] tables = directory.toFile().listFiles((_, name) -> name.endsWith(StateDirectories.TABLE_SUFFIX));
+        long bytes = 0;
+        for (File table : tables == null ? new File[0] : tables) {
+            bytes += table.length();
+        }
+        return bytes;
+    }
+
+    DBOptions applyTo(DBOptions options) {
+        return options.setSstFileManager(files);
+    }
+
+    /** @param latest must not block */
+    void keepFree(Supplier<DiskReserve> latest) {
+        reserve = latest;
+    }
+
+    /** Asks the operating system. */
+    synchronized void measure() {
+        long tableBytes = files.getTotalSize();
+        DiskReserve disk = reserve.get();
+        reserveBytes = disk.bytes();
+        freeBytes = disk.freeInodes() < MIN_FREE_INODES ? 0 : meter.applyAsLong(directory);
+        // With a buffer of 0, RocksDB would choose its own.
+        files.setCompactionBufferSize(enforced ? LIMIT_BYTES - tableBytes - budgetBytes() : 1);
+        long usable = Math.max(spareBytes(), Math.min(freeBytes, reserveBytes) / 2);
+        long most = Math.min(usable / SLICES_PER_SPARE, (tableBytes + freeBytes) / SLICES_PER_DISK);
+        // Grow only with some space in hand, because each compaction lowers the free space for a moment.
+        sliceBytes = Math.clamp(sliceBytes, sliceUpTo(most / 3 * 2), sliceUpTo(most));
+    }
+
+    private static long sliceUpTo(long bytes) {
+        return Math.clamp(Long.highestOneBit(bytes), MIN_SLICE_BYTES, RocksDbOptions.MAX_SLICE_BYTES);
+    }
+
+    /** Lets RocksDB start compactions of any size, until {@link #enforce}. */
+    synchronized void suspend() {
+        enforced = false;
+        measure();
+    }
+
+    synchronized void enforce() {
+        enforced = true;
+        measure();
+    }
+
+    /** The most that running compactions may take as input. */
+    long budgetBytes() {
+        long free = freeBytes;
+        return Math.max(0, Math.min(free / 2, free - MARGIN_BYTES));
+    }
+
+    /** The size at which RocksDB should split its work. See {@link RocksDbOptions#scaled}. */
+    long sliceBytes() {
+        return sliceBytes;
+    }
+
+    long freeBytes() {
+        return freeBytes;
+    }
+
+    /** The free space above the reserve; negative if there is none. */
+    long spareBytes() {
+        return freeBytes - reserveBytes;
+    }
+
+    /** Whether writes may be refused. They resume a quarter above the reserve. */
+    boolean isLow() {
+        return spareBytes() < reserveBytes / 4;
+    }
+
+    @Override
+    public void close() {
+        files.close();
+    }
+}

@@ -1,0 +1,267 @@
+package io.canvass.kv.store;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+import io.canvass.kv.store.model.StoreException;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
+import org.rocksdb.CompactionOptions;
+import org.rocksdb.MutableColumnFamilyOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileMetaData;
+import org.rocksdb.Status;
+
+/**
+ * The RocksDB compactions that the store runs itself, all within the {@link CompactionBudget}. One thread may compact,
+ * while another calls {@link #watch}. Any thread may cancel.
+ */
+final class Compactions implements AutoCloseable {
+    /** Small files are merged up to this size. Each merge rewrites the result of the previous one. */
+    private static final long MAX_MERGED_BYTES = 32L << 20;
+
+    private final RocksDB rocks;
+    private final List<ColumnFamilyHandle> families;
+    private final CompactionBudget budget;
+    /** A running compaction sees the flag only if it was set before. */
+    private final CompactRangeOptions options =
+            new CompactRangeOptions().setExclusiveManualCompaction(false).setCanceled(false);
+
+    private volatile boolean cancelled;
+    /** The free space at which work that runs {@link #alone} is cancelled; 0 if there is none. */
+    private volatile long floorBytes;
+
+    private interface Work {
+        void run() throws RocksDBException;
+    }
+
+    Compactions(RocksDB rocks, List<ColumnFamilyHandle> families, CompactionBudget budget) {
+        this.rocks = rocks;
+        this.families = families;
+        this.budget = budget;
+    }
+
+    int fileCount() {
+        return families.stream().mapToInt(family -> new Levels(rocks, family).all().size()).sum();
+    }
+
+    /**
+     * Merges small files, and empties a level 0 that is too large for RocksDB to compact. RocksDB never merges files
+     * that overlap nothing, as the flushes of ascending keys do.
+     */
+    void tidy() throws RocksDBException {
+        for (ColumnFamilyHandle family : families) {
+            orElse(() -> tidy(family), () -> alone(family, () -> tidy(family)));
+        }
+    }
+
+    private void tidy(ColumnFamilyHandle family) throws RocksDBException {
+        Levels levels = new Levels(rocks, family);
+        for (Optional<Levels.Pick> pick = smallFiles(levels); pick.isPresent(); pick = smallFiles(levels)) {
+            if (!compact(family, pick.get())) {
+                break;
+            }
+            levels = new Levels(rocks, family);
+        }
+        List<SstFileMetaData> flushed = levels.at(0);
+        boolean due = flushed.size() >= Levels.MANY_FLUSHED_FILES || Levels.bytes(flushed) >= budget.sliceBytes();
+        if (due && !sharesTooMuch(levels)) {
+            shrinkLevel0(family);
+        }
+    }
+
+    private Optional<Levels.Pick> smallFiles(Levels levels) {
+        long maxBytes = Math.min(MAX_MERGED_BYTES, RocksDbOptions.fileBytes(budget.sliceBytes()));
+        return levels.smallFiles(Math.min(maxBytes, budget.budgetBytes()), budget.sliceBytes());
+    }
+
+    /** Moves files out of level 0 until RocksDB can compact the rest within the budget. */
+    private void shrinkLevel0(ColumnFamilyHandle family) throws RocksDBException {
+        while (true) {
+            budget.measure();
+            Levels levels = new Levels(rocks, family);
+            int base = Math.max(1, (int) rocks.getLongProperty(family, "rocksdb.base-level"));
+            boolean fits = Levels.bytes(levels.at(0)) + Levels.bytes(levels.at(base)) <= budget.budgetBytes();
+            if (fits || levels.at(0).stream().anyMatch(SstFileMetaData::beingCompacted)) {
+                return;
+            }
+            Optional<Levels.Pick> step =
+                    levels.stepOutOfLevel0(budget.budgetBytes(), RocksDbOptions.fileBytes(budget.sliceBytes()));
+            if (step.isEmpty() || !compact(family, step.get())) {
+                return;
+            }
+        }
+    }
+
+    /** @return false if nothing was done, because RocksDB has taken one of the files or the work is cancelled */
+    private boolean compact(ColumnFamilyHandle family, Levels.Pick pick) throws RocksDBException {
+        if (cancelled) {
+            return false;
+        }
+        List<String> names = pick.files().stream().map(SstFileMetaData::fileName).toList();
+        try (CompactionOptions output = new CompactionOptions().setOutputFileSizeLimit(pick.fileBytes())) {
+            rocks.compactFiles(output, family, names, pick.level(), 0, null);
+            return true;
+        } catch (RocksDBException e) {
+            if (isConflict(e)) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    private static boolean isConflict(RocksDBException e) {
+        Status status = e.getStatus();
+        return status != null
+                && (status.getCode() == Status.Code.Aborted || status.getCode() == Status.Code.InvalidArgument);
+    }
+
+    /**
+     * Compacts all flushed deletions of a column family into its last level, which frees the space of the deleted rows.
+     *
+     * @param lastLevel whether to rewrite the files of that level that no deletion concerns
+     * @throws StoreException if a copy of the state shares too many of the files
+     */
+    void rewrite(ColumnFamilyHandle family, BottommostLevelCompaction lastLevel) throws RocksDBException {
+        budget.measure();
+        if (sharesTooMuch(new Levels(rocks, family))) {
+            throw new StoreException("A backup or snapshot in progress still needs the files, and the disk has no space"
+                    + " for a second copy");
+        }
+        options.setBottommostLevelCompaction(lastLevel);
+        Work compactAll = () -> rocks.compactRange(family, null, null, options);
+        orElse(compactAll, () -> alone(family, () -> {
+            shrinkLevel0(family);
+            // Split files only if that fails. Where a wide file deletes most rows, its parts need more space than it.
+            orElse(compactAll, () -> {
+                budget.measure();
+                setFloor(floorBytes);
+                for (Levels.Pick split : new Levels(rocks, family).splitsOfWideFiles(budget.budgetBytes())) {
+                    boolean _ = compact(family, split);
+                }
+                compactAll.run();
+            });
+        }));
+    }
+
+    /** A file that is linked into a checkpoint keeps its space after a compaction. */
+    private boolean sharesTooMuch(Levels levels) {
+        return Levels.bytes(levels.all()) > budget.budgetBytes()
+                && Levels.bytes(levels.all().stream().filter(Compactions::isShared).toList()) > budget.budgetBytes();
+    }
+
+    private static boolean isShared(SstFileMetaData file) {
+        try {
+            return Files.getAttribute(Path.of(file.path(), file.fileName()), "unix:nlink") instanceof Integer links
+                    && links > 1;
+        } catch (IOException | UnsupportedOperationException e) {
+            return false;
+        }
+    }
+
+    /** Runs the fallback if the work fails, which it does for lack of space. */
+    private void orElse(Work work, Work fallback) throws RocksDBException {
+        try {
+            work.run();
+        } catch (RocksDBException e) {
+            if (cancelled || Database.isDamage(e)) {
+                throw e;
+            }
+            fallback.run();
+        }
+    }
+
+    /**
+     * Runs work that RocksDB has refused. RocksDB counts a compaction's input, but deleted rows make the output far
+     * smaller. So the work runs without that check and without other compactions, and {@link #watch} cancels it if it
+     * does use up the budget.
+     */
+    private void alone(ColumnFamilyHandle family, Work work) throws RocksDBException {
+        try {
+            setOptions(MutableColumnFamilyOptions.builder().setDisableAutoCompactions(true).build());
+            rocks.abortAllCompactions();
+            rocks.resumeAllCompactions();
+            // One compaction must take all deletions for a file that is larger than a slice.
+            long largest = new Levels(rocks, family).all().stream().mapToLong(SstFileMetaData::size).max().orElse(0);
+            rocks.setOptions(family, MutableColumnFamilyOptions.builder()
+                    .setMaxCompactionBytes(Math.max(largest, budget.sliceBytes()))
+                    .build());
+            budget.suspend();
+            setFloor(Math.max(1, budget.freeBytes() - budget.budgetBytes()));
+            work.run();
+        } finally {
+            setFloor(0);
+            budget.enforce();
+            setOptions(MutableColumnFamilyOptions.builder()
+                    .setDisableAutoCompactions(false)
+                    .setMaxCompactionBytes(budget.sliceBytes())
+                    .build());
+        }
+    }
+
+    /** Tries every column family, because a full disk fails the call after the options have changed. */
+    private void setOptions(MutableColumnFamilyOptions change) throws RocksDBException {
+        Optional<RocksDBException> failure = Optional.empty();
+        for (ColumnFamilyHandle family : families) {
+            try {
+                rocks.setOptions(family, change);
+            } catch (RocksDBException e) {
+                failure = Optional.of(e);
+            }
+        }
+        if (failure.isPresent()) {
+            throw failure.get();
+        }
+    }
+
+    /** Also withdraws a cancellation by the previous floor. */
+    private synchronized void setFloor(long bytes) {
+        floorBytes = bytes;
+        options.setCanceled(cancelled);
+        notifyAll();
+    }
+
+    /**
+     * Waits for less time than a compaction needs to use up its budget, or until {@link #cancel}. Then measures the
+     * disk, and cancels a compaction that has used up its budget.
+     */
+    void watch() throws InterruptedException {
+        synchronized (this) {
+            if (!cancelled) {
+                // Assumes that a compaction writes less than 2 MiB in a millisecond.
+                long leftBytes = floorBytes > 0 ? budget.freeBytes() - floorBytes : budget.budgetBytes();
+                wait(Math.clamp(leftBytes >> 21, floorBytes > 0 ? 1 : 100, 1000));
+            }
+        }
+        budget.measure();
+        synchronized (this) {
+            if (budget.freeBytes() < floorBytes) {
+                options.setCanceled(true);
+            }
+        }
+    }
+
+    /** Stops the running rewrite and all later work, so that the database can be closed without a long wait. */
+    synchronized void cancel() {
+        if (!cancelled) {
+            cancelled = true;
+            options.setCanceled(true);
+            notifyAll();
+        }
+    }
+
+    boolean isCancelled() {
+        return cancelled;
+    }
+
+    @Override
+    public void close() {
+        cancel();
+        options.close();
+    }
+}

@@ -1,0 +1,185 @@
+package io.canvass.kv.store;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+import io.canvass.kv.store.model.DamagedStateException;
+import io.canvass.kv.store.model.DiskReserve;
+import io.canvass.kv.store.model.StoreException;
+import io.canvass.raft.runtime.SnapshotPaths;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The background work on one database's files. One thread merges small files and frees the space of deleted rows, and
+ * another watches the free space meanwhile. Failed work is logged and tried again. It never stops the store, unless it
+ * finds corruption: if the disk is faulty, the next write fails too. Thread-safe.
+ */
+final class FileUpkeep {
+    private static final Logger LOG = LoggerFactory.getLogger(FileUpkeep.class);
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final Duration RETRY = Duration.ofSeconds(10);
+    private static final String CLOSED = "The state store was closed or replaced.";
+
+    private final Database database;
+    private final CompactionBudget budget;
+    private final Compactions compactions;
+    private final Semaphore wakeups = new Semaphore(0);
+    // Guarded by this.
+    private final List<CompletableFuture<Void>> threads = new ArrayList<>();
+    private Optional<CompletableFuture<Void>> requested = Optional.empty();
+    // Only for the thread that compacts.
+    private boolean recounted;
+    private boolean failing;
+
+    private interface Work {
+        void run() throws RocksDBException;
+    }
+
+    FileUpkeep(Database database, CompactionBudget budget, Compactions compactions) {
+        this.database = database;
+        this.budget = budget;
+        this.compactions = compactions;
+    }
+
+    /**
+     * Starts the threads. If the database has nearly too many files for a snapshot, it merges them first.
+     *
+     * @param reserve see {@link CompactionBudget#keepFree}
+     */
+    void start(StoreStatus status, Supplier<DiskReserve> reserve) {
+        budget.keepFree(reserve);
+        budget.measure();
+        spawn("state-space", this::watch);
+        int files = compactions.fileCount();
+        if (files > SnapshotPaths.MAX_FILES / 2) {
+            LOG.info("The state has {} files. Merging the small ones", files);
+            attempt(status, compactions::tidy).ifPresent(LOG::warn);
+        }
+        spawn("state-compactor", () -> compact(status));
+    }
+
+    private synchronized void spawn(String name, Runnable loop) {
+        threads.add(CompletableFuture.runAsync(loop, Thread.ofPlatform().daemon().name(name)::start));
+    }
+
+    /** Looks for work at once. Does not block. */
+    void wake() {
+        wakeups.release();
+    }
+
+    /** Completes after a rewrite of all files that began after this call, or fails with a {@link StoreException}. */
+    synchronized CompletableFuture<Void> rewriteAll() {
+        if (compactions.isCancelled()) {
+            return CompletableFuture.failedFuture(new StoreException(CLOSED));
+        }
+        requested = requested.or(() -> Optional.of(new CompletableFuture<>()));
+        wake();
+        return requested.orElseThrow().copy();
+    }
+
+    private synchronized Optional<CompletableFuture<Void>> takeRequest() {
+        Optional<CompletableFuture<Void>> taken = requested;
+        requested = Optional.empty();
+        return taken;
+    }
+
+    private void watch() {
+        while (!compactions.isCancelled()) {
+            try {
+                database.scale();
+            } catch (RocksDBException e) {
+                LOG.debug("Could not adapt the state store to the free disk space", e);
+            }
+            try {
+                compactions.watch();
+            } catch (InterruptedException e) {
+                return;
+            }
+        }
+    }
+
+    private void compact(StoreStatus status) {
+        while (!compactions.isCancelled()) {
+            try {
+                boolean _ = wakeups.tryAcquire((failing ? RETRY : INTERVAL).toMillis(), TimeUnit.MILLISECONDS);
+            } catch (InterruptedException e) {
+                return;
+            }
+            wakeups.drainPermits();
+            Optional<CompletableFuture<Void>> request = takeRequest();
+            Optional<String> untidy = attempt(status, compactions::tidy);
+            Optional<String> failure =
+                    attempt(status, request.isPresent() ? database.historySpace()::freeAll : this::freeSpace);
+            request.ifPresent(done -> failure.ifPresentOrElse(
+                    why -> done.completeExceptionally(new StoreException(why)), () -> done.complete(null)));
+            if (status.isSound() && !compactions.isCancelled()) {
+                report(failure.or(() -> untidy));
+            }
+        }
+    }
+
+    private void freeSpace() throws RocksDBException {
+        if (!recounted) {
+            database.historySpace().recount();
+            recounted = true;
+        }
+        database.historySpace().freeIfWorthwhile();
+    }
+
+    /** @return why the work was not done, in whole sentences */
+    private Optional<String> attempt(StoreStatus status, Work work) {
+        try {
+            // After a failed write, the memtables must not be flushed.
+            status.requireWritable();
+            if (!compactions.isCancelled()) {
+                work.run();
+            }
+            return compactions.isCancelled() ? Optional.of(CLOSED) : Optional.empty();
+        } catch (RocksDBException | RuntimeException e) {
+            Exception cause = e instanceof RocksDBException rocks && Database.isDamage(rocks) ? Database.cannotRead(rocks) : e;
+            if (cause instanceof DamagedStateException) {
+                status.found(String.valueOf(cause.getMessage()));
+            }
+            return Optional.of(compactions.isCancelled() ? CLOSED : describe(cause));
+        }
+    }
+
+    private String describe(Exception failure) {
+        boolean stopped = failure instanceof RocksDBException e
+                && e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete;
+        return "The state's files could not be compacted: "
+                + (stopped ? "That needs more than half of the free space" : failure.getMessage()) + ". The disk has "
+                + budget.freeBytes() + " usable bytes. If this persists, check its inodes (df -i), and grow it or"
+                + " delete unrelated files.";
+    }
+
+    private void report(Optional<String> failure) {
+        if (failure.isPresent() && !failing) {
+            LOG.warn("{} The node tries again every {} s", failure.get(), RETRY.toSeconds());
+        } else if (failure.isEmpty() && failing) {
+            LOG.info("The state's files are compacted again");
+        }
+        failing = failure.isPresent();
+    }
+
+    /** Cancels the work and waits for the threads. A second call does nothing. */
+    void stop() {
+        List<CompletableFuture<Void>> running;
+        synchronized (this) {
+            compactions.cancel();
+            running = List.copyOf(threads);
+        }
+        wake();
+        running.forEach(thread -> thread.exceptionally(_ -> null).join());
+        takeRequest().ifPresent(done -> done.completeExceptionally(new StoreException(CLOSED)));
+    }
+}

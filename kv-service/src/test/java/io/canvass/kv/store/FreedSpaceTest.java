@@ -1,0 +1,237 @@
+package io.canvass.kv.store;
+
+import java.io.File;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+
+import com.google.protobuf.ByteString;
+import io.canvass.kv.store.model.DiskReserve;
+import io.canvass.kv.store.model.StoreLimits;
+import io.canvass.kv.store.model.StoreState;
+import io.canvass.proto.kv.v1.Command;
+import io.canvass.raft.core.Bytes;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.RocksDBException;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+/** The store on a disk of simulated size. Its large values do not compress, and each flush spans all their keys. */
+@Timeout(180)
+class FreedSpaceTest {
+    private static final long MIB = 1 << 20;
+    private static final int VALUE_BYTES = 64 << 10;
+    private static final int VALUES_PER_FLUSH = 64;
+    /** 40 MiB, in too few flushes for RocksDB to compact them. */
+    private static final int VALUES = 10 * VALUES_PER_FLUSH;
+
+    @TempDir
+    Path directory;
+
+    private final AtomicLong diskBytes = new AtomicLong(1L << 40);
+    private final AtomicLong leastFreeBytes = new AtomicLong(Long.MAX_VALUE);
+    private KvStore store;
+
+    @BeforeEach
+    void open() {
+        store = KvStore.open(directory, StoreLimits.DEFAULT, StateDirectories.Trace.NONE, _ -> freeBytes());
+    }
+
+    @AfterEach
+    void close() {
+        store.close();
+    }
+
+    @Test
+    void aFewLargeValuesAmongManySmallOnesFreeTheirSpace() {
+        writeSmallKeys();
+        writeValues();
+        deleteAndCompact(_ -> true);
+        awaitFilesBelow(2 * MIB);
+    }
+
+    @Test
+    void overwrittenValuesFreeTheirSpace() {
+        writeSmallKeys();
+        writeValues();
+        TestLog.applyAll(store, IntStream.range(0, VALUES).mapToObj(i -> TestLog.put(key(i), "small")).toList());
+        TestLog.apply(store, TestLog.compact(store.revision()));
+        awaitFilesBelow(2 * MIB);
+    }
+
+    @Test
+    void historyThatWasDeletedBeforeARestartFreesItsSpace() throws RocksDBException {
+        writeSmallKeys();
+        writeValues();
+        TestLog.applyAll(store, deletes(_ -> true));
+        long revision = store.revision();
+        store.close();
+        try (RocksDbOptions options = new RocksDbOptions(StoreLimits.DEFAULT);
+                Database database = Database.open(directory.resolve("state-1"), options)) {
+            assertThat(Reclaimer.step(database, new StoreState(0, 0, revision, revision, 0, 0), List.of())).isFalse();
+            database.flush();
+        }
+        assertThat(fileBytes()).isGreaterThan(40 * MIB);
+        open();
+        awaitFilesBelow(2 * MIB);
+    }
+
+    @Test
+    void aSmallDeletionFreesItsSpaceOnceTheDiskIsLow() {
+        writeValues();
+        deleteAndCompact(i -> i % 10 == 0);
+        store.keepFree(() -> new DiskReserve(diskBytes.get(), Long.MAX_VALUE));
+        awaitFilesBelow(37 * MIB);
+    }
+
+    @Test
+    void aForcedRewriteReturnsWhenTheSpaceIsFree() {
+        writeValues();
+        deleteAndCompact(i -> i % 10 == 0);
+        store.rewriteFiles().join();
+        assertThat(fileBytes()).isLessThan(37 * MIB);
+        assertValues(i -> i % 10 != 0);
+    }
+
+    @Test
+    void liveDataThatExceedsTheFreeSpaceIsRewrittenInSlices() {
+        writeValues();
+        leaveFree(20 * MIB);
+        deleteAndCompact(i -> i % 3 == 0);
+        awaitFilesBelow(28 * MIB);
+        assertThat(leastFreeBytes.get()).isGreaterThan(CompactionBudget.MARGIN_BYTES);
+        assertValues(i -> i % 3 != 0);
+    }
+
+    @Test
+    void deletedFilesThatExceedTheFreeSpaceAreDropped() {
+        writeValues();
+        store.rewriteFiles().join();
+        leaveFree(8 * MIB);
+        deleteAndCompact(i -> i > 0);
+        awaitFilesBelow(MIB);
+        assertValues(i -> i == 0);
+    }
+
+    @Test
+    void aRewriteWithoutSpaceLeavesTheStoreUsableAndIsRepeated() {
+        writeValues();
+        store.rewriteFiles().join();
+        leaveFree(MIB);
+        deleteAndCompact(i -> i % 2 == 0);
+        assertThatThrownBy(store.rewriteFiles()::join).hasMessageContainingAll("no space", "grow it");
+        TestLog.apply(store, TestLog.delete(key(1)));
+        assertValues(i -> i % 2 != 0 && i != 1);
+        leaveFree(100 * MIB);
+        awaitFilesBelow(21 * MIB);
+    }
+
+    @Test
+    void nothingIsRewrittenWithoutInodes() {
+        store.keepFree(() -> new DiskReserve(0, 3));
+        assertThatThrownBy(store.rewriteFiles()::join).hasMessageContaining("df -i");
+    }
+
+    @Test
+    void aViewKeepsItsRowsOnlyWhileItIsOpen() {
+        writeValues();
+        try (PinnedView _ = store.queries().pin()) {
+            deleteAndCompact(_ -> true);
+            store.rewriteFiles().join();
+            assertThat(fileBytes()).isGreaterThan(40 * MIB);
+        }
+        awaitFilesBelow(MIB);
+    }
+
+    @Test
+    void aRewriteWaitsForACopyThatSharesTheFilesOfAFullDisk(@TempDir Path copy) {
+        writeValues();
+        store.checkpoint(copy);
+        leaveFree(20 * MIB);
+        deleteAndCompact(i -> i % 2 == 0);
+        assertThatThrownBy(store.rewriteFiles()::join).hasMessageContaining("backup or snapshot");
+        for (File file : files(copy)) {
+            assertThat(file.delete()).isTrue();
+        }
+        store.rewriteFiles().join();
+        assertThat(fileBytes()).isLessThan(21 * MIB);
+    }
+
+    private void writeSmallKeys() {
+        TestLog.applyAll(store, IntStream.range(0, 5000).mapToObj(i -> TestLog.put("small/" + i, "x")).toList());
+    }
+
+    private void writeValues() {
+        int flushes = VALUES / VALUES_PER_FLUSH;
+        for (int flush = 0; flush < flushes; flush++) {
+            writeFlush(flush, flushes);
+        }
+    }
+
+    private void writeFlush(int flush, int flushes) {
+        TestLog.applyAll(store, IntStream.range(0, VALUES_PER_FLUSH).map(n -> n * flushes + flush)
+                .mapToObj(i -> TestLog.put(ByteString.copyFromUtf8(key(i)), ByteString.copyFrom(value(i)))).toList());
+        store.flush();
+    }
+
+    private static String key(int i) {
+        return "large/" + (10_000 + i);
+    }
+
+    private static byte[] value(int i) {
+        byte[] value = new byte[VALUE_BYTES];
+        new Random(i).nextBytes(value);
+        return value;
+    }
+
+    private static List<Command> deletes(IntPredicate which) {
+        return IntStream.range(0, VALUES).filter(which).mapToObj(i -> TestLog.delete(key(i))).toList();
+    }
+
+    private void deleteAndCompact(IntPredicate which) {
+        TestLog.applyAll(store, deletes(which));
+        TestLog.apply(store, TestLog.compact(store.revision()));
+        await().atMost(Duration.ofMinutes(1)).until(() -> store.reclaimedRevision() == store.compactRevision());
+    }
+
+    private void assertValues(IntPredicate kept) {
+        for (int i = 0; i < VALUES; i++) {
+            Bytes expected = kept.test(i) ? Bytes.wrap(value(i)) : Bytes.EMPTY;
+            assertThat(store.get(Bytes.ofUtf8(key(i))).value().map(found -> found.value()).orElse(Bytes.EMPTY))
+                    .as(key(i)).isEqualTo(expected);
+        }
+    }
+
+    private void leaveFree(long bytes) {
+        diskBytes.set(fileBytes() + bytes);
+    }
+
+    private void awaitFilesBelow(long bytes) {
+        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(fileBytes()).isLessThan(bytes));
+    }
+
+    private long freeBytes() {
+        long free = diskBytes.get() - fileBytes();
+        leastFreeBytes.accumulateAndGet(free, Math::min);
+        return Math.max(0, free);
+    }
+
+    private long fileBytes() {
+        return files(directory.resolve("state-1")).stream().mapToLong(File::length).sum();
+    }
+
+    private static List<File> files(Path folder) {
+        File[] files = folder.toFile().listFiles();
+        return files == null ? List.of() : List.of(files);
+    }
+}
