@@ -1,6 +1,7 @@
 package io.canvass.kv.replica;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.ToLongFunction;
 
 import io.canvass.kv.tracing.Spans;
@@ -41,7 +42,11 @@ public final class ForwardService extends ForwardGrpc.ForwardImplBase {
      * @param sizes estimates the size of a command's result
      */
     public void limitResults(ToLongFunction<Command> sizes, ResultMemory memory) {
-        results = command -> memory.reserveNow(sizes.applyAsLong(command));
+        results = command -> {
+            long bytes = sizes.applyAsLong(command);
+            // A tagged write succeeds without the memory, so it does not overtake the leader's own requests.
+            return bytes > 0 && command.hasTag() && memory.hasWaiters() ? Optional.empty() : memory.reserveNow(bytes);
+        };
     }
 
     /** Called once, when the replica is open. Requests that arrive earlier are refused. */

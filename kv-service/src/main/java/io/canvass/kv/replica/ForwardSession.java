@@ -159,13 +159,13 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
             ended(refused.get(), work, MemoryBudget.NOTHING);
             return;
         }
-        if (hold.isEmpty()) {
+        if (hold.isEmpty() && !command.hasTag()) {
             // SUPERSEDED makes the peer retry for a while.
             ended(refused(request, Refusal.SUPERSEDED, ResultMemory.USED_UP_AT_LEADER), work, MemoryBudget.NOTHING);
             return;
         }
         LOG.debug("Received a forwarded write ({})", command.getKindCase());
-        propose(raft, request, command, bytes, work, hold.get());
+        propose(raft, request, command, bytes, work, hold);
     }
 
     @Override
@@ -179,13 +179,14 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
         completeIfDone();
     }
 
+    /** @param hold empty if there is no memory to send the result; the follower then takes it from its own log */
     private void propose(
             RaftAccess access,
             WriteRequest request,
             Command command,
             Bytes bytes,
             Spans.Work work,
-            MemoryBudget.Hold hold) {
+            Optional<MemoryBudget.Hold> hold) {
         CompletableFuture<Applied<Result>> proposal = keepAlives.concern(command)
                 ? keepAlives.during(command, () -> proposed(access, request.getEpoch(), command, bytes))
                 : proposed(access, request.getEpoch(), command,
@@ -198,7 +199,10 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
             deadline.cancel();
             // Runs on the apply thread or the timeout thread.
             try (RequestScope _ = RequestScope.openIfSound(request.getRequestId())) {
-                ended(failure == null ? applied(request, applied) : failed(request, Failures.causeOf(failure)), work, hold);
+                WriteResponse response = failure != null ? failed(request, Failures.causeOf(failure))
+                        : hold.isPresent() ? applied(request, applied)
+                        : refused(request, Refusal.OUTCOME_UNKNOWN, "The leader has no memory left to send the result");
+                ended(response, work, hold.orElse(MemoryBudget.NOTHING));
             }
         });
     }

@@ -85,6 +85,24 @@ class TaggedWritesTest {
     }
 
     @Test
+    void aLeaderWithoutMemoryForTheResultAppliesTheWriteAndTheFollowerAnswersIt() {
+        ResultMemory memory = new ResultMemory(1 << 20);
+        ForwardService service = serviceOf(kv0.answers(applied(4)), withRoom);
+        service.limitResults(_ -> 30_000, memory);
+        peers.serve("kv-0", service);
+        apply(7, Bytes.wrap(PUT.toByteArray()));
+        try (MemoryBudget.Hold _ = memory.reserveNow(memory.maxBytes()).orElseThrow()) {
+            CompletableFuture<Result> write = write(PUT, withRoom);
+            await("an answer without the result").until(() -> context.fates().fence(7).isPresent());
+
+            apply(7, kv0.proposed().getLast());
+
+            assertThat(write.resultNow().getWritten().getPrevious().getValue().toStringUtf8()).isEqualTo("v");
+            assertThat(kv0.proposed()).hasSize(1);
+        }
+    }
+
+    @Test
     void theLeadersMarksKeepTheTagAndItsApplierIsNotNeeded() {
         serveLeader(withRoom);
         ByteString key = ByteString.copyFromUtf8("once");
