@@ -37,6 +37,7 @@ public final class EtcdSnapshot {
     private final CopyReader state;
     private final MessageDigest digest = SnapshotFormat.sha256();
     private long sequence;
+    private long lastRevision;
     private long remainingBytes;
 
     /** Receives the file in parts, and may block. */
@@ -95,9 +96,14 @@ public final class EtcdSnapshot {
             file.endBucket(empty);
         }
         sequence = 0;
-        state.keys(entry -> file.put(stamp(entry.modRevision(), sequence++), row(entry)));
+        lastRevision = 0;
+        state.keys(entry -> file.put(nextStamp(entry.modRevision()), row(entry)));
         // etcd lets a watch start at the compacted revision, and that watch must not miss a deletion.
-        state.lastDeletions(key -> file.put(tombstone(stamp(state.revision(), sequence++)), named(key).build().toByteArray()));
+        state.lastDeletions(key -> file.put(tombstone(nextStamp(state.revision())), named(key).build().toByteArray()));
+        if (lastRevision < state.revision()) {
+            // etcdutl takes the revision from the last row. No client can write or watch the empty key.
+            file.put(tombstone(nextStamp(state.revision())), named(Bytes.EMPTY).build().toByteArray());
+        }
         file.endBucket("key");
         state.leases(lease -> file.put(ByteBuffer.allocate(Long.BYTES).putLong(lease.getId()).array(), row(lease)));
         file.endBucket("lease");
@@ -109,6 +115,11 @@ public final class EtcdSnapshot {
         }
         file.endBucket("meta");
         return file.finish();
+    }
+
+    private byte[] nextStamp(long revision) {
+        lastRevision = revision;
+        return stamp(revision, sequence++);
     }
 
     private static byte[] stamp(long revision, long sequence) {

@@ -3,6 +3,7 @@ package io.canvass.kv.tools.migrate;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -18,6 +19,7 @@ import io.canvass.kv.backup.Copies;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.e2e.harness.Shell;
 import io.canvass.kv.etcd.EtcdNode;
+import io.canvass.kv.etcd.RawHttp;
 import io.canvass.kv.etcd.RealEtcd;
 import io.canvass.kv.tools.Kvctl;
 import io.canvass.kv.tools.cli.ExitStatus;
@@ -143,6 +145,33 @@ class WayBackTest {
             EtcdData etcd = new EtcdData(restored.channel());
             etcd.put("~next", "", 0);
             assertThat(etcd.keysAt(0)).extracting(KeyValue::getModRevision).hasSize(keys + 1).startsWith(1L).endsWith(keys + 1L);
+        }
+    }
+
+    @Test
+    void etcdsToolsSeeARevisionThatChangedNoKey(@TempDir Path folder) throws Exception {
+        try (EtcdNode locked = EtcdNode.start(); RawHttp http = new RawHttp(URI.create(locked.httpUrl()).getPort())) {
+            EtcdData source = new EtcdData(locked.channel());
+            source.put("key", "value", 0);
+            String lock = RawHttp.request(
+                    "/v1/locks/job", "{\"owner\":\"a\",\"ttl\":\"600s\"}", "Content-Type: application/json");
+            assertThat(http.send(lock.replaceFirst("POST", "PUT")).reply().status()).isLessThan(300);
+            long revision = source.revision();
+            assertThat(source.keysAt(0).getFirst().getModRevision()).isLessThan(revision);
+            assertThat(kvctl("snapshot", "save", folder.resolve("backup"), "--url", locked.httpUrl()))
+                    .as("%s", said).isZero();
+            assertThat(kvctl("snapshot", "to-etcd", folder.resolve("backup"), folder.resolve("db")))
+                    .as("%s", said).isZero();
+
+            assertThat(RealEtcd.snapshot("status", "-w", "json", folder.resolve("db").toString()))
+                    .contains("\"revision\":" + revision + ",");
+            try (RealEtcd restored = RealEtcd.restore(folder.resolve("db"))) {
+                EtcdData etcd = new EtcdData(restored.channel());
+                assertThat(etcd.revision()).isEqualTo(revision);
+                assertThat(etcd.keysAt(0)).isEqualTo(source.keysAt(0));
+                etcd.put("next", "", 0);
+                assertThat(etcd.eventsFrom(revision)).hasSize(1);
+            }
         }
     }
 
