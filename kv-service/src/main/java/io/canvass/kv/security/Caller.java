@@ -48,7 +48,7 @@ public sealed interface Caller {
      * @param secret the hash of the presented secret, which can expire before the principal does; empty for a
      *     certificate
      * @param name the kind of principal and its name
-     * @param sharesLeases whether etcd's rules for other principals' leases apply
+     * @param sharesLeases whether etcd's rules apply, for other principals' leases and for adjacent grants
      */
     record Known(String principal, long since, Optional<Bytes> secret, String name, boolean sharesLeases) implements Caller {
         public Known onEtcdPort() {

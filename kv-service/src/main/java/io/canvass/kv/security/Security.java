@@ -175,7 +175,11 @@ public final class Security {
             case Caller.FileAdmin _ -> file.isPresent();
             case Caller.Known known -> {
                 AuthState state = auth.get();
-                yield principal(state, known).filter(principal -> state.grants(principal, need)).isPresent();
+                yield principal(state, known)
+                        .filter(principal -> known.sharesLeases()
+                                ? state.grantsTogether(principal, need)
+                                : state.grants(principal, need))
+                        .isPresent();
             }
         };
     }
@@ -283,11 +287,21 @@ public final class Security {
                         .setAuthority(Authority.newBuilder()
                                 .setPrincipal(known.principal())
                                 .setAuthRevision(known.since())
-                                .setSharesLeases(known.sharesLeases() && supported.test(Commands.ETCD_USERS_VERSION)))
+                                .setSharesLeases(known.sharesLeases() && supported.test(Commands.ETCD_USERS_VERSION))
+                                .setJoinsGrants(joinsGrants(known, command)
+                                        && supported.test(Commands.JOINED_GRANTS_VERSION)))
                         .build()
                 : trusted(command);
         CommandNeeds.of(signed).forEach(need -> require(call, need));
         return signed;
+    }
+
+    /** Whether the caller may join grants, and the command needs that. */
+    private boolean joinsGrants(Caller.Known known, Command command) {
+        AuthState state = auth.get();
+        return known.sharesLeases() && principal(state, known)
+                .filter(principal -> !CommandNeeds.of(command).stream().allMatch(need -> state.grants(principal, need)))
+                .isPresent();
     }
 
     /** Lets a command run without a principal. */

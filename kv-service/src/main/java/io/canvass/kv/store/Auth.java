@@ -63,8 +63,9 @@ final class Auth {
         if (author.isEmpty()) {
             return Optional.of(forbidden(EndedLogins.replaced(command.getAuthority().getPrincipal())));
         }
+        boolean joins = command.getAuthority().getJoinsGrants();
         for (RequiredPermission need : CommandNeeds.of(command)) {
-            if (!state.grants(author.get(), need)) {
+            if (!(joins ? state.grantsTogether(author.get(), need) : state.grants(author.get(), need))) {
                 return Optional.of(forbidden(
                         "The principal '" + author.get().name() + "' lacks " + need.describe() + "."));
             }

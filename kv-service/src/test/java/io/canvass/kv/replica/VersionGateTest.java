@@ -204,6 +204,9 @@ class VersionGateTest {
         assertThat(ofEtcdUsers).allMatch(command -> Commands.requiredVersion(command.build()) == Commands.ETCD_USERS_VERSION);
         Command checkpoint = Command.newBuilder().setLeaseCheckpoint(LeaseCheckpoint.getDefaultInstance()).build();
         assertThat(Commands.requiredVersion(checkpoint)).isEqualTo(Commands.CHECKPOINTS_VERSION);
+        assertThat(Commands.requiredVersion(
+                put.toBuilder().setAuthority(Authority.newBuilder().setJoinsGrants(true)).build()))
+                .isEqualTo(Commands.JOINED_GRANTS_VERSION);
         assertThatIllegalArgumentException().isThrownBy(() -> Commands.requiredVersion(Command.getDefaultInstance()));
     }
 
@@ -216,7 +219,7 @@ class VersionGateTest {
         Map<String, Integer> sizes = new TreeMap<>();
         messages.forEach((name, message) -> sizes.put(name, message.getFields().size()));
         enums.forEach((name, words) -> sizes.put(name, words.getValues().size()));
-        assertThat(sizes).hasToString("{Abandon=1, Add=5, AuthEdit=8, Authority=3, Claim=3, Command=27, Compact=3, Compare=11,"
+        assertThat(sizes).hasToString("{Abandon=1, Add=5, AuthEdit=8, Authority=4, Claim=3, Command=27, Compact=3, Compare=11,"
                 + " Content=3, Copy=1, Delete=3,"
                 + " DeleteRange=3, DueLease=2, Finish=3, FirstRevision=0, Follow=2, Get=1, Grant=3, Idempotency=6,"
                 + " IdleLease=3, KeyRange=4, LeaseCheckpoint=3,"

@@ -1,6 +1,8 @@
 package io.canvass.kv.store.model;
 
+import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -83,6 +85,28 @@ public final class AuthState {
             Optional<Role> role = grantable(name);
             if (role.isPresent() && role.get().covers(need)) {
                 return true;
+            }
+        }
+        return false;
+    }
+
+    /** Like {@link #grants}, but adjacent or overlapping grants of all its roles cover a range together, as in etcd. */
+    public boolean grantsTogether(Principal principal, RequiredPermission need) {
+        if (grants(principal, need)) {
+            return true;
+        }
+        List<KeySpan> spans = grantsOf(principal).stream()
+                .filter(grant -> need.anyOf().contains(grant.right()))
+                .map(Role.Grant::span)
+                .sorted(Comparator.comparing(span -> span.start().array(), Arrays::compareUnsigned))
+                .toList();
+        KeySpan rest = need.span();
+        for (KeySpan span : spans) {
+            if (span.covers(rest)) {
+                return true;
+            }
+            if (span.contains(rest.start())) {
+                rest = rest.startingAt(span.end().orElseThrow().array());
             }
         }
         return false;

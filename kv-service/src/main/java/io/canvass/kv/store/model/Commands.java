@@ -54,6 +54,9 @@ public final class Commands {
     /** The protocol version that adds lease checkpoints. */
     public static final int CHECKPOINTS_VERSION = 12;
 
+    /** The protocol version in which several grants cover a range together. */
+    public static final int JOINED_GRANTS_VERSION = 12;
+
     /**
      * Small enough that the revision can be raised thousands of times and stay below 2^53. JSON parsers may round larger
      * integers.
@@ -125,6 +128,9 @@ public final class Commands {
     public static int versionOfEffect(Command command) {
         if (command.hasLeaseCheckpoint()) {
             return CHECKPOINTS_VERSION;
+        }
+        if (command.getAuthority().getJoinsGrants()) {
+            return JOINED_GRANTS_VERSION;
         }
         if (command.getTrusted() || command.getAuthority().getSharesLeases() || hasEtcdUsersOptions(command)) {
             return ETCD_USERS_VERSION;

@@ -6,7 +6,7 @@ import java.util.stream.Collectors;
 import io.canvass.raft.core.Bytes;
 
 /**
- * A permission that an operation requires. For a range, a single grant must cover all of it.
+ * A permission that an operation requires. For a range, a single grant must cover all of it, except on the etcd port.
  *
  * @param anyOf the rights, of which one is enough
  * @param span the keys or lock names

@@ -90,6 +90,18 @@ class SameUsersAsEtcdTest {
             a:a Range key: 'e0'
             a:a Range key: 'e0' count_only: true
             b:ü Range key: '\\0' range_end: '\\0' count_only: true
+            root:r RoleAdd name: 'shard'
+            root:r RoleGrantPermission name: 'shard' perm { permType: READWRITE key: 's1' range_end: 's2' }
+            root:r RoleGrantPermission name: 'shard' perm { permType: READWRITE key: 's2' range_end: 's4' }
+            root:r RoleGrantPermission name: 'shard' perm { permType: READ key: 's3' range_end: 's5' }
+            root:r RoleGrantPermission name: 'shard' perm { permType: READ key: 's6' range_end: 'x' }
+            root:r UserGrantRole user: 'a' role: 'shard'
+            a:a Range key: 's1' range_end: 's5'
+            a:a Range key: 's1' range_end: 's7'
+            a:a Range key: 's0' range_end: 's2'
+            a:a Range key: 's6' range_end: '\\0'
+            a:a DeleteRange key: 's1' range_end: 's4' prev_kv: true
+            a:a DeleteRange key: 's1' range_end: 's5'
             a:a LeaseGrant ID: 1 TTL: 900
             a:a Put key: 'app/k' lease: 1
             root:r LeaseGrant ID: 2 TTL: 600
