@@ -13,7 +13,7 @@ package io.canvass.kv.config;
  * @param connections open connections on the HTTP port; always more than can wait
  * @param slowClientBytes incomplete headers, and output that clients have not taken
  * @param logBytes uncommitted log entries on a leader, and forwarded writes in flight on a follower
- * @param responseBytes the part of {@code resultBytes} for lists that are read while their clients take them
+ * @param responseBytes the etcd port's lists, which are read while their clients take them; 0 if that port is off
  * @param http2Streams the streams that HTTP/2 connections may reserve; 0 if HTTP/2 is off
  * @param files how the file descriptors are divided
  */
@@ -68,6 +68,8 @@ public record Capacity(
 
     /** The share of the remaining heap for HTTP/2. It comes from the budgets for data, so no limit on clients falls. */
     private static final int HTTP2_PERCENT = 25;
+    /** The share of the budgets for data that the etcd port's lists take. It limits the keys of a sorted list. */
+    private static final int RESPONSE_PERCENT = 18;
     /** One connection in this many is kept from waiting requests. */
     private static final int FREE_CONNECTION_SHARE = 5;
     /** If not all waiting requests fit, watches come first, but waiters keep one place in this many. */
@@ -141,7 +143,9 @@ public record Capacity(
         long remaining = shared - spare - etcd.heapBytes() - waitingBytes - connections * port.connectionBytes();
         long http2Bytes = port.http2() ? percent(remaining, HTTP2_PERCENT) : 0;
         long usable = percent(remaining, USABLE_PERCENT);
-        long rest = percent(remaining - http2Bytes, USABLE_PERCENT);
+        long data = percent(remaining - http2Bytes, USABLE_PERCENT);
+        long lists = settings.etcd().isOn() ? percent(data, RESPONSE_PERCENT) : 0;
+        long rest = data - lists;
         long largest = Math.max(settings.value().maxSize().toBytes(), settings.request().maxSize().toBytes());
         long bodyBytes = Math.max(percent(rest, BODY_PERCENT) / BODY_COPIES, 2 * largest);
         long active = Math.max(percent(usable, ACTIVE_PERCENT) / port.activeBytes(), LEAST_ACTIVE_REQUESTS);
@@ -157,7 +161,7 @@ public record Capacity(
                 connections,
                 percent(usable, SLOW_CLIENT_PERCENT),
                 LOG_PER_BODY * bodyBytes,
-                resultBytes / 2,
+                lists / RESULT_COPIES,
                 (int) (http2Bytes / STREAM_BYTES),
                 files);
     }

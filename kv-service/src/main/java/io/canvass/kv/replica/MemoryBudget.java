@@ -55,7 +55,14 @@ public class MemoryBudget {
 
     /** Returns empty if the memory is not available in time. A request for more than the limit reserves all of the memory. */
     public Optional<Hold> reserve(long bytes, Duration timeout) throws InterruptedException {
-        int needed = units(bytes);
+        return reserveMore(0, bytes, timeout);
+    }
+
+    /**
+     * Reserves the difference between two sizes. Both are cut to the limit, so a caller never waits for its own memory.
+     */
+    public Optional<Hold> reserveMore(long heldBytes, long bytes, Duration timeout) throws InterruptedException {
+        int needed = units(bytes) - units(heldBytes);
         return needed == 0 || free.tryAcquire(needed, timeout.toNanos(), TimeUnit.NANOSECONDS)
                 ? Optional.of(new Hold(free, needed))
                 : Optional.empty();

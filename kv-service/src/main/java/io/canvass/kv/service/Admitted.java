@@ -17,8 +17,9 @@ import io.canvass.proto.kv.v1.Result;
  * One admitted request: its caller, and everything that it holds. The API runs the request's work inside {@link #run}, and
  * closes it after the response. One thread at a time works for a request, but any thread may close it.
  *
- * <p>A request with {@linkplain Client#patience patience} waits in order for each budget. It takes them in the order body, log or
- * response, result, scan, thread, and holds no thread or turn while it waits. So no two requests wait for each other.
+ * <p>A request with {@linkplain Client#patience patience} waits in order for each budget. It takes them in the order
+ * body, revision, response, log, result, scan, thread, and holds no thread or turn while it waits. It gives a
+ * reservation back before it waits for a larger one. So no two such requests wait for each other.
  */
 public final class Admitted implements AutoCloseable {
     /** Bodies and results up to this size are part of a request's fixed cost, so large ones never keep small ones out. */
@@ -251,9 +252,14 @@ public final class Admitted implements AutoCloseable {
 
     /** Reserves memory for the next result, in place of the previous one. */
     public void holdResult(long bytes) {
-        if (bytes > SMALL_BYTES) {
+        if (bytes > coveredBytes()) {
             reserve(Part.RESULT, budgets.results, bytes, patience());
         }
+    }
+
+    /** A result up to this size needs no reservation of its own. */
+    private long coveredBytes() {
+        return Math.max(SMALL_BYTES, holdings.bytesOf(Part.RESPONSE));
     }
 
     /** Like {@link #holdResult}, but returns false instead of waiting. */
@@ -267,9 +273,15 @@ public final class Admitted implements AutoCloseable {
         holdResult(bytes);
     }
 
-    /** Waits for the share of results that a long response may hold at a time. Call it once, and without a result. */
+    /** Reserves what a long response has in memory at a time, in place of the previous result or response. */
     void holdResponse(long bytes) {
+        releaseResult();
         reserve(Part.RESPONSE, budgets.responses, bytes, RESPONSE_WAIT);
+    }
+
+    /** Whether the request holds memory for a long response, and none for a result. Any thread may ask. */
+    public boolean holdsOnlyResponse() {
+        return holdings.holds(Part.RESPONSE) && !holdings.holds(Part.RESULT);
     }
 
     /**
@@ -287,12 +299,14 @@ public final class Admitted implements AutoCloseable {
 
     /** Reserves memory for one message of a stream that is sent as the client takes it, until {@link #releaseMessage}. */
     public void holdMessage(long bytes) {
+        releaseMessage();
+        reserve(Part.REVISION, budgets.revisions, bytes, RESPONSE_WAIT);
         holdResponse(bytes);
-        holdResult(bytes);
     }
 
     public void releaseMessage() {
         holdings.release(Part.RESPONSE);
+        holdings.release(Part.REVISION);
         releaseResult();
     }
 
@@ -303,7 +317,7 @@ public final class Admitted implements AutoCloseable {
 
     /** Reads a result whose size is not known in advance. If it does not fit yet, it is dropped and read again. */
     <T> T read(Supplier<T> read, ToLongFunction<T> size) {
-        long reserved = SMALL_BYTES;
+        long reserved = coveredBytes();
         while (true) {
             Fit<T> fit = readIfItFits(read, size, reserved);
             if (fit.value().isPresent()) {
@@ -380,12 +394,12 @@ public final class Admitted implements AutoCloseable {
         }
     }
 
-    /** A new result replaces the previous one, whereas a body grows. */
+    /** A new reservation replaces the previous one. Only a body of lines grows, because it stays in memory. */
     private boolean tryReserve(Part part, Budgets.Memory memory, long bytes, Duration wait) throws InterruptedException {
-        if (part == Part.RESULT) {
+        if (part != Part.BODY) {
             holdings.release(part);
         }
-        Optional<MemoryBudget.Hold> more = memory.budget().reserve(bytes - holdings.bytesOf(part), wait);
+        Optional<MemoryBudget.Hold> more = memory.budget().reserveMore(holdings.bytesOf(part), bytes, wait);
         more.ifPresent(reserved -> {
             begun = true;
             Held before = holdings.take(part);

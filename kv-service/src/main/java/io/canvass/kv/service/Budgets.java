@@ -30,12 +30,15 @@ public final class Budgets implements MeterBinder {
 
     /** How long a client may neither send nor read while others wait for its memory or thread. */
     private static final Duration PATIENCE = Duration.ofSeconds(2);
-    /** A client with many lists pauses one while it decodes the others, and only other lists wait for it. */
-    private static final Duration LIST_PATIENCE = Duration.ofSeconds(10);
 
     final Memory bodies;
     public final Memory results;
+    /** For lists, which are read while their clients take them. That can take minutes, so they hold no other budget. */
     final Memory responses;
+    /**
+     * The part of {@link #responses} that watchers may hold or wait for. One revision can make thousands of them ask.
+     */
+    final Memory revisions;
     final Turns turns;
     /** The longest wait for a budget by a request that has begun its work. */
     final Duration longWait;
@@ -73,8 +76,9 @@ public final class Budgets implements MeterBinder {
     Budgets(Capacity capacity, ResultMemory resultMemory, KvProperties settings, Timers timers) {
         bodies = new Memory(BODIES, "request bodies", new MemoryBudget(capacity.bodyBytes()), timers);
         results = new Memory(RESULTS, "results", resultMemory, timers);
-        MemoryBudget lists = new MemoryBudget(capacity.responseBytes());
-        responses = new Memory(RESPONSES, "large responses", lists, new Holders(timers, LIST_PATIENCE, lists::hasWaiters));
+        responses = new Memory(RESPONSES, "large responses", new MemoryBudget(capacity.responseBytes()), timers);
+        revisions = new Memory(RESPONSES, "large revisions",
+                new MemoryBudget(capacity.responseBytes() / 4 * 3), timers);
         // The leader refuses what exceeds its log, so each node takes a third. Forwarding keeps places for renewals.
         long log = Math.min(capacity.logBytes(),
                 Math.min(settings.raft().maxUncommittedSize().toBytes(), settings.forward().maxInFlightSize().toBytes()));

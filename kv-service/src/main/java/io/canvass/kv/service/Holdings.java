@@ -20,6 +20,7 @@ final class Holdings {
         LOG,
         RESULT,
         RESPONSE,
+        REVISION,
         QUEUE_PLACE,
         THREAD,
         TURN

@@ -30,12 +30,12 @@ import org.springframework.stereotype.Component;
  *
  * <p>The result is measured first. Then its memory is reserved at once, so two large reads never wait for each other's half.
  * That takes two passes. While memory is plentiful, a page of a list borrows some, and needs only one. A large result
- * is read while it is sent, and reserves only one page.
+ * is read while it is sent, and reserves only one page and its sorted keys, from the budget for lists.
  */
 @Component
 public final class RangeReads {
     /** A result that needs more heap is read page by page while it is encoded. */
-    private static final long MAX_HEAP_BYTES = 2 << 20;
+    static final long MAX_HEAP_BYTES = 2 << 20;
     /** A page borrows this much for each entry of its limit, and at most one of this many shares of the budget. */
     private static final long LOAN_PER_ENTRY = 16 << 10;
 
@@ -43,7 +43,7 @@ public final class RangeReads {
     static final long MAX_ENCODED_BYTES = 2047L << 20;
 
     /** A large result pins a state of the store, so its client must take it within this many {@code kv.request.body-timeout}. */
-    private static final int SEND_TIMEOUTS = 10;
+    static final int SEND_TIMEOUTS = 10;
 
     private static final int LOAN_SHARES = 8;
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
@@ -99,7 +99,7 @@ public final class RangeReads {
     }
 
     /** Nothing else limits the time of a read. */
-    private static void requireClient(Admitted request) {
+    static void requireClient(Admitted request) {
         if (request.client().isGone()) {
             throw Refusal.of(Refusal.Kind.TOO_STALE, "The client disconnected during the read.");
         }
@@ -157,13 +157,18 @@ public final class RangeReads {
     private boolean awaitMemory(List<RangeRead> reads, long sortBytes, Admitted request) {
         // The budget counts each byte twice, but the sorted keys have no copy.
         long sortShare = sortBytes / 2;
-        long maxShare = budgets.results.budget().maxBytes();
+        long maxShare = budgets.responses.budget().maxBytes();
         if (sortShare > maxShare) {
             throw Refusal.of(Refusal.Kind.INVALID, "Sorting the range needs " + sortBytes + " bytes, but this node has " + 2 * maxShare
-                            + " for it (" + Budgets.RESULTS + "). Set a lower limit, sort by key, or give the node a larger heap.")
-                    .ofLimit(Budgets.RESULTS, maxShare);
+                            + " for it (" + Budgets.RESPONSES
+                            + "). Set a lower limit, sort by key, or give the node a larger heap.")
+                    .ofLimit(Budgets.RESPONSES, maxShare);
         }
-        request.awaitResult(sortShare);
+        if (sortShare > MAX_HEAP_BYTES) {
+            request.holdResponse(sortShare);
+        } else {
+            request.awaitResult(sortShare);
+        }
         RangeRead.Size size = RangeRead.Size.NONE;
         for (RangeRead read : reads) {
             read.measure();
@@ -171,14 +176,12 @@ public final class RangeReads {
             requireFits(size.encodedBytes());
         }
         request.releaseResult();
-        if (size.heapBytes() <= MAX_HEAP_BYTES) {
+        if (sortShare + size.heapBytes() <= MAX_HEAP_BYTES) {
             request.awaitResult(sortShare + size.heapBytes());
             return false;
         }
-        long heldBytes = sortShare + ReadResult.PAGE_BYTES + size.largestBytes();
-        request.holdResponse(heldBytes);
+        request.holdResponse(sortShare + ReadResult.PAGE_BYTES + size.largestBytes());
         requireClient(request);
-        request.awaitResult(heldBytes);
         return true;
     }
 

@@ -44,28 +44,34 @@ public record ReadResult(long revision, TxnDone done, List<Entries> paged) {
 
     /** @param sendTime the caller must take all entries within this time */
     static ReadResult paged(PinnedView view, Branches branches, List<RangeRead> reads, Admitted request, Duration sendTime) {
+        TxnDone outline = branches.done(
+                reads.stream().map(read -> OperationResult.newBuilder().setRanged(read.summary()).build()).iterator());
+        List<Entries> paged = entries(view, reads.stream().map(List::of).toList(), request, sendTime);
+        return new ReadResult(view.revision(), outline, paged);
+    }
+
+    /** Joins the reads of each group. The view is closed after the last one. */
+    static List<Entries> entries(PinnedView view, List<List<RangeRead>> groups, Admitted request, Duration sendTime) {
         long startNanos = System.nanoTime();
         List<Entries> paged = new ArrayList<>();
-        for (RangeRead read : reads) {
-            boolean isLast = paged.size() == reads.size() - 1;
+        for (List<RangeRead> reads : groups) {
+            boolean isLast = paged.size() == groups.size() - 1;
             paged.add(new Entries() {
                 @Override
                 public long encodedBytes() {
-                    return read.size().encodedBytes();
+                    return reads.stream().mapToLong(read -> read.size().encodedBytes()).sum();
                 }
 
                 @Override
                 public void forEach(Consumer<StoredValue> action) {
-                    drain(read, request, action.andThen(_ -> requireTime(startNanos, sendTime)));
+                    reads.forEach(read -> drain(read, request, action.andThen(_ -> requireTime(startNanos, sendTime))));
                     if (isLast) {
                         view.close();
-                        request.releaseResult();
                     }
                 }
             });
         }
-        TxnDone outline = branches.done(reads.stream().map(read -> OperationResult.newBuilder().setRanged(read.summary()).build()).iterator());
-        return new ReadResult(view.revision(), outline, List.copyOf(paged));
+        return List.copyOf(paged);
     }
 
     private static void requireTime(long startNanos, Duration sendTime) {

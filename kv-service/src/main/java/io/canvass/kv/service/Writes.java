@@ -182,6 +182,19 @@ public final class Writes {
         authorized(command);
     }
 
+    /**
+     * Checks a command as {@link #begin} does, and estimates its result from this node's store. An invalid one has
+     * none.
+     */
+    long resultBytes(Command command) {
+        limits.check(command);
+        if (Validity.problem(command).isPresent()) {
+            return 0;
+        }
+        requireAllowed(command);
+        return sizes.of(command);
+    }
+
     /** Makes sure that this node's revision is at least 1. Needs no right, because it changes no key. */
     public void reachFirstRevision() {
         if (queries.revision() == 0) {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
@@ -72,6 +73,8 @@ public final class KvStore implements StateMachine<Result>, KvReader {
     private long unflushedBytes;
 
     private final List<StoreObserver> observers = new CopyOnWriteArrayList<>();
+    /** See {@link PinnedView#keepHistory}. */
+    final Set<PinnedView> keepingHistory = ConcurrentHashMap.newKeySet();
     private final RefusedEntries refusedEntries = new RefusedEntries();
     private final Reclamation reclamation;
     private final KvQueries queries = new Queries(this);
@@ -386,7 +389,8 @@ public final class KvStore implements StateMachine<Result>, KvReader {
     }
 
     private long neededRevision() {
-        return observers.stream().mapToLong(StoreObserver::neededRevision).min().orElse(Long.MAX_VALUE);
+        long kept = keepingHistory.stream().mapToLong(PinnedView::revision).min().orElse(Long.MAX_VALUE);
+        return observers.stream().mapToLong(StoreObserver::neededRevision).reduce(kept, Math::min);
     }
 
     @Override

@@ -5,6 +5,7 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 import io.canvass.kv.store.model.RequiredPermission;
+import io.canvass.kv.store.model.RevisionCompactedException;
 import io.canvass.kv.store.model.StoreState;
 import io.canvass.kv.store.model.ViewLostException;
 
@@ -63,6 +64,22 @@ public final class PinnedView implements AutoCloseable {
         return view.revision(asked);
     }
 
+    /** Until this view is closed, no compaction deletes what later writes replace. See {@link RangeRead#before}. */
+    public synchronized void keepHistory() {
+        if (!closed) {
+            store.keepingHistory.add(this);
+        }
+    }
+
+    /** Like {@link #readable}, but also accepts a compacted revision whose history is not deleted yet. */
+    long retained(long revision) {
+        long intact = store.intactRevision();
+        if (revision < intact) {
+            throw new RevisionCompactedException(revision, intact);
+        }
+        return revision > revision() ? readable(OptionalLong.of(revision)) : revision;
+    }
+
     StoreState state() {
         return view.state();
     }
@@ -109,6 +126,7 @@ public final class PinnedView implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
+        store.keepingHistory.remove(this);
         if (!reading) {
             database.unpin(view);
         }

@@ -32,6 +32,8 @@ public final class RangeRead {
     private final RequiredPermission need;
     private final Encoding encoding;
     private final long limit;
+    /** False if nobody asks for the {@link #summary}. */
+    private boolean counts = true;
 
     /** The keys within the bounds on revisions. In the order of keys, the survey stops after one more than the limit. */
     private long matches;
@@ -63,14 +65,33 @@ public final class RangeRead {
 
     /** Throws like {@link PinnedView#readable}. */
     public RangeRead(PinnedView view, Range range, Encoding encoding) {
+        this(view, range, Validity.span(range.getRange()),
+                view.readable(range.getRevision() == 0 ? OptionalLong.empty() : OptionalLong.of(range.getRevision())),
+                encoding);
+    }
+
+    private RangeRead(PinnedView view, Range range, KeySpan span, long revision, Encoding encoding) {
         this.view = view;
         this.range = range;
+        this.span = span;
+        this.revision = revision;
         this.encoding = encoding;
-        span = Validity.span(range.getRange());
         need = RequiredPermission.on(Right.READ, span);
-        revision = view.readable(range.getRevision() == 0 ? OptionalLong.empty() : OptionalLong.of(range.getRevision()));
         limit = range.getLimit() == 0 ? Long.MAX_VALUE : range.getLimit();
         walk = fromTheStart();
+    }
+
+    /**
+     * Reads the first entries that a span had just before a write, even if that revision is compacted. Call it while a
+     * view from before the write {@linkplain PinnedView#keepHistory keeps the history}. It has no {@link #summary}.
+     *
+     * @param entries positive
+     */
+    public static RangeRead before(long revision, PinnedView view, KeySpan span, long entries, Encoding encoding) {
+        Range first = Range.newBuilder().setLimit(entries).build();
+        RangeRead read = new RangeRead(view, first, span, view.retained(revision - 1), encoding);
+        read.counts = false;
+        return read;
     }
 
     private SlicedWalk fromTheStart() {
@@ -103,8 +124,8 @@ public final class RangeRead {
                 return;
             }
         }
-        count = walk.isDone() ? walk.visited() : countAll();
-        if (isByKey() && matches > limit && !range.getDescending() && !RangeSelection.hasBounds(range)) {
+        count = walk.isDone() || !counts ? walk.visited() : countAll();
+        if (counts && isByKey() && matches > limit && !range.getDescending() && !RangeSelection.hasBounds(range)) {
             // The next page will probably start here.
             view.counts().add(span.startingAt(KeySpan.after(lastKey)), revision, count - limit);
         }

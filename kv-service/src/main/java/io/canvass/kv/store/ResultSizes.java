@@ -1,5 +1,6 @@
 package io.canvass.kv.store;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Supplier;
@@ -9,7 +10,10 @@ import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.kv.store.model.BusyStoreException;
 import io.canvass.kv.store.model.RangeQuery;
 import io.canvass.kv.store.model.RangeSelection;
+import io.canvass.kv.store.model.RevisionCompactedException;
+import io.canvass.kv.store.model.RevisionInFutureException;
 import io.canvass.kv.store.model.StoreException;
+import io.canvass.kv.store.model.StoredValue;
 import io.canvass.kv.store.model.Validity;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.KeyRange;
@@ -21,9 +25,10 @@ import io.canvass.raft.core.Bytes;
 /** Estimates the size of a command's result from the current values. Thread-safe. */
 public final class ResultSizes {
     /** A range with more bytes than this is not read to its end, and counts as the largest result. */
-    private static final long MEASURED_BYTES = 256 << 10;
+    private static final long MEASURED_BYTES = 2 << 20;
+    private static final long PAGE_BYTES = 256 << 10;
     /** What an entry of a range needs in memory, besides its key and value. */
-    public static final long ENTRY_BYTES = 160;
+    private static final long ENTRY_BYTES = 160;
 
     private final KvQueries reader;
 
@@ -84,29 +89,37 @@ public final class ResultSizes {
         if (range.getContent() == Range.Content.COUNT) {
             return 0;
         }
-        if (range.getRevision() != 0) {
-            return ApplyLimits.MAX_RESULT_BYTES;
-        }
-        int limit = range.getLimit() == 0 ? ApplyLimits.MAX_SCANNED_KEYS : Math.clamp(range.getLimit(), 1, ApplyLimits.MAX_SCANNED_KEYS);
+        int limit = range.getLimit() > 0 ? Math.clamp(range.getLimit(), 1, Integer.MAX_VALUE) : Integer.MAX_VALUE;
         boolean isFirstKeys = RangeSelection.needsOnlyFirstKeys(range.toBuilder().clearCounted().build());
-        RangeQuery query = RangeQuery.of(Validity.span(range.getRange()), isFirstKeys ? limit : ApplyLimits.MAX_SCANNED_KEYS, MEASURED_BYTES)
+        int keys = isFirstKeys ? limit : Integer.MAX_VALUE;
+        RangeQuery query = RangeQuery.of(
+                Validity.span(range.getRange()), Math.min(keys, ApplyLimits.MAX_SCANNED_KEYS), PAGE_BYTES)
                 .only(range.getContent() == Range.Content.KEYS ? RangeQuery.Content.KEYS : RangeQuery.Content.ENTRIES);
-        return measured(() -> {
-            KvQueries.RangePage page = reader.range(query);
-            return page.more() && page.count() < query.limit()
-                    ? ApplyLimits.MAX_RESULT_BYTES
-                    : page.items().stream()
-                            .map(entry -> entry.key().size() + entry.value().size() + ENTRY_BYTES)
-                            .sorted(Comparator.reverseOrder())
-                            .limit(limit)
-                            .reduce(0L, Long::sum);
-        });
+        return measured(() -> largest(range.getRevision() > 0 ? query.at(range.getRevision()) : query, keys, limit));
+    }
+
+    /** Reads this many keys of the range, and sums the largest of them. */
+    private long largest(RangeQuery query, int keys, int limit) {
+        List<Long> sizes = new ArrayList<>();
+        long bytes = 0;
+        for (RangeQuery next = query; bytes <= MEASURED_BYTES; ) {
+            KvQueries.RangePage page = reader.range(next);
+            for (StoredValue entry : page.items()) {
+                sizes.add(entry.key().size() + entry.value().size() + ENTRY_BYTES);
+                bytes += sizes.getLast();
+            }
+            if (!page.more() || sizes.size() >= keys) {
+                return sizes.stream().sorted(Comparator.reverseOrder()).limit(limit).reduce(0L, Long::sum);
+            }
+            next = query.after(page.last().orElseThrow());
+        }
+        return ApplyLimits.MAX_RESULT_BYTES;
     }
 
     private static long measured(Supplier<Long> size) {
         try {
             return size.get();
-        } catch (BusyStoreException e) {
+        } catch (BusyStoreException | RevisionCompactedException | RevisionInFutureException e) {
             // The size is unknown, and guessing too low could exhaust the heap.
             return ApplyLimits.MAX_RESULT_BYTES;
         } catch (StoreException e) {

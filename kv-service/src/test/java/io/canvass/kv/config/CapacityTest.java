@@ -16,6 +16,9 @@ class CapacityTest {
     private static final long MIB = 1 << 20;
     private static final KvProperties DEFAULTS =
             new Binder(new MapConfigurationPropertySource()).bindOrCreate(KvProperties.PREFIX, KvProperties.class);
+    private static final KvProperties WITH_ETCD =
+            new Binder(new MapConfigurationPropertySource(Map.of("kv.etcd.port", "2379")))
+            .bindOrCreate(KvProperties.PREFIX, KvProperties.class);
     /** What the JVM reports for the flags of {@code bin/cluster}. */
     private static final Resources CLUSTER_SCRIPT = new Resources(241 * MIB, 20_000);
 
@@ -58,14 +61,21 @@ class CapacityTest {
     @ParameterizedTest
     @ValueSource(longs = {210, 241, 410, 820, 3277, 65_536})
     void allBudgetsTogetherFitTheHeap(long mebibytes) {
+        assertFits(DEFAULTS, mebibytes);
+        assertFits(WITH_ETCD, mebibytes);
+    }
+
+    private static void assertFits(KvProperties settings, long mebibytes) {
+        Resources resources = new Resources(mebibytes * MIB, 1 << 20);
         for (Capacity.Port port : ports()) {
-            Capacity capacity = Capacity.of(DEFAULTS, port, new Resources(mebibytes * MIB, 1 << 20));
+            Capacity capacity = Capacity.of(settings, port, resources);
             long worst = Capacity.BASE_BYTES
+                    + EtcdCapacity.of(settings.etcd(), port, resources).heapBytes()
                     + capacity.connections() * port.connectionBytes()
                     + (capacity.watches() + capacity.waiters()) * port.waitingBytes()
                     + capacity.activeRequests() * port.activeBytes()
                     + capacity.bodyBytes() * Capacity.BODY_COPIES
-                    + capacity.resultBytes() * Capacity.RESULT_COPIES
+                    + (capacity.resultBytes() + capacity.responseBytes()) * Capacity.RESULT_COPIES
                     + capacity.watchBufferBytes()
                     + capacity.slowClientBytes()
                     + capacity.http2Streams() * Capacity.STREAM_BYTES
@@ -92,13 +102,11 @@ class CapacityTest {
     @ParameterizedTest
     @ValueSource(longs = {1024, 20_000, 1 << 20})
     void theEtcdPortTakesItsHeapAndDescriptorsFromTheHttpPort(long openFiles) {
-        KvProperties both = new Binder(new MapConfigurationPropertySource(Map.of("kv.etcd.port", "2379")))
-                .bindOrCreate(KvProperties.PREFIX, KvProperties.class);
         for (long heap : List.of(128 * MIB, 241 * MIB, 4096 * MIB)) {
             for (Capacity.Port port : ports()) {
                 Resources resources = new Resources(heap, openFiles);
-                Capacity http = Capacity.of(both, port, resources);
-                EtcdCapacity etcd = EtcdCapacity.of(both.etcd(), port, resources);
+                Capacity http = Capacity.of(WITH_ETCD, port, resources);
+                EtcdCapacity etcd = EtcdCapacity.of(WITH_ETCD.etcd(), port, resources);
 
                 assertThat(http.connections() + etcd.connections()).isLessThanOrEqualTo(http.files().clients());
                 assertThat(http.connections() * port.connectionBytes() + (http.watches() + http.waiters()) * port.waitingBytes()

@@ -99,6 +99,8 @@ class RangeReadsTest extends ServiceTest {
                 store.compact(store.seed(Bytes.ofUtf8("a/new"), new byte[0]).modRevision());
             }
             ReadResult.Entries entries = waiting.get().paged().getFirst();
+            smaller.rest();
+            assertThat(budgets.results.budget().usedBytes()).isZero();
             AtomicInteger count = new AtomicInteger();
             large.run(() -> {
                 entries.forEach(_ -> count.incrementAndGet());
@@ -110,8 +112,7 @@ class RangeReadsTest extends ServiceTest {
     }
 
     @Test
-    void aStreamWaitsForTheShareOfListsAndHoldsNoResultMeanwhile() throws Exception {
-        assertThat(responses.maxBytes()).isLessThanOrEqualTo(budgets.results.budget().maxBytes() / 2);
+    void aStreamWaitsForTheBudgetOfListsAndHoldsNoResultMeanwhile() throws Exception {
         try (Admitted large = admit(Client.NONE); Admitted empty = admit(Client.NONE)) {
             CompletableFuture<?> waiting;
             try (MemoryBudget.Hold _ = responses.reserve(responses.maxBytes(), Duration.ZERO).orElseThrow()) {
@@ -123,6 +124,16 @@ class RangeReadsTest extends ServiceTest {
             waiting.get();
             assertThat(responses.usedBytes()).isEqualTo(ReadResult.PAGE_BYTES);
         }
+    }
+
+    @Test
+    void aBodyThatHasTheWholeBudgetDoesNotWaitForItself() {
+        MemoryBudget bodies = budgets.bodies.budget();
+        try (Admitted request = admit(Client.NONE)) {
+            request.holdBody(bodies.maxBytes() + 1);
+            assertThat(request.tryHoldBody(2 * bodies.maxBytes())).isTrue();
+        }
+        assertThat(bodies.usedBytes()).isZero();
     }
 
     private void admitStream(Admitted request, String prefix) {

@@ -38,11 +38,9 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
     /** The most that is unsent of a response that is sent while it is encoded. */
     public static final int PACED_BYTES = 128 << 10;
 
-    /** Each waiting call of a frozen client would in turn hold memory until it counts as stalled, so pings find such clients. */
-    private static final Duration PING_AFTER = Duration.ofSeconds(1);
-
-    private static final Duration PING_TIMEOUT = Duration.ofSeconds(5);
     private static final Status EXPIRED = Status.DEADLINE_EXCEEDED.withDescription("context deadline exceeded");
+    private static final Status STALLED = Status.UNAVAILABLE.withDescription(
+            "canvass: The client did not answer a ping while its stream waited for memory.");
     private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
     private static final ScopedValue<Exchange<?, ?>> CURRENT = ScopedValue.newInstance();
 
@@ -257,12 +255,34 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
         // A stream's unsent output keeps other requests waiting only in the middle of a large message.
         if (stream == null || outbox.blocksSender() || inbox.awaitedNanos(System.nanoTime()) > 0) {
             // Not the given time, which also counts how long the call has waited for this node.
-            cutIfStalled(Backlog.PATIENCE);
+            cutIfStalled();
         }
     }
 
-    void cutIfStalled(Duration silence) {
-        slowClient.cutIfStalled(silence);
+    /** Call it while the call holds, or waits for, something that others need. See {@link SlowClientCheck}. */
+    void cutIfStalled() {
+        Admitted admitted = request;
+        // A client may pause a list while it decodes another, and only other lists wait for it. A watcher can resume.
+        boolean isList = stream == null && admitted != null && admitted.holdsOnlyResponse();
+        slowClient.cutIfStalled(isList && !node.backlog.isOverrun() ? Backlog.SLOWEST : node.backlog.patience());
+    }
+
+    /** Whether the call, or its next message, waits for a budget. */
+    boolean isQueued() {
+        return isQueued(request) || isQueued(inbox.body());
+    }
+
+    private static boolean isQueued(@Nullable Admitted part) {
+        return part != null && part.isQueued();
+    }
+
+    /** A stream ends so that its client resumes it. Another call may have written, so only its waits end. */
+    void leaveQueues() {
+        if (stream != null) {
+            fail(STALLED);
+        }
+        abandon(request);
+        abandon(inbox.body());
     }
 
     /** Ends a stream that was never admitted, such as the health watch. Anyone can open those. */
@@ -279,9 +299,8 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
             endWith(EXPIRED, new Metadata());
         }
         slowClient.cutIfOverdue(now, node.bodyNanos);
-        Admitted queued = stream != null || request == null ? inbox.body() : request;
-        if (queued != null && queued.isQueued() && link.ignoresPing(PING_AFTER, PING_TIMEOUT)) {
-            queued.abandon();
+        if (isQueued()) {
+            cutIfStalled();
         }
         if (stream != null && !hasEnded()) {
             guarded(this::requireKnown);

@@ -16,6 +16,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
 import io.canvass.kv.store.model.StoredValue;
+import io.canvass.proto.etcd.DeleteRangeResponse;
 import io.canvass.proto.etcd.RangeResponse;
 import io.canvass.proto.etcd.ResponseOp;
 import io.canvass.proto.etcd.TxnResponse;
@@ -44,8 +45,9 @@ public final class PagedResponse {
     public record Items(long encodedBytes, Consumer<Consumer<Message>> source) {}
 
     /**
-     * @param outline a {@link RangeResponse}, {@link TxnResponse} or {@link WatchResponse} without entries or events
-     * @param paged what the outline lacks, depth first
+     * @param outline a {@link RangeResponse}, {@link DeleteRangeResponse}, {@link TxnResponse} or {@link WatchResponse}
+     * @param paged the entries or events that the outline lacks; for a transaction, those of each operation, depth
+     *     first
      */
     public PagedResponse(Message outline, List<Items> paged) {
         this.outline = outline;
@@ -61,7 +63,12 @@ public final class PagedResponse {
     }
 
     private static Message inner(ResponseOp operation) {
-        return operation.hasResponseTxn() ? operation.getResponseTxn() : operation.getResponseRange();
+        return switch (operation.getResponseCase()) {
+            case RESPONSE_TXN -> operation.getResponseTxn();
+            case RESPONSE_PUT -> operation.getResponsePut();
+            case RESPONSE_DELETE_RANGE -> operation.getResponseDeleteRange();
+            case RESPONSE_RANGE, RESPONSE_NOT_SET -> operation.getResponseRange();
+        };
     }
 
     /** The bytes that an entry or event adds to its response. */
@@ -69,7 +76,7 @@ public final class PagedResponse {
         return fieldBytes(item.getSerializedSize());
     }
 
-    /** The bytes that an entry adds to a {@link RangeResponse}, if its value has this length. */
+    /** The bytes that an entry adds to its response, if its value has this length. */
     public static long entryBytes(StoredValue entry, int valueBytes) {
         long bytes = fieldBytes(entry.key().size()) + (valueBytes == 0 ? 0 : fieldBytes(valueBytes));
         for (long number : new long[] {entry.createRevision(), entry.modRevision(), entry.version(), entry.lease()}) {
@@ -87,10 +94,13 @@ public final class PagedResponse {
         return outline;
     }
 
-    /** The field that holds the items of a range's or a watcher's response. */
+    /** The field that holds the items of a range's, a deletion's or a watcher's response. */
     public static FieldDescriptor fieldOf(Message part) {
-        return part.getDescriptorForType()
-                .findFieldByNumber(part instanceof WatchResponse ? WatchResponse.EVENTS_FIELD_NUMBER : RangeResponse.KVS_FIELD_NUMBER);
+        return part.getDescriptorForType().findFieldByNumber(switch (part) {
+            case WatchResponse _ -> WatchResponse.EVENTS_FIELD_NUMBER;
+            case DeleteRangeResponse _ -> DeleteRangeResponse.PREV_KVS_FIELD_NUMBER;
+            default -> RangeResponse.KVS_FIELD_NUMBER;
+        });
     }
 
     /** Reads the items that a message in the outline lacks, if any. Pass the outline's own objects, in their order. */
@@ -144,10 +154,9 @@ public final class PagedResponse {
             return;
         }
         part.writeTo(out);
-        int field = fieldOf(part).getNumber();
         forEachItem(part, item -> {
             try {
-                out.writeMessage(field, item);
+                out.writeMessage(fieldOf(part).getNumber(), item);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

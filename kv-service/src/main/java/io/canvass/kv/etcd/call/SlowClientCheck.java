@@ -7,7 +7,11 @@ import java.util.concurrent.TimeUnit;
 
 import io.grpc.Status;
 
-/** Ends one call if its client is too slow to send or to take a message. Thread-safe. */
+/**
+ * The rule for slow clients. While memory is short, a call ends if its client keeps the node waiting: for a request,
+ * for taking output, or for the answer to a ping. A call that waits for a budget pings its client, because each call of
+ * a frozen client would otherwise get the memory in turn, and hold it until it counts as stalled. Thread-safe.
+ */
 final class SlowClientCheck {
     private static final long SECOND_LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final Status TOO_SLOW = Status.DEADLINE_EXCEEDED.withDescription(
@@ -49,10 +53,14 @@ final class SlowClientCheck {
     /** Ends the call if it has waited for its client for this long without any bytes moving, or for very long. */
     void cutIfStalled(Duration silence) {
         long now = clock.nanoTime();
-        if (Math.max(outbox.waitedNanos(now), inbox.awaitedNanos(now)) > stallNanos(silence, now)) {
+        if (Math.max(outbox.waitedNanos(now), inbox.awaitedNanos(now)) > stallNanos(silence, now) || ignoresPing()) {
             // The event loop may be the slow one, so it first gets time to read and write, and more if it lags.
             call.onLoop(() -> clock.delayed(SECOND_LOOK_NANOS + clock.nanoTime() - now, call::onLoop).execute(() -> cutIfStillStalled(silence, now)));
         }
+    }
+
+    private boolean ignoresPing() {
+        return call.isQueued() && call.link().ignoresPing(Backlog.PATIENCE, Backlog.PATIENCE);
     }
 
     private long stallNanos(Duration silence, long now) {
@@ -66,6 +74,8 @@ final class SlowClientCheck {
             call.abort(Backlog.LIMIT);
         } else if (inbox.awaitedNanos(noticedNanos) > limit && !call.link().isInputBusySince(since)) {
             call.fail(EtcdError.TOO_MANY_REQUESTS.ofLimit(BODIES));
+        } else if (ignoresPing()) {
+            call.leaveQueues();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.canvass.kv.etcd.kv;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -92,7 +93,8 @@ final class KvReads {
             Txn txn = Txn.newBuilder().addThen(Operation.newBuilder().setRange(TxnTranslation.range(request))).build();
             ReadResult result = ranges.read(txn, PagedResponse::entryBytes);
             TxnResponse whole = outline(result);
-            return sendable(whole.getResponses(0).getResponseRange().toBuilder().setHeader(whole.getHeader()).build(), result);
+            RangeResponse range = whole.getResponses(0).getResponseRange();
+            return sendable(range.toBuilder().setHeader(whole.getHeader()).build(), result.paged());
         }
 
         private boolean isOneKey() {
@@ -128,7 +130,7 @@ final class KvReads {
             barrier.awaitFreshness(Consistency.LINEARIZABLE);
         }
         ReadResult result = ranges.read(TxnTranslation.command(request), PagedResponse::entryBytes);
-        return sendable(outline(result), result);
+        return sendable(outline(result), result.paged());
     }
 
     private static boolean isSerializable(RequestOp operation) {
@@ -152,8 +154,8 @@ final class KvReads {
         return TxnTranslation.response(result.done(), headers.at(result.revision()));
     }
 
-    private static Object sendable(Message outline, ReadResult result) {
-        return result.paged().isEmpty() ? outline : new PagedResponse(outline, result.paged().stream().map(KvReads::items).toList());
+    static Object sendable(Message outline, List<ReadResult.Entries> paged) {
+        return paged.isEmpty() ? outline : new PagedResponse(outline, paged.stream().map(KvReads::items).toList());
     }
 
     private static PagedResponse.Items items(ReadResult.Entries entries) {

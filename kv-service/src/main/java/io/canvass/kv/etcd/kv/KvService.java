@@ -6,6 +6,7 @@ import io.canvass.kv.etcd.call.Calls;
 import io.canvass.kv.etcd.call.PagedResponse;
 import io.canvass.kv.service.Admission.Effect;
 import io.canvass.kv.service.Pending;
+import io.canvass.proto.etcd.DeleteRangeResponse;
 import io.canvass.proto.etcd.KVGrpc;
 import io.canvass.proto.etcd.PutRequest;
 import io.canvass.proto.etcd.PutResponse;
@@ -34,7 +35,7 @@ final class KvService implements BindableService {
         this.chunks = chunks;
     }
 
-    /** The generated base class does not fit, because two methods may answer with a {@link PagedResponse}. */
+    /** The generated base class does not fit, because three methods may answer with a {@link PagedResponse}. */
     @Override
     public ServerServiceDefinition bindService() {
         return ServerServiceDefinition.builder(KVGrpc.SERVICE_NAME)
@@ -43,7 +44,7 @@ final class KvService implements BindableService {
                 .addMethod(KVGrpc.getPutMethod(), ServerCalls.asyncUnaryCall(this::put))
                 .addMethod(KVGrpc.getRangeStreamMethod(),
                         ServerCalls.asyncServerStreamingCall((request, out) -> calls.chunks(out, Effect.READ, send -> chunks.read(request, send))))
-                .addMethod(KVGrpc.getDeleteRangeMethod(),
+                .addMethod(PagedResponse.allowedIn(KVGrpc.getDeleteRangeMethod(), DeleteRangeResponse.class),
                         ServerCalls.asyncUnaryCall((request, out) -> calls.unary(out, Effect.WRITE, () -> writes.deleteRange(request))))
                 .addMethod(KVGrpc.getCompactMethod(),
                         ServerCalls.asyncUnaryCall((request, out) -> calls.unary(out, Effect.ADMINISTER, () -> writes.compact(request))))
@@ -59,7 +60,7 @@ final class KvService implements BindableService {
         if (KvChecks.isReadOnly(request)) {
             calls.unary(out, Effect.READ, () -> reads.txn(request));
         } else {
-            calls.unary(out, Effect.WRITE, () -> writes.txn(request).get());
+            calls.unary(out, Effect.WRITE, () -> writes.txn(request));
         }
     }
 

@@ -1,10 +1,9 @@
 package io.canvass.kv.etcd.kv;
 
-import java.util.function.Function;
-
 import io.canvass.kv.etcd.call.EtcdError;
 import io.canvass.kv.etcd.call.EtcdKeys;
 import io.canvass.kv.etcd.call.Headers;
+import io.canvass.kv.etcd.call.PagedResponse;
 import io.canvass.kv.etcd.call.StoreRefusals;
 import io.canvass.kv.service.Consistency;
 import io.canvass.kv.service.LargeDeletes;
@@ -25,6 +24,7 @@ import io.canvass.proto.etcd.TxnRequest;
 import io.canvass.proto.etcd.TxnResponse;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Compact;
+import io.canvass.proto.kv.v1.KeyRange;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.proto.kv.v1.Txn;
 import org.springframework.stereotype.Component;
@@ -49,28 +49,43 @@ public final class KvWrites {
     /** Blocks only if the request asks for the previous value. */
     public Pending<PutResponse> put(PutRequest request) {
         checks.check(request);
-        return begin(
-                Command.newBuilder().setPut(TxnTranslation.put(request)),
-                result -> TxnTranslation.response(result.getWritten(), headerOf(result)));
+        Pending<Result> write = writes.begin(
+                Command.newBuilder().setPut(TxnTranslation.put(request)).build(), Repeat.UNSAFE);
+        return new Pending<>(write.done(), () -> {
+            Result result = StoreRefusals.accepted(write.get());
+            return TxnTranslation.response(result.getWritten(), headerOf(result));
+        });
     }
 
-    /** Blocks while it reads the sizes of the values that the transaction returns. */
-    public Pending<TxnResponse> txn(TxnRequest request) {
+    /** Returns a {@link TxnResponse} or a {@link PagedResponse}. */
+    Object txn(TxnRequest request) {
         checks.check(request);
         Txn txn = TxnTranslation.command(request);
         boolean large = Branches.everyOperation(txn).stream().anyMatch(operation -> operation.hasDeleteRange() || operation.hasTakeRange())
                 && writes.supports(Commands.ETCD_USERS_VERSION);
-        return begin(
-                Command.newBuilder().setTxn(large ? txn.toBuilder().setLargeDeletes(true).build() : txn),
-                result -> TxnTranslation.response(result.getTxn(), headerOf(result)));
+        LargeDeletes.Outcome outcome = deletes.txn(
+                large ? txn.toBuilder().setLargeDeletes(true).build() : txn, PagedResponse::entryBytes);
+        Result result = StoreRefusals.accepted(outcome.result());
+        return KvReads.sendable(TxnTranslation.response(result.getTxn(), headerOf(result)), outcome.paged());
     }
 
-    public DeleteRangeResponse deleteRange(DeleteRangeRequest request) {
+    /** Returns a {@link DeleteRangeResponse} or a {@link PagedResponse}. */
+    Object deleteRange(DeleteRangeRequest request) {
         checks.check(request);
-        Result result = StoreRefusals.accepted(request.getRangeEnd().isEmpty()
-                ? writes.write(Command.newBuilder().setDelete(TxnTranslation.delete(request)).build(), Repeat.UNSAFE)
-                : deletes.delete(EtcdKeys.range(request.getKey(), request.getRangeEnd()), request.getPrevKv()));
-        return TxnTranslation.response(result.getDeleted(), headerOf(result));
+        if (request.getRangeEnd().isEmpty()) {
+            return deleted(writes.write(
+                    Command.newBuilder().setDelete(TxnTranslation.delete(request)).build(), Repeat.UNSAFE));
+        }
+        KeyRange range = EtcdKeys.range(request.getKey(), request.getRangeEnd());
+        if (!request.getPrevKv()) {
+            return deleted(deletes.delete(range));
+        }
+        LargeDeletes.Outcome outcome = deletes.take(range, PagedResponse::entryBytes);
+        return KvReads.sendable(deleted(outcome.result()), outcome.paged());
+    }
+
+    private DeleteRangeResponse deleted(Result result) {
+        return TxnTranslation.response(StoreRefusals.accepted(result).getDeleted(), headerOf(result));
     }
 
     public CompactionResponse compact(CompactionRequest request) {
@@ -82,11 +97,6 @@ public final class KvWrites {
         // A compaction uses no revision, so later calls on this node could not wait for it.
         reads.awaitFreshness(Consistency.LINEARIZABLE);
         return CompactionResponse.newBuilder().setHeader(headerOf(result)).build();
-    }
-
-    private <R> Pending<R> begin(Command.Builder command, Function<Result, R> response) {
-        Pending<Result> write = writes.begin(command.build(), Repeat.UNSAFE);
-        return new Pending<>(write.done(), () -> response.apply(StoreRefusals.accepted(write.get())));
     }
 
     private ResponseHeader headerOf(Result result) {

@@ -14,6 +14,9 @@ import io.canvass.kv.e2e.harness.LocalCluster;
 import io.canvass.kv.e2e.harness.LocalNode;
 import io.canvass.kv.e2e.harness.Repository;
 import io.canvass.kv.e2e.harness.Secured;
+import io.canvass.proto.etcd.CompactionRequest;
+import io.canvass.proto.etcd.DeleteRangeRequest;
+import io.canvass.proto.etcd.DeleteRangeResponse;
 import io.canvass.proto.etcd.KVGrpc;
 import io.canvass.proto.etcd.LeaseGrantRequest;
 import io.canvass.proto.etcd.LeaseGrpc;
@@ -149,6 +152,29 @@ abstract class EtcdAtChartSize {
 
     @Test
     @Order(3)
+    void twoGrowingRangesAreDrainedThroughAFollowerDuringCompactions() throws Exception {
+        LocalNode leader = cluster.awaitLeader();
+        KVGrpc.KVFutureStub kv = kv(leader);
+        KVGrpc.KVFutureStub follower = kv(cluster.others(leader).findFirst().orElseThrow())
+                .withMaxInboundMessageSize(Integer.MAX_VALUE);
+        succeed(atOnce(56, i -> kv.txn(update("jobs" + i % 2 + "/z" + i, 1_000_000))));
+
+        List<Future<DeleteRangeResponse>> drains = atOnce(2, i -> follower.deleteRange(DeleteRangeRequest.newBuilder()
+                .setKey(key("jobs" + i % 2 + "/")).setRangeEnd(key("jobs" + i % 2 + "0")).setPrevKv(true).build()));
+        for (int i = 0; !drains.stream().allMatch(Future::isDone); i++) {
+            long revision = kv.txn(update("jobs" + i % 2 + "/a" + i, 20_000)).get().getHeader().getRevision();
+            kv.compact(CompactionRequest.newBuilder().setRevision(revision).build()).get();
+        }
+
+        for (Future<DeleteRangeResponse> drain : drains) {
+            assertThat(drain.get().getPrevKvsList()).extracting(entry -> entry.getValue().size())
+                    .hasSize((int) drain.get().getDeleted())
+                    .filteredOn(bytes -> bytes == 1_000_000).hasSize(28);
+        }
+    }
+
+    @Test
+    @Order(4)
     void aSerializableListIsAnsweredWhileWritesWaitForAMajority() throws Exception {
         LocalNode leader = cluster.awaitLeader();
         KVGrpc.KVFutureStub kv = kv(leader);

@@ -1,5 +1,6 @@
 package io.canvass.kv.etcd.kv;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -8,6 +9,7 @@ import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.etcd.EtcdNode;
+import io.canvass.kv.etcd.RawHttp;
 import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.proto.etcd.Compare;
 import io.canvass.proto.etcd.DeleteRangeRequest;
@@ -18,12 +20,14 @@ import io.canvass.proto.etcd.PutRequest;
 import io.canvass.proto.etcd.RangeRequest;
 import io.canvass.proto.etcd.RequestOp;
 import io.canvass.proto.etcd.TxnRequest;
+import io.canvass.proto.etcd.TxnResponse;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -144,25 +148,62 @@ class KvWritesTest {
         }
     }
 
-    @Test
-    void previousValuesThatAreTooLargeToReturnAreRefusedBeforeAnythingIsDeleted() {
-        int keys = 32;
+    private void fill(int keys) {
         for (int number = 0; number < keys; number++) {
-            kv.put(put(number, MIB - 256).getRequestPut());
+            kv.put(put(number, MIB).getRequestPut());
         }
-        kv.put(put(keys, 4096).getRequestPut());
+    }
 
-        assertInvalid("Nothing was deleted", () -> kv.deleteRange(all().setPrevKv(true).build()));
+    @Test
+    void aTransactionReturnsLargePreviousValuesBesideItsOtherResults() {
+        fill(10);
+        RangeRequest first = RangeRequest.newBuilder().setKey(key(100_000)).build();
+        PutRequest outside = PutRequest.newBuilder().setKey(key("~")).build();
 
-        assertThat(count()).isEqualTo(keys + 1);
-        DeleteRangeResponse deleted = kv.deleteRange(all().setRangeEnd(key(100_000 + keys)).setPrevKv(true).build());
-        assertThat(deleted.getPrevKvsList()).extracting(entry -> entry.getValue().size()).hasSize(keys).containsOnly(MIB - 256);
+        TxnResponse response = kv.txn(TxnRequest.newBuilder()
+                .addSuccess(RequestOp.newBuilder().setRequestRange(first))
+                .addSuccess(RequestOp.newBuilder().setRequestDeleteRange(all().setPrevKv(true)))
+                .addSuccess(RequestOp.newBuilder().setRequestPut(outside))
+                .build());
+
+        List<KeyValue> previous = response.getResponses(1).getResponseDeleteRange().getPrevKvsList();
+        assertThat(previous).extracting(entry -> entry.getValue().size()).hasSize(10).containsOnly(MIB);
+        assertThat(response.getResponses(0).getResponseRange().getKvsList().equals(previous.subList(0, 1))).isTrue();
+        assertThat(response.getResponses(2).getResponsePut().getHeader().getRevision())
+                .isEqualTo(response.getHeader().getRevision());
+    }
+
+    @Test
+    void theGatewayReturnsLargePreviousValues() throws IOException {
+        fill(3);
+        String body = "{\"key\":\"" + RawHttp.base64(prefix) + "\",\"range_end\":\"" + RawHttp.base64(prefix + "~")
+                + "\",\"prev_kv\":true}";
+
+        try (RawHttp http = new RawHttp(EtcdNode.shared().etcdPort())) {
+            assertThat(http.post("/v3/kv/deleterange", body).isChunked()).isTrue();
+            JsonNode response = http.chunkedJson();
+
+            assertThat(response.path("deleted").asString()).isEqualTo("3");
+            assertThat(response.path("prev_kvs").valueStream().map(entry -> entry.path("value").binaryValue().length))
+                    .containsExactly(MIB, MIB, MIB);
+        }
+    }
+
+    @Test
+    void previousValuesOfAnySizeAreReturned() {
+        int keys = 34;
+        fill(keys);
+
+        DeleteRangeResponse deleted = kv.deleteRange(all().setPrevKv(true).build());
+
+        assertThat(deleted.getPrevKvsList()).extracting(entry -> entry.getValue().size())
+                .hasSize(keys).containsOnly(MIB);
         RangeRequest before = RangeRequest.newBuilder()
                 .setKey(key(""))
                 .setRangeEnd(key("~"))
                 .setCountOnly(true)
                 .setRevision(deleted.getHeader().getRevision() - 1)
                 .build();
-        assertThat(kv.range(before).getCount()).as("all keys go in one revision").isEqualTo(keys + 1);
+        assertThat(kv.range(before).getCount()).as("all keys go in one revision").isEqualTo(keys);
     }
 }

@@ -18,10 +18,17 @@ import io.canvass.kv.security.Caller;
 import io.canvass.kv.service.Admission;
 import io.canvass.kv.service.Admitted;
 import io.canvass.kv.service.Client;
+import io.canvass.kv.service.ListMemory;
+import io.canvass.proto.etcd.DeleteRangeRequest;
 import io.canvass.proto.etcd.KVGrpc;
 import io.canvass.proto.etcd.RangeRequest;
 import io.canvass.proto.etcd.RequestOp;
 import io.canvass.proto.etcd.TxnRequest;
+import io.canvass.proto.etcd.WatchCreateRequest;
+import io.canvass.proto.etcd.WatchGrpc;
+import io.canvass.proto.etcd.WatchRequest;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -115,13 +122,49 @@ class LargeListsTest {
                 .build();
         try (RawGrpc deaf = new RawGrpc(node.etcdPort())) {
             deaf.open(method).data(Http2.END_STREAM, framed(method.equals("KV/Txn") ? txn : under("large")));
-            await().atMost(Duration.ofMinutes(1)).until(() -> used("result_bytes") >= 1_000_000 && used("response_bytes") > 0);
+            await().atMost(Duration.ofMinutes(1)).until(() -> Clients.gauge(node, "kv.etcd.backlog.bytes") > 10_000);
 
-            assertThat(used("result_bytes")).isLessThan(1_500_000);
-            assertThat(used("response_bytes")).isLessThan(1_500_000);
-            other.holdResult(node.bean(Capacity.class).resultBytes() - 1_600_000);
+            assertThat(used("result_bytes")).isZero();
+            assertThat(used("response_bytes")).isBetween(1e6, 1.5e6);
             assertThat(streamed(kv, "large")).isEqualTo(KEYS);
+            // The sorted keys of a large range can need the whole budget.
+            ListMemory.holdAll(other);
             awaitCalls(0);
         }
+    }
+
+    @Test
+    void watchersThatWaitForALargeRevisionDelayNoListAndFrozenOnesLeaveTheQueue() throws Exception {
+        for (int i = 0; i < 4; i++) {
+            kv.put(Clients.put("drained" + i, 1_000_000));
+        }
+        RangeRequest range = under("drained");
+        long revision = kv.deleteRange(
+                DeleteRangeRequest.newBuilder().setKey(range.getKey()).setRangeEnd(range.getRangeEnd()).build())
+                .getHeader().getRevision();
+        WatchRequest create = WatchRequest.newBuilder()
+                .setCreateRequest(WatchCreateRequest.newBuilder()
+                        .setKey(range.getKey()).setRangeEnd(range.getRangeEnd())
+                        .setStartRevision(revision).setPrevKv(true))
+                .build();
+        other.holdMessage(node.bean(Capacity.class).responseBytes() / 4 * 3);
+        var healthy = WatchGrpc.newBlockingV2Stub(node.channel()).watch();
+        healthy.write(create);
+        assertThat(healthy.read().getCreated()).isTrue();
+
+        try (RawGrpc frozen = new RawGrpc(node.etcdPort())) {
+            for (int i = 0; i < 30; i++) {
+                frozen.open("Watch/Watch").data(0, framed(create));
+            }
+            await().atMost(Duration.ofMinutes(1)).until(() -> node.bean(MeterRegistry.class).find("kv.etcd.requests")
+                    .tag("code", "UNAVAILABLE").timers().stream().mapToLong(Timer::count).sum() == 30);
+        }
+        assertThat(kv.range(under("large")).getKvsCount()).as("while the healthy watcher waits").isEqualTo(KEYS);
+        awaitCalls(1);
+        other.rest();
+
+        assertThat(healthy.read().getEventsList()).extracting(event -> event.getPrevKv().getValue().size())
+                .hasSize(4).containsOnly(1_000_000);
+        healthy.cancel("Done", null);
     }
 }
