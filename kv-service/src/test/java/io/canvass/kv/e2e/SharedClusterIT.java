@@ -5,6 +5,7 @@ import io.canvass.kv.e2e.faults.HealthReports;
 import io.canvass.kv.e2e.faults.IdempotentWrites;
 import io.canvass.kv.e2e.faults.JavaClientUnderFaults;
 import io.canvass.kv.e2e.faults.KillLoop;
+import io.canvass.kv.e2e.faults.WatchBursts;
 import io.canvass.kv.e2e.manual.Guide;
 import io.canvass.kv.e2e.operations.EtcdctlCommands;
 import io.canvass.kv.e2e.operations.LeaderShutdown;
@@ -24,6 +25,7 @@ import org.junit.platform.suite.api.Suite;
 @ConfigurationParameter(key = "junit.jupiter.testclass.order.default", value = "org.junit.jupiter.api.ClassOrderer$OrderAnnotation")
 @SelectClasses({
     Guide.class, SameAsEtcd.class, EtcdctlCommands.class, FreshReads.class, IdempotentWrites.class, HealthReports.class,
-    LeaseRenewals.class, JavaClientUnderFaults.class, LeaderShutdown.class, RollingRestart.class, UndoFailover.class, KillLoop.class
+    WatchBursts.class, LeaseRenewals.class, JavaClientUnderFaults.class,
+    LeaderShutdown.class, RollingRestart.class, UndoFailover.class, KillLoop.class
 })
 class SharedClusterIT {}
