@@ -36,8 +36,8 @@ public record Inodes(long free, long total) {
         }
         try {
             Linker linker = Linker.nativeLinker();
-            return linker.defaultLookup().find("statvfs")
-                    .map(function -> linker.downcallHandle(function, FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS)));
+            FunctionDescriptor signature = FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS);
+            return linker.defaultLookup().find("statvfs").map(function -> linker.downcallHandle(function, signature));
         } catch (IllegalCallerException | UnsupportedOperationException _) {
             return Optional.empty();
         }

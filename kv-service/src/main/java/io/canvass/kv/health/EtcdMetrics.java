@@ -45,7 +45,8 @@ public final class EtcdMetrics {
                 .register(registry);
         LongSupplier size = () -> sizes.bytes().getOrDefault("state", 0L);
         gauge("etcd.mvcc.db.total.size.in.bytes", "Approximate size of the state", size::getAsLong);
-        gauge("etcd.mvcc.db.total.size.in.use.in.bytes", "The same size, because the state frees its space by itself", size::getAsLong);
+        gauge("etcd.mvcc.db.total.size.in.use.in.bytes", "The same size, because the state frees its space by itself",
+                size::getAsLong);
         gauge("etcd.server.quota.backend.bytes", "Size of the state plus the free space above the reserve",
                 () -> size.getAsLong() + usableBytes(space));
     }

@@ -10,7 +10,8 @@ public record Remedy(String text, String runbook) {
     public static Remedy of(String alarmCode) {
         return switch (alarmCode) {
             case "DISK_LOW" -> runbook("Free some space on the disk or enlarge it, or delete keys and compact the history. If the full node"
-                    + " leads, first transfer leadership to a voter with space. Check the inodes too, with df -i.", "full-disk");
+                    + " leads, first transfer leadership to a voter with space. Check the inodes too, with df -i.",
+                    "full-disk");
             case "NOT_SERVING" -> runbook("Wait for a node that catches up. Stop a removed node, and replace a voter that lost its disk."
                     + " Otherwise check the node's disk, and its network to the other voters.", "alerts");
             case "DISK_UNKNOWN", "DISK_SLOW" -> new Remedy(

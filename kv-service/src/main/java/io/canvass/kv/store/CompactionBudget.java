@@ -13,8 +13,8 @@ import org.rocksdb.SstFileManager;
 
 /**
  * The disk space that one database's compactions may use. A compaction writes its output before it deletes its input,
- * and a write of the log that meets a full disk in that moment halts the node. So RocksDB may start a compaction only
- * if its input fits into half of the free space, and compactions get smaller as the disk fills. Thread-safe.
+ * and a write of the log that meets a full disk in that moment halts the node. So RocksDB's compactions may take at
+ * most half of the free space as input, and they get smaller as the disk fills. Thread-safe.
  */
 final class CompactionBudget implements AutoCloseable {
     /** The free space of a file system that reports no size. */
@@ -25,8 +25,8 @@ final class CompactionBudget implements AutoCloseable {
     /** With fewer, the disk counts as full. A flush creates a file for each column family. */
     private static final long MIN_FREE_INODES = 16;
     private static final long MIN_SLICE_BYTES = 4L << 20;
-    /** A compaction of level 0 takes about three slices, and should need at most half of the spare space. */
-    private static final int SLICES_PER_SPARE = 6;
+    /** A compaction of level 0 takes about three slices, and should fit into the budget. */
+    private static final int SLICES_PER_BUDGET = 3;
     /** The files that are written today must still fit into the budget when only a tenth of the disk is free. */
     private static final int SLICES_PER_DISK = 20;
     /**
@@ -87,8 +87,7 @@ final class CompactionBudget implements AutoCloseable {
         freeBytes = disk.freeInodes() < MIN_FREE_INODES ? 0 : meter.applyAsLong(directory);
         // With a buffer of 0, RocksDB would choose its own.
         files.setCompactionBufferSize(enforced ? LIMIT_BYTES - tableBytes - budgetBytes() : 1);
-        long usable = Math.max(spareBytes(), Math.min(freeBytes, reserveBytes) / 2);
-        long most = Math.min(usable / SLICES_PER_SPARE, (tableBytes + freeBytes) / SLICES_PER_DISK);
+        long most = Math.min(budgetBytes() / SLICES_PER_BUDGET, (tableBytes + freeBytes) / SLICES_PER_DISK);
         // Grow only with some space in hand, because each compaction lowers the free space for a moment.
         sliceBytes = Math.clamp(sliceBytes, sliceUpTo(most / 3 * 2), sliceUpTo(most));
     }
@@ -108,10 +107,14 @@ final class CompactionBudget implements AutoCloseable {
         measure();
     }
 
-    /** The most that running compactions may take as input. */
+    /**
+     * The most that running compactions may take as input. Writes may use up the spare space while a compaction runs,
+     * so one that is too large for the reserve gets only a third of that space.
+     */
     long budgetBytes() {
         long free = freeBytes;
-        return Math.max(0, Math.min(free / 2, free - MARGIN_BYTES));
+        long share = Math.min(free / 2, Math.max(reserveBytes / 2, spareBytes() / 3));
+        return Math.max(0, Math.min(share, free - MARGIN_BYTES));
     }
 
     /** The size at which RocksDB should split its work. See {@link RocksDbOptions#scaled}. */

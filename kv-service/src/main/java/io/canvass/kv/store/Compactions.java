@@ -230,6 +230,7 @@ final class Compactions implements AutoCloseable {
      * Waits for less time than a compaction needs to use up its budget, or until {@link #cancel}. Then measures the
      * disk, and cancels a compaction that has used up its budget.
      */
+    @SuppressWarnings("WaitNotInLoop") // An early measurement does no harm.
     void watch() throws InterruptedException {
         synchronized (this) {
             if (!cancelled) {

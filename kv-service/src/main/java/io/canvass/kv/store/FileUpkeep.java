@@ -145,7 +145,8 @@ final class FileUpkeep {
             }
             return compactions.isCancelled() ? Optional.of(CLOSED) : Optional.empty();
         } catch (RocksDBException | RuntimeException e) {
-            Exception cause = e instanceof RocksDBException rocks && Database.isDamage(rocks) ? Database.cannotRead(rocks) : e;
+            Exception cause =
+                    e instanceof RocksDBException rocks && Database.isDamage(rocks) ? Database.cannotRead(rocks) : e;
             if (cause instanceof DamagedStateException) {
                 status.found(String.valueOf(cause.getMessage()));
             }
@@ -157,7 +158,7 @@ final class FileUpkeep {
         boolean stopped = failure instanceof RocksDBException e
                 && e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete;
         return "The state's files could not be compacted: "
-                + (stopped ? "That needs more than half of the free space" : failure.getMessage()) + ". The disk has "
+                + (stopped ? "That needs more free space" : failure.getMessage()) + ". The disk has "
                 + budget.freeBytes() + " usable bytes. If this persists, check its inodes (df -i), and grow it or"
                 + " delete unrelated files.";
     }
@@ -179,7 +180,7 @@ final class FileUpkeep {
             running = List.copyOf(threads);
         }
         wake();
-        running.forEach(thread -> thread.exceptionally(_ -> null).join());
+        running.forEach(thread -> thread.handle((_, _) -> true).join());
         takeRequest().ifPresent(done -> done.completeExceptionally(new StoreException(CLOSED)));
     }
 }

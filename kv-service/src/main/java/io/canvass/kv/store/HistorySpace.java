@@ -17,8 +17,8 @@ import org.rocksdb.TableProperties;
  * Frees the disk space of deleted history. RocksDB does that only when new writes trigger a compaction, so an idle store would
  * never shrink. Any thread may report deletions, and one thread at a time may free space.
  *
- * <p>The history is rewritten if at least a third of its versions or bytes are deleted. The work per deletion is therefore
- * constant, whatever the size of the store. Less is enough when the disk needs the space.
+ * <p>The history is rewritten if at least a third of its versions or bytes are deleted. The work per deletion is
+ * therefore constant, whatever the size of the store. Less is enough when the disk needs the space.
  */
 final class HistorySpace {
     static final long WORTHWHILE_BYTES = 8 << 20;
@@ -131,7 +131,8 @@ final class HistorySpace {
     }
 
     private boolean isThirdOfHistory(long deleted) throws RocksDBException {
-        if (deleted == judgedBytes || fileBytes(database.versions()) + fileBytes(database.changes()) < WORTHWHILE_BYTES) {
+        if (deleted == judgedBytes
+                || fileBytes(database.versions()) + fileBytes(database.changes()) < WORTHWHILE_BYTES) {
             return false;
         }
         Contents versions = contents(database.versions());

@@ -75,8 +75,8 @@ final class StoreStatus {
         if (cause instanceof RocksDBException e && Database.isDamage(e)) {
             return new DamagedStateException(what + ": " + e.getMessage() + ".", e);
         }
-        String sentence = what + ": " + cause.getMessage() + ". The state store takes no more writes. Check the disk, its free"
-                + " space and its inodes (df -i), and restart the node, which replays its log.";
+        String sentence = what + ": " + cause.getMessage() + ". The state store takes no more writes. Check the"
+                + " disk, its free space and its inodes (df -i), and restart the node, which replays its log.";
         failure = Optional.of(sentence);
         return new StoreException(sentence, cause);
     }

@@ -106,7 +106,8 @@ class FileCountTest {
     }
 
     private void awaitFewFiles() {
-        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(files(".*\\.sst")).hasSizeLessThan(FEW_FILES));
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(files(".*\\.sst")).hasSizeLessThan(FEW_FILES));
     }
 
     private List<File> files(String pattern) {

@@ -167,6 +167,20 @@ class FreedSpaceTest {
         assertThat(fileBytes()).isLessThan(21 * MIB);
     }
 
+    @Test
+    void compactionsOfLiveDataNeverFillTheDisk() {
+        diskBytes.set(120 * MIB);
+        close();
+        open();
+        store.keepFree(() -> new DiskReserve(12 * MIB, Long.MAX_VALUE));
+        for (int flush = 0; flush < 25; flush++) {
+            await("space above the reserve").atMost(Duration.ofMinutes(1)).until(() -> freeBytes() > 16 * MIB);
+            writeFlush(flush, 25);
+        }
+        store.rewriteFiles().join();
+        assertThat(leastFreeBytes.get()).isPositive();
+    }
+
     private void writeSmallKeys() {
         TestLog.applyAll(store, IntStream.range(0, 5000).mapToObj(i -> TestLog.put("small/" + i, "x")).toList());
     }
@@ -213,6 +227,7 @@ class FreedSpaceTest {
     }
 
     private void leaveFree(long bytes) {
+        store.keepFree(() -> new DiskReserve(40 * MIB, Long.MAX_VALUE));
         diskBytes.set(fileBytes() + bytes);
     }
 
