@@ -83,6 +83,7 @@ install_tools() {
     has etcd || unpack etcd etcd-server
     has etcdctl || unpack etcdctl etcd-client
     has nginx || unpack nginx nginx
+    has tinyproxy || unpack tinyproxy tinyproxy-bin
     has traefik || from_conda_forge traefik traefik=3.7.1
     has weed || from_conda_forge weed seaweedfs=4.18
     # Maven then compiles in its own JVM. On an older JDK, it starts a compiler for each source folder.

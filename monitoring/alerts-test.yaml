@@ -672,6 +672,26 @@ tests:
       - expr: count(ALERTS{alertname="CanvassBackupOverdue", alertstate="firing"})
         eval_time: 100m
         exp_samples: []
+  - name: CanvassStartedEmpty fires
+    interval: 1m
+    input_series:
+      - series: "kv_alarms{kind=\"started_empty\", job=\"canvass\", instance=\"a:8080\"}"
+        values: 1+0x120
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="CanvassStartedEmpty", alertstate="firing"})
+        eval_time: 100m
+        exp_samples:
+          - labels: "{}"
+            value: 1
+  - name: CanvassStartedEmpty does not fire
+    interval: 1m
+    input_series:
+      - series: "kv_alarms{kind=\"started_empty\", job=\"canvass\", instance=\"a:8080\"}"
+        values: 0+0x120
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="CanvassStartedEmpty", alertstate="firing"})
+        eval_time: 100m
+        exp_samples: []
   - name: CanvassPeersRefused fires
     interval: 1m
     input_series:

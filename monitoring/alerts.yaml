@@ -198,6 +198,15 @@ groups:
           summary: "A backup of {{ $labels.job }} is overdue by {{ $value | humanizeDuration }}"
           description: "A restore would lose every write since the last backup."
           runbook: docs/runbooks/alerts.md#canvassbackupoverdue
+      - alert: CanvassStartedEmpty
+        expr: >-
+          max by (namespace, job) (kv_alarms{kind="started_empty"}) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.job }} started empty, although a backup has data"
+          description: "The nodes may have lost their disks. A restore loses the writes since then."
+          runbook: docs/runbooks/alerts.md#canvassstartedempty
       - alert: CanvassFsyncSlow
         expr: >-
           histogram_quantile(0.99, sum by (namespace, job, instance, le) (rate(kv_raft_append_fsync_seconds_bucket[5m]))) > 0.1

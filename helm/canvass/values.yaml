@@ -162,6 +162,13 @@ scheduledBackup:
     pathStyle: true
     existingSecret: ""
     caKey: ""
+    roleArn: ""
+    stsEndpoint: ""
+    tokenAudience: sts.amazonaws.com
+    proxy: ""
+    proxyCredentialsKey: ""
+    serverSideEncryption: ""
+    kmsKeyId: ""
 
 backup:
   enabled: false

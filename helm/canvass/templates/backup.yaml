@@ -52,6 +52,7 @@ metadata:
     app.kubernetes.io/component: backup
 spec:
   schedule: {{ .schedule | quote }}
+  timeZone: Etc/UTC
   concurrencyPolicy: Forbid
   startingDeadlineSeconds: 3600
   successfulJobsHistoryLimit: 1

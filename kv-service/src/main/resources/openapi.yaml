@@ -1371,6 +1371,21 @@ paths:
             application/json:
               schema: {type: object}
         default: {$ref: '#/components/responses/Problem'}
+  /v1/backups:
+    post:
+      tags: [operations]
+      summary: Back up to the destination of the scheduled backups now
+      description: >-
+        The leader makes a backup with every write that was acknowledged before the request. The response comes when
+        the backup is verified. The backup continues if the client disconnects.
+      operationId: backUpNow
+      responses:
+        "200":
+          description: The verified backup
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/StoredBackup'}
+        default: {$ref: '#/components/responses/Problem'}
   /v1/alarms:
     get:
       tags: [operations]
@@ -1977,6 +1992,15 @@ components:
                 revision: {type: integer, format: int64}
                 bytes: {type: integer, format: int64}
                 node: {type: string}
+    StoredBackup:
+      type: object
+      required: [name, time, revision, bytes, node]
+      properties:
+        name: {type: string}
+        time: {type: string, format: date-time}
+        revision: {type: integer, format: int64}
+        bytes: {type: integer, format: int64}
+        node: {type: string}
     MemberStatus:
       type: object
       additionalProperties: true

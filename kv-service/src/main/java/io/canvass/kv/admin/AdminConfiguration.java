@@ -1,5 +1,6 @@
 package io.canvass.kv.admin;
 
+import io.canvass.kv.backup.schedule.ScheduledBackups;
 import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.overview.Surveys;
@@ -60,8 +61,10 @@ public class AdminConfiguration {
             PeerAccess peers,
             NodeGate gate,
             ClusterAlarms alarms,
+            ScheduledBackups backups,
             AdminService service) {
-        LeaderAdmin leader = new LeaderAdmin(raft, plan.httpUrls(), VoterHealth.of(properties), new VoterFaults(alarms));
+        LeaderAdmin leader = new LeaderAdmin(
+                raft, plan.httpUrls(), VoterHealth.of(properties), new VoterFaults(alarms), backups::request);
         service.attach(leader, raft.status().clusterId());
         return new RoutedAdmin(raft, gate, leader, peers);
     }

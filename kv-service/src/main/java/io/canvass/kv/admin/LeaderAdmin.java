@@ -5,12 +5,15 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 
 import io.canvass.kv.overview.Tolerance;
 import io.canvass.kv.replica.Impairments;
@@ -19,6 +22,7 @@ import io.canvass.proto.kv.v1.AdminReply;
 import io.canvass.proto.kv.v1.AdminReply.Refusal;
 import io.canvass.proto.kv.v1.AdminRequest;
 import io.canvass.proto.kv.v1.ClusterDescription;
+import io.canvass.proto.kv.v1.StatusReport;
 import io.canvass.proto.kv.v1.TransferLeadership;
 import io.canvass.raft.core.Configuration.Member;
 import io.canvass.raft.core.MemberChange;
@@ -33,14 +37,21 @@ final class LeaderAdmin {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderAdmin.class);
     /** The retry interval while waiting for voters that a new leader has not heard from yet. */
     private static final long AGAIN_MILLIS = 50;
+    private static final Duration BACKUP_WAIT = Duration.ofSeconds(1);
 
     private final RaftAccess raft;
     private final Map<String, String> urls;
     private final VoterHealth health;
     private final VoterFaults faults;
+    private final Function<String, CompletableFuture<StatusReport.Backup.Stored>> backups;
 
-    /** @param urls fallback base URLs by node ID, for members whose configuration has none */
-    LeaderAdmin(RaftAccess raft, Map<String, String> urls, VoterHealth health, VoterFaults faults) {
+    /**
+     * @param urls fallback base URLs by node ID, for members whose configuration has none
+     * @param backups begins or finds the backup for a request's ID
+     */
+    LeaderAdmin(RaftAccess raft, Map<String, String> urls, VoterHealth health, VoterFaults faults,
+            Function<String, CompletableFuture<StatusReport.Backup.Stored>> backups) {
+        this.backups = backups;
         this.faults = faults;
         this.raft = raft;
         this.urls = Map.copyOf(urls);
@@ -81,9 +92,26 @@ final class LeaderAdmin {
             case DEMOTE -> demote(changes, changes.member(request.getDemote().getId()), request, deadline);
             case TRANSFER -> transfer(changes, request.getTransfer(), request, deadline);
             case SAFE_TO_STOP -> safeToStop(changes.member(request.getSafeToStop().getId()).key().nodeId());
+            case BACK_UP -> backUp(request.getBackUp().getId(), deadline);
             case KIND_NOT_SET ->
                 throw new RefusedException(Refusal.NOT_SUPPORTED, "The leader's version does not support this request");
         };
+    }
+
+    /** Waits briefly, so that the answer arrives before the caller's deadline, and the caller notices a new leader. */
+    private AdminReply backUp(String id, Deadline deadline) throws InterruptedException {
+        AdminReply.Builder reply = AdminReply.newBuilder();
+        try {
+            long waitNanos = Math.min(deadline.leftNanos() / 2, BACKUP_WAIT.toNanos());
+            return reply.setBackup(backups.apply(id).get(waitNanos, TimeUnit.NANOSECONDS)).build();
+        } catch (TimeoutException _) {
+            return reply.setBackupPending(true).build();
+        } catch (CancellationException _) {
+            throw new RefusedException(Refusal.STOPPING, "The leader stopped during the backup");
+        } catch (ExecutionException e) {
+            throw new RefusedException(
+                    Refusal.BACKUP_FAILED, String.valueOf(Objects.requireNonNull(e.getCause()).getMessage()));
+        }
     }
 
     /** Turns off automatic promotion first. Otherwise the leader would promote the member again. */

@@ -139,10 +139,10 @@ final class RoutedAdmin implements ClusterAdmin {
         };
     }
 
-    /** After a lost response, only a read-only request may be retried. */
+    /** After a lost response, only a request that is read-only or has an ID may be retried. */
     private static void requireHarmless(AdminRequest request, String why) {
         boolean changes = switch (request.getKindCase()) {
-            case DESCRIBE, SAFE_TO_STOP, KIND_NOT_SET -> false;
+            case DESCRIBE, SAFE_TO_STOP, BACK_UP, KIND_NOT_SET -> false;
             case ADD, PROMOTE, DEMOTE, REMOVE, UPDATE, REPLACE, TRANSFER -> !request.getDryRun();
         };
         if (changes) {

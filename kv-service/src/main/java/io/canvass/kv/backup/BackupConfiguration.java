@@ -1,17 +1,24 @@
 package io.canvass.kv.backup;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Instant;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 import io.canvass.kv.backup.schedule.BackupPlan;
+import io.canvass.kv.backup.schedule.EarlierBackups;
 import io.canvass.kv.backup.schedule.ScheduledBackups;
 import io.canvass.kv.config.ClusterPlan;
+import io.canvass.kv.config.DataPaths;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.node.Replica;
+import io.canvass.kv.node.StartupHook;
+import io.canvass.raft.storage.Formation;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -28,6 +35,20 @@ class BackupConfiguration {
     @Bean
     BackupPlan backupPlan(KvProperties properties) {
         return BackupPlan.check(properties);
+    }
+
+    /** Also without a destination, because its settings may be what the new nodes still lack. */
+    @Bean
+    StartupHook emptyFormation(KvProperties properties) {
+        return new StartupHook() {
+            @Override
+            public void beforeOpen(Formation formation, Map<String, String> peers) {
+                if (formation instanceof Formation.Founding founding) {
+                    Path file = DataPaths.formedEmpty(Path.of(properties.dataDir()));
+                    EarlierBackups.noteFormation(file, founding, Instant.now());
+                }
+            }
+        };
     }
 
     /** Has its own {@link Backups}, so that a slow destination never blocks an operator's snapshot. */

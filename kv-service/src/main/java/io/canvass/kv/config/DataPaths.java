@@ -35,6 +35,11 @@ public final class DataPaths {
         return dataDir.resolve("MESSAGE-LIMIT");
     }
 
+    /** Records that this node formed its cluster without data, and which backups existed then. */
+    public static Path formedEmpty(Path dataDir) {
+        return dataDir.resolve("FORMED-EMPTY");
+    }
+
     /** Marks a running or interrupted restore. A node refuses to start while this directory exists. */
     public static Path restoring(Path dataDir) {
         return dataDir.resolve("restoring");

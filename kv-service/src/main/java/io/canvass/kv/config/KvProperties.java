@@ -640,15 +640,31 @@ public record KvProperties(
      * @param region The bucket's region
      * @param pathStyle Whether the bucket goes into the path, and not into the host name
      * @param credentialsFile File with the lines AWS_ACCESS_KEY_ID=... and AWS_SECRET_ACCESS_KEY=..., or a folder with files of those
-     *     names. It is read for each backup
-     * @param caFile PEM file with the store's CA certificates. By default, Java's CAs are trusted
+     *     names. It is read for each request
+     * @param caFile PEM file with the CA certificates of the store and the token service. By default, Java's CAs are
+     *     trusted
+     * @param roleArn The role to assume with a web identity token, in place of a credentials file
+     * @param webIdentityTokenFile File with the token for the role. It is read for each session
+     * @param stsEndpoint URL of the token service (STS) that grants the role
+     * @param proxy URL of an HTTP proxy for the store and the token service, such as http://proxy:3128
+     * @param proxyCredentialsFile File with the line USER:PASSWORD, for the proxy's Basic authentication
+     * @param serverSideEncryption The encryption that each upload requests from the store: AES256, aws:kms or
+     *     aws:kms:dsse. Empty leaves it to the bucket
+     * @param kmsKeyId The ID or ARN of the key for aws:kms and aws:kms:dsse. Empty for the store's default key
      */
     public record S3(
             @DefaultValue("") String endpoint,
             @DefaultValue("us-east-1") String region,
             @DefaultValue("true") boolean pathStyle,
             @DefaultValue("") String credentialsFile,
-            @DefaultValue("") String caFile) {}
+            @DefaultValue("") String caFile,
+            @DefaultValue("") String roleArn,
+            @DefaultValue("") String webIdentityTokenFile,
+            @DefaultValue("") String stsEndpoint,
+            @DefaultValue("") String proxy,
+            @DefaultValue("") String proxyCredentialsFile,
+            @DefaultValue("") String serverSideEncryption,
+            @DefaultValue("") String kmsKeyId) {}
 
     /** @param enabled Whether this node serves the web console at /ui/ */
     public record Console(@DefaultValue("true") boolean enabled) {}

@@ -26,7 +26,8 @@ final class RaftMeters implements MeterBinder {
             "STARTING", "UNATTACHED", "VOTED", "PROSPECTIVE", "CANDIDATE", "LEADER", "FOLLOWER", "RESIGNED", "REMOVED");
 
     private static final String OTHER_ALARM = "other";
-    private static final List<String> ALARMS = List.of("corrupt", "states_differ", "disk_low", "not_serving", "backup_failed", OTHER_ALARM);
+    private static final List<String> ALARMS = List.of("corrupt", "states_differ", "disk_low", "not_serving",
+            "backup_failed", "started_empty", OTHER_ALARM);
 
     private final RaftAccess raft;
     private final NodeHealth node;

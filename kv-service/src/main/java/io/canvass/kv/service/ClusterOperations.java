@@ -2,6 +2,8 @@ package io.canvass.kv.service;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.Semaphore;
 
 import io.canvass.kv.admin.ClusterAdmin;
 import io.canvass.kv.admin.ClusterAlarms;
@@ -15,6 +17,7 @@ import io.canvass.kv.replica.ReplicationException.Reason;
 import io.canvass.kv.service.ClusterRefusals.Attempt;
 import io.canvass.proto.kv.v1.AdminReply;
 import io.canvass.proto.kv.v1.AdminRequest;
+import io.canvass.proto.kv.v1.BackUp;
 import io.canvass.proto.kv.v1.ClusterDescription;
 import org.springframework.stereotype.Component;
 
@@ -26,12 +29,16 @@ import org.springframework.stereotype.Component;
 public final class ClusterOperations {
     /** If the leader takes longer than this, the node describes the cluster from its own state. */
     private static final Duration LOOK = Duration.ofSeconds(2);
+    /** Leaves most places for admin requests to the others. */
+    private static final int MAX_BACKUP_REQUESTS = 4;
 
     private final ClusterAdmin admin;
     private final ClusterAlarms alarms;
     private final Surveys surveys;
     private final Writes writes;
     private final Duration timeout;
+    private final Duration backupLimit;
+    private final Semaphore backupRequests = new Semaphore(MAX_BACKUP_REQUESTS);
 
     ClusterOperations(ClusterAdmin admin, ClusterAlarms alarms, Surveys surveys, Writes writes, KvProperties settings) {
         this.admin = admin;
@@ -39,6 +46,8 @@ public final class ClusterOperations {
         this.surveys = surveys;
         this.writes = writes;
         this.timeout = settings.request().timeout();
+        // A backup in progress has to end first.
+        this.backupLimit = settings.backup().maxDuration().multipliedBy(2).plus(timeout);
     }
 
     /** Returns the leader's reply, which may decline the request. */
@@ -57,6 +66,38 @@ public final class ClusterOperations {
         }
         if (reply.getRefusal() == AdminReply.Refusal.OUTCOME_UNKNOWN || reply.getRefusal() == AdminReply.Refusal.UNRECOGNIZED) {
             throw ClusterRefusals.of(Attempt.ADMIN, Reason.OUTCOME_UNKNOWN, reply.getDetail());
+        }
+        return reply;
+    }
+
+    /** Has the leader make a backup that contains every write acknowledged so far, and waits until it has ended. */
+    public AdminReply backUp() {
+        if (!backupRequests.tryAcquire()) {
+            throw ClusterRefusals.of(
+                    Attempt.ADMIN, Reason.OVERLOADED, MAX_BACKUP_REQUESTS + " requests wait for a backup on this node");
+        }
+        try {
+            BackUp backUp = BackUp.newBuilder().setId(UUID.randomUUID().toString()).build();
+            return awaitBackup(AdminRequest.newBuilder().setBackUp(backUp).build());
+        } finally {
+            backupRequests.release();
+        }
+    }
+
+    private AdminReply awaitBackup(AdminRequest request) {
+        long startNanos = System.nanoTime();
+        AdminReply reply = ask(request);
+        String why = "It has taken more than twice kv.backup.max-duration.";
+        try {
+            while (reply.getBackupPending() && System.nanoTime() - startNanos < backupLimit.toNanos()) {
+                reply = ask(request);
+            }
+        } catch (Refusal _) {
+            why = "This node is stopping, or has lost contact with the leader.";
+        }
+        if (reply.getBackupPending()) {
+            throw Refusal.unknown("The backup was requested, and may still succeed. " + why
+                    + " GET /v1/cluster/status shows the last backup.", Repeat.SAFE);
         }
         return reply;
     }

@@ -28,7 +28,8 @@ final class RejoinCommand implements Callable<Integer> {
      * The node's files other than the log and the removal marker. The removal marker is deleted last, so that a node never
      * starts on a half-deleted directory.
      */
-    private static final List<String> REST = List.of("state", "snapshots", "JOINING", "MEMBERSHIP", "OUTSIDE", "COPIED", "LEASE-PROMISE", "MESSAGE-LIMIT");
+    private static final List<String> REST = List.of("state", "snapshots", "JOINING", "MEMBERSHIP", "OUTSIDE",
+            "COPIED", "LEASE-PROMISE", "MESSAGE-LIMIT", "FORMED-EMPTY");
 
     @Spec
     private @Nullable CommandSpec spec;

@@ -14,6 +14,7 @@ import io.canvass.kv.backup.SnapshotCheck;
 import io.canvass.kv.backup.SnapshotHeader;
 import io.canvass.kv.backup.SnapshotTooLargeException;
 import io.canvass.kv.backup.archive.OpenBackup;
+import io.canvass.kv.tools.backup.BackUpNowCommand;
 import io.canvass.kv.tools.backup.BackupOptions;
 import io.canvass.kv.tools.backup.KeygenCommand;
 import io.canvass.kv.tools.backup.ListBackupsCommand;
@@ -36,7 +37,8 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description = "Save, list, verify and convert snapshots.",
         synopsisSubcommandLabel = "COMMAND",
-        subcommands = {SnapshotCommand.Save.class, SnapshotCommand.Verify.class, ListBackupsCommand.class, KeygenCommand.class, ToEtcdCommand.class})
+        subcommands = {SnapshotCommand.Save.class, BackUpNowCommand.class, SnapshotCommand.Verify.class,
+            ListBackupsCommand.class, KeygenCommand.class, ToEtcdCommand.class})
 final class SnapshotCommand {
     private SnapshotCommand() {}
 

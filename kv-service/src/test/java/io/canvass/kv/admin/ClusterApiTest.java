@@ -10,6 +10,7 @@ import io.canvass.kv.http.json.JsonBody;
 import io.canvass.kv.replica.ReplicationException;
 import io.canvass.kv.replica.ReplicationException.Reason;
 import io.canvass.kv.replica.Uuids;
+import io.canvass.proto.kv.v1.AdminReply;
 import io.canvass.proto.kv.v1.AdminReply.Refusal;
 import io.canvass.proto.kv.v1.AdminRequest;
 import io.canvass.proto.kv.v1.MemberPromotion;
@@ -203,6 +204,30 @@ class ClusterApiTest extends ApiTest {
         }
         admin.refuses(refusal, "Because of this");
         assertThat(http.delete("/v1/cluster/members/kv-4").status()).isBetween(400, 504).isNotEqualTo(500);
+    }
+
+    @Test
+    void aBackupIsAwaitedWithOneRequestId() {
+        AdminReply pending = AdminReply.newBuilder().setBackupPending(true).build();
+        AdminReply.Builder done = AdminReply.newBuilder();
+        done.getBackupBuilder().setName("x").setTimeMillis(1000).setRevision(7).setSizeBytes(9).setNode("kv-2");
+        admin.answersBy(() -> admin.asked().size() < 3 ? pending : done.build());
+        assertThat(http.json("/v1/backups", "{}").text()).contains("\"name\":\"x\"", "\"revision\":7", "\"bytes\":9");
+        assertThat(admin.asked()).hasSize(3).containsOnly(admin.asked().getFirst());
+        assertThat(http.json("/v1/backups", "{}").status()).isEqualTo(200);
+        assertThat(admin.asked().getLast()).isNotEqualTo(admin.asked().getFirst());
+        assertThat(http.json("/v1/backups?force=true", "{}").status()).isEqualTo(400);
+    }
+
+    @Test
+    void aBackupWhoseLeaderIsLostHasAnUnknownOutcome() {
+        admin.answersBy(() -> {
+            if (admin.asked().size() > 1) {
+                throw new ReplicationException(ReplicationException.Reason.NO_QUORUM, "No leader");
+            }
+            return AdminReply.newBuilder().setBackupPending(true).build();
+        });
+        assertThat(http.json("/v1/backups", "{}").text()).contains("outcome-unknown", "may still succeed");
     }
 
     @Test

@@ -1,9 +1,12 @@
 package io.canvass.kv.admin;
 
+import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 
 import io.canvass.kv.replica.Alarms;
@@ -14,6 +17,7 @@ import io.canvass.proto.kv.v1.AdminReply;
 import io.canvass.proto.kv.v1.AdminReply.Refusal;
 import io.canvass.proto.kv.v1.AdminRequest;
 import io.canvass.proto.kv.v1.Alarm;
+import io.canvass.proto.kv.v1.BackUp;
 import io.canvass.proto.kv.v1.DemoteMember;
 import io.canvass.proto.kv.v1.DescribeCluster;
 import io.canvass.proto.kv.v1.MemberDescription;
@@ -22,6 +26,7 @@ import io.canvass.proto.kv.v1.PromoteMember;
 import io.canvass.proto.kv.v1.RemoveMember;
 import io.canvass.proto.kv.v1.ReplaceMember;
 import io.canvass.proto.kv.v1.SafeToStop;
+import io.canvass.proto.kv.v1.StatusReport;
 import io.canvass.proto.kv.v1.TransferLeadership;
 import io.canvass.proto.kv.v1.UpdateMember;
 import io.canvass.raft.core.Configuration.Member;
@@ -49,8 +54,23 @@ class LeaderAdminTest {
 
     private final FakeLeader raft = new FakeLeader(Situations.leader());
     private List<ClusterAlarms.Member> told = List.of();
+    private final Map<String, CompletableFuture<StatusReport.Backup.Stored>> backups = new HashMap<>();
     private final LeaderAdmin admin = new LeaderAdmin(raft, Map.of("kv-9", "http://kv-9:8080"), Situations.HEALTH,
-            new VoterFaults(_ -> told));
+            new VoterFaults(_ -> told), id -> backups.computeIfAbsent(id, _ -> new CompletableFuture<>()));
+
+    @Test
+    void aBackupIsPendingUntilItHasEnded() throws InterruptedException {
+        AdminRequest.Builder request = AdminRequest.newBuilder().setBackUp(BackUp.newBuilder().setId("a"));
+        assertThat(admin.answer(request.build(), Duration.ofMillis(2)).getBackupPending()).isTrue();
+        backups.put("a", CompletableFuture.completedFuture(
+                StatusReport.Backup.Stored.newBuilder().setName("x").build()));
+        assertThat(ask(request).getBackup().getName()).isEqualTo("x");
+        backups.put("a", CompletableFuture.failedFuture(new IOException("full")));
+        assertThat(ask(request)).extracting(AdminReply::getRefusal, AdminReply::getDetail)
+                .containsExactly(Refusal.BACKUP_FAILED, "full");
+        backups.put("a", CompletableFuture.failedFuture(new CancellationException()));
+        assertThat(ask(request).getRefusal()).isEqualTo(Refusal.STOPPING);
+    }
 
     @Test
     void aFollowerRefusesAdminRequests() {
@@ -431,7 +451,7 @@ class LeaderAdminTest {
             case REPLACE -> request.setReplace(ReplaceMember.newBuilder().setId(id));
             case TRANSFER -> transfer(id);
             case SAFE_TO_STOP -> request.setSafeToStop(SafeToStop.newBuilder().setId(id));
-            case DESCRIBE, KIND_NOT_SET -> throw new IllegalArgumentException("No request about one member");
+            case DESCRIBE, BACK_UP, KIND_NOT_SET -> throw new IllegalArgumentException("No request about one member");
         };
     }
 }

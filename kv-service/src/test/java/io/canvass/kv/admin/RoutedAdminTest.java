@@ -190,17 +190,21 @@ class RoutedAdminTest {
 
     private RoutedAdmin admin(NodeGate gate) {
         return new RoutedAdmin(
-                kv1, gate, new LeaderAdmin(kv1, Map.of(), Situations.HEALTH, Situations.NO_FAULTS), peers);
+                kv1, gate, leaderAdmin(kv1), peers);
     }
 
     private static AdminService service(FakeLeader raft, UUID cluster) {
         AdminService service = new AdminService();
-        service.attach(new LeaderAdmin(raft, Map.of(), Situations.HEALTH, Situations.NO_FAULTS), cluster);
+        service.attach(leaderAdmin(raft), cluster);
         return service;
     }
 
     private static RaftStatus leaderless() {
         return Statuses.follower().role(RoleName.UNATTACHED).noLeader(10)
                 .configuration(Situations.configuration(), 40, true).get();
+    }
+
+    private static LeaderAdmin leaderAdmin(FakeLeader raft) {
+        return new LeaderAdmin(raft, Map.of(), Situations.HEALTH, Situations.NO_FAULTS, _ -> new CompletableFuture<>());
     }
 }

@@ -145,6 +145,7 @@ class EveryEndpointTest {
             rule("POST /v1/cluster/leader", "/v1/cluster/leader", "", false, Right.ADMIN),
             rule("GET /v1/snapshot", "/v1/snapshot", "", false, Right.BACKUP),
             rule("POST /v1/snapshot/verify", "/v1/snapshot/verify", "", false, Right.BACKUP),
+            rule("POST /v1/backups", "/v1/backups", "", false, Right.BACKUP),
             rule("GET /v1/version", "/v1/version", "", false, Right.values()),
             rule("GET /actuator", "/actuator", "", false, Right.MONITOR),
             rule("GET /actuator/health", "/actuator/health", "", false, Right.MONITOR),

@@ -163,6 +163,7 @@ class EveryProblemTest extends ApiTest {
             case TRANSFER_FAILED -> adminRefuses(Refusal.TRANSFER_FAILED);
             case TOO_MANY_MEMBERS -> adminRefuses(Refusal.TOO_MANY_MEMBERS);
             case NOT_SUPPORTED -> adminRefuses(Refusal.NOT_SUPPORTED);
+            case BACKUP_FAILED -> adminRefuses(Refusal.BACKUP_FAILED);
             case LEADER_NOT_READY -> adminRefuses(Refusal.NOT_READY);
             case UNAUTHENTICATED -> guarded(known -> new Wire(known.port()).get(KEY));
             case CROSS_ORIGIN -> http.put("/v1/kv/a", "x", "Sec-Fetch-Site: cross-site");

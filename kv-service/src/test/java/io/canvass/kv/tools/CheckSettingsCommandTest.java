@@ -45,6 +45,12 @@ class CheckSettingsCommandTest {
         assertThat(folder).isDirectoryNotContaining(file -> !file.endsWith("node.yaml"));
     }
 
+    @Test
+    void aTemporaryBackupFolderIsOnlyAWarning() throws IOException {
+        assertThat(check("kv.backup.destination: /var/tmp/backups")).as("%s", err).isEqualTo(ExitStatus.DONE);
+        assertThat(out.toString()).contains("Warning: kv.backup.destination is /var/tmp/backups", "temporary folder");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             kv.raft.election-timout: 2s        | The nearest is kv.raft.election-timeout

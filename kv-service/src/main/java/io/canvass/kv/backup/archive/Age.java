@@ -12,11 +12,17 @@ import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
+import com.exceptionfactory.jagged.DecryptingChannelFactory;
 import com.exceptionfactory.jagged.PayloadException;
 import com.exceptionfactory.jagged.RecipientStanzaReader;
 import com.exceptionfactory.jagged.RecipientStanzaWriter;
 import com.exceptionfactory.jagged.UnsupportedRecipientStanzaException;
+import com.exceptionfactory.jagged.framework.armor.ArmoredDecodingException;
+import com.exceptionfactory.jagged.framework.armor.ArmoredDecryptingChannelFactory;
 import com.exceptionfactory.jagged.framework.stream.StandardDecryptingChannelFactory;
 import com.exceptionfactory.jagged.framework.stream.StandardEncryptingChannelFactory;
 import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
@@ -32,7 +38,16 @@ public final class Age {
     /** The most recipients of a backup, and the most keys in an identity file. */
     public static final int MAX_KEYS = 100;
 
+    /** How many of a file's first bytes {@link #isEncrypted} needs. */
+    public static final int START_BYTES = 19;
+
+    private static final String BINARY = "age-encryption.org/";
+    private static final String ARMOR = "-----BEGIN AGE";
+    /** A post-quantum key, or one of a plugin. The group is its type, which is not secret. */
+    private static final Pattern OTHER_KEY =
+            Pattern.compile("(AGE-(?:SECRET-KEY|PLUGIN)-[A-Z0-9.+_-]{1,40})-1[A-Z0-9]+");
     private static final String DAMAGED = "The encrypted backup is cut short or damaged.";
+    private static final String USE_AGE = "pipe the backup through 'age --decrypt', and pass '-'.";
 
     private Age() {}
 
@@ -79,7 +94,7 @@ public final class Age {
         }
     }
 
-    /** Reads a file with one secret key per line, and comments. */
+    /** Reads a file with one secret key per line, and comments. It may also have keys of types that only age reads. */
     public static List<String> identities(Path file) throws IOException {
         List<String> keys;
         try {
@@ -87,9 +102,11 @@ public final class Age {
         } catch (IOException e) {
             throw new IOException("The identity file " + file + " cannot be read: " + TextFile.reason(e) + ".", e);
         }
-        if (keys.isEmpty() || keys.size() > MAX_KEYS || !keys.stream().allMatch(Age::isIdentity)) {
+        if (keys.isEmpty() || keys.size() > MAX_KEYS
+                || !keys.stream().allMatch(key -> isIdentity(key) || OTHER_KEY.matcher(key).matches())) {
             throw new IOException("The identity file " + file + " must hold 1 to " + MAX_KEYS + " intact keys that begin with"
-                    + " AGE-SECRET-KEY-1, one per line. Use the file from 'kvctl snapshot keygen' or age-keygen.");
+                    + " AGE-SECRET-KEY-1, one per line. Use the file from 'kvctl snapshot keygen' or age-keygen."
+                    + " For an SSH key or an encrypted identity file, " + USE_AGE);
         }
         return keys;
     }
@@ -108,20 +125,51 @@ public final class Age {
         }
     }
 
+    /** Whether a file that begins with these bytes is age's, in binary or as text. */
+    public static boolean isEncrypted(byte[] start) {
+        String text = new String(start, UTF_8);
+        return text.startsWith(BINARY) || text.startsWith(ARMOR);
+    }
+
     /** The result returns only authenticated bytes. Closing it closes {@code source}. */
     static InputStream decrypt(InputStream source, List<String> identities) throws IOException {
+        InputStream in = new BufferedInputStream(source);
+        in.mark(ARMOR.length());
+        DecryptingChannelFactory format = new String(in.readNBytes(ARMOR.length()), UTF_8).equals(ARMOR)
+                ? new ArmoredDecryptingChannelFactory()
+                : new StandardDecryptingChannelFactory();
+        in.reset();
         try {
-            List<RecipientStanzaReader> readers = new ArrayList<>();
-            for (String identity : identities) {
-                readers.add(X25519RecipientStanzaReaderFactory.newRecipientStanzaReader(identity));
-            }
             return new BufferedInputStream(new Plain(Channels.newInputStream(
-                    new StandardDecryptingChannelFactory().newDecryptingChannel(Channels.newChannel(source), readers))));
+                    format.newDecryptingChannel(Channels.newChannel(in), List.of(anyOf(identities))))));
         } catch (UnsupportedRecipientStanzaException e) {
-            throw new IOException("No key in the identity file decrypts this backup. Use the key for which it was encrypted.", e);
-        } catch (GeneralSecurityException | PayloadException | BufferUnderflowException | IllegalArgumentException e) {
+            throw new IOException(noKeyFits(identities), e);
+        } catch (GeneralSecurityException | PayloadException | ArmoredDecodingException | BufferUnderflowException
+                | IllegalArgumentException e) {
             throw new IOException(DAMAGED, e);
         }
+    }
+
+    /** With several readers, the library would report a damaged header as a wrong key. */
+    private static RecipientStanzaReader anyOf(List<String> identities) {
+        return stanzas -> {
+            for (String identity : identities.stream().filter(Age::isIdentity).toList()) {
+                try {
+                    return X25519RecipientStanzaReaderFactory.newRecipientStanzaReader(identity).getFileKey(stanzas);
+                } catch (UnsupportedRecipientStanzaException _) {
+                    // The next key may fit.
+                }
+            }
+            throw new UnsupportedRecipientStanzaException("No key fits");
+        };
+    }
+
+    private static String noKeyFits(List<String> identities) {
+        String skipped = identities.stream().map(OTHER_KEY::matcher).filter(Matcher::matches).map(key -> key.group(1))
+                .distinct()
+                .collect(Collectors.joining(", "));
+        return "No key in the identity file decrypts this backup. Use the key for which it was encrypted."
+                + (skipped.isEmpty() ? "" : " Keys of the type " + skipped + " were skipped. For them, " + USE_AGE);
     }
 
     /** Replaces the library's message, which names a cipher's counter. */
@@ -134,7 +182,7 @@ public final class Age {
         public int read(byte[] bytes, int offset, int length) throws IOException {
             try {
                 return in.read(bytes, offset, length);
-            } catch (PayloadException e) {
+            } catch (PayloadException | ArmoredDecodingException e) {
                 throw new IOException(DAMAGED, e);
             }
         }

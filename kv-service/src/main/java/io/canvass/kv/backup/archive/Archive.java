@@ -6,17 +6,20 @@ import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import io.canvass.kv.backup.Backups;
 import io.canvass.kv.backup.Revisions;
 import io.canvass.kv.backup.SnapshotFormat;
+import io.canvass.kv.files.TextFile;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -28,6 +31,9 @@ public final class Archive implements AutoCloseable {
     static final int MAX_FILES = 100_000;
     static final String CHECKSUM = ".sha256";
 
+    private static final String PROBE = StoredBackup.PREFIX + "probe";
+    /** How long failing deletions may delay the next backup. */
+    private static final Duration MAX_FAILING = Duration.ofMinutes(1);
     /** age adds a header, and 16 bytes to each 64 KiB. */
     private static final int AGE_HEADER_BYTES = 64 << 10;
     private static final int AGE_GROWTH_DIVISOR = 4096;
@@ -60,31 +66,71 @@ public final class Archive implements AutoCloseable {
     }
 
     /**
-     * Nodes that have lost their disks may form an empty cluster and back it up. The newest backup is therefore chosen only if
-     * it continues all others.
+     * Nodes that have lost their disks may form an empty cluster and back it up. A backup without data is therefore
+     * skipped, and the newest other one is chosen only if it continues all the rest.
      *
      * @throws IOException if there is no backup, or the operator must choose one
      */
     public StoredBackup newest() throws IOException {
-        List<StoredBackup> all = list();
+        List<StoredBackup> all = withoutMisdated(list(), Instant.now());
         if (all.isEmpty()) {
             throw new IOException(destination.locate("") + " has no scheduled backup with its " + CHECKSUM + " file. Check the location,"
                     + " or name a file.");
         }
-        StoredBackup newest = all.getLast();
-        Instant since = all.stream().filter(backup -> backup.cluster().equals(newest.cluster())).findFirst().orElseThrow().time();
+        StoredBackup newest = all.reversed().stream().filter(StoredBackup::hasData).findFirst().orElseGet(all::getLast);
+        List<StoredBackup> own = all.subList(0, all.indexOf(newest) + 1).stream()
+                .filter(backup -> backup.cluster().equals(newest.cluster()))
+                .toList();
+        Instant since = own.getFirst().time();
+        Instant lastEmpty = own.reversed().stream().filter(backup -> !backup.hasData()).map(StoredBackup::time)
+                .findFirst().orElse(Instant.MIN);
         for (StoredBackup other : all.reversed()) {
             // A restored cluster begins after its predecessor has stopped, and far above its revisions.
             boolean continued = other.cluster().equals(newest.cluster())
-                    ? other.revision() <= newest.revision()
+                    ? other.revision() <= newest.revision() && !other.time().isBefore(lastEmpty)
                     : !other.time().isAfter(since) && newest.revision() - other.revision() > Revisions.DEFAULT_RAISE / 2;
-            if (!continued) {
+            if (other.hasData() && !continued) {
                 throw new IOException("The newest backup, " + destination.locate(newest.name()) + ", does not continue "
-                        + destination.locate(other.name()) + ". It may come from another cluster, or from nodes that started empty."
-                        + " Name the one that you want.");
+                        + destination.locate(other.name()) + ". It may come from another cluster, from nodes that"
+                        + " started empty, or from a node whose clock was ahead. Name the one that you want.");
             }
         }
         return newest;
+    }
+
+    /**
+     * Drops a backup from the future only if one with a possible date has reached its revision. Otherwise it may be
+     * this machine's clock that is wrong, and the backup may be the newest.
+     */
+    private static List<StoredBackup> withoutMisdated(List<StoredBackup> backups, Instant now) {
+        long reached = backups.stream().filter(backup -> !backup.isAheadOf(now)).mapToLong(StoredBackup::revision).max()
+                .orElse(-1);
+        return backups.stream().filter(backup -> !backup.isAheadOf(now) || backup.revision() > reached).toList();
+    }
+
+    /**
+     * Stores a small file and reads it back. After a failure this comes first, so that retries do not fill a store that
+     * accepts backups, but neither returns nor deletes them.
+     */
+    public void probe() throws IOException {
+        byte[] content = "Canvass tests this destination with this file. You may delete it.\n".getBytes(UTF_8);
+        try {
+            destination.write(PROBE, content.length, out -> out.write(content));
+        } catch (IOException e) {
+            // A store may refuse both to delete and to overwrite it.
+            if (!destination.list(PROBE, 1).containsKey(PROBE)) {
+                throw e;
+            }
+        }
+        try (InputStream stored = destination.read(PROBE)) {
+            var _ = stored.readNBytes(content.length);
+        } finally {
+            try {
+                destination.delete(PROBE);
+            } catch (IOException _) {
+                // Backups work without the right to delete.
+            }
+        }
     }
 
     /**
@@ -145,24 +191,55 @@ public final class Archive implements AutoCloseable {
      * Deletes the expired backups that precede a backup that was just verified. Other clusters' files stay.
      *
      * @param abandonedBefore a backup or checksum from before this time that lacks the other is deleted too
+     * @param spared the names of backups that never expire
+     * @throws IOException if a file remains. The others are still deleted
      */
-    public void prune(StoredBackup good, Retention retention, Instant abandonedBefore) throws IOException {
+    public void prune(StoredBackup good, Retention retention, Instant abandonedBefore, Set<String> spared)
+            throws IOException {
         if (retention.keepsAll()) {
             return;
         }
         Map<String, Long> files = files();
         Predicate<StoredBackup> own = backup -> backup.cluster().equals(good.cluster()) && StoredBackup.OLDEST_FIRST.compare(backup, good) <= 0;
-        for (StoredBackup expired : retention.expired(afterLastReset(verified(files).stream().filter(own).toList()))) {
-            destination.delete(expired.name());
-            destination.delete(expired.name() + CHECKSUM);
-        }
-        for (String name : files.keySet()) {
-            Optional<StoredBackup> half = backupOf(name)
-                    .filter(backup -> !files.containsKey(backup.name()) || !files.containsKey(backup.name() + CHECKSUM));
-            if (half.filter(own).filter(backup -> backup.time().isBefore(abandonedBefore)).isPresent()) {
-                destination.delete(name);
+        Stream<StoredBackup> expired =
+                retention.expired(afterLastReset(verified(files).stream().filter(own).toList())).stream();
+        Stream<StoredBackup> abandoned = files.keySet().stream()
+                .flatMap(name -> backupOf(name).stream())
+                .filter(backup -> !files.containsKey(backup.name()) || !files.containsKey(backup.name() + CHECKSUM))
+                .filter(own.and(backup -> backup.time().isBefore(abandonedBefore)));
+        delete(Stream.concat(expired, abandoned)
+                .filter(backup -> !spared.contains(backup.name()))
+                .sorted(StoredBackup.OLDEST_FIRST)
+                .toList(), files.keySet());
+    }
+
+    /** The oldest go first, because a store that locks files protects the young ones. */
+    private void delete(List<StoredBackup> oldestFirst, Set<String> files) throws IOException {
+        Optional<IOException> firstFailure = Optional.empty();
+        int deleted = 0;
+        long failingNanos = 0;
+        for (int i = 0; i < oldestFirst.size() && failingNanos < MAX_FAILING.toNanos(); i++) {
+            String name = oldestFirst.get(i).name();
+            long startNanos = System.nanoTime();
+            try {
+                for (String file : Stream.of(name, name + CHECKSUM).filter(files::contains).toList()) {
+                    destination.delete(file);
+                }
+                deleted++;
+            } catch (IOException e) {
+                firstFailure = firstFailure.or(() -> Optional.of(e));
+                failingNanos += System.nanoTime() - startNanos;
             }
         }
+        if (firstFailure.isPresent()) {
+            throw new IOException((oldestFirst.size() - deleted) + " of " + oldestFirst.size() + " remain: "
+                    + TextFile.reason(firstFailure.get()), firstFailure.get());
+        }
+    }
+
+    /** See {@link Destination#hasKeptDeletedFile}. */
+    public boolean hasKeptDeletedFile() {
+        return destination.hasKeptDeletedFile();
     }
 
     /**

@@ -32,6 +32,11 @@ public interface Destination extends AutoCloseable {
     /** Does nothing if the file is missing. */
     void delete(String name) throws IOException;
 
+    /** Whether {@link #delete} has only hidden a file, as it does in a bucket with versions. */
+    default boolean hasKeptDeletedFile() {
+        return false;
+    }
+
     /** Frees the space of interrupted writes to the names that match. */
     void discardUnfinished(Predicate<String> names) throws IOException;
 

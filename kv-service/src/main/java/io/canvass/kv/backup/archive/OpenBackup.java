@@ -7,13 +7,8 @@ import java.io.PushbackInputStream;
 import java.util.List;
 import java.util.Optional;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 /** A backup that is being read. Its content is not verified yet. */
 public final class OpenBackup implements Closeable {
-    private static final String AGE = "age-encryption.org/";
-    private static final String ARMOR = "-----BEGIN AGE";
-
     private final String name;
     private final InputStream content;
     private final Runnable release;
@@ -47,14 +42,10 @@ public final class OpenBackup implements Closeable {
 
     private static InputStream plain(String name, InputStream stored, List<String> identities) throws IOException {
         try {
-            PushbackInputStream in = new PushbackInputStream(stored, AGE.length());
-            byte[] first = in.readNBytes(AGE.length());
+            PushbackInputStream in = new PushbackInputStream(stored, Age.START_BYTES);
+            byte[] first = in.readNBytes(Age.START_BYTES);
             in.unread(first);
-            String start = new String(first, UTF_8);
-            if (start.startsWith(ARMOR)) {
-                throw new IOException("The backup " + name + " is in age's text form. Pipe it through 'age --decrypt', and pass '-'.");
-            }
-            if (!start.equals(AGE)) {
+            if (!Age.isEncrypted(first)) {
                 return in;
             }
             if (identities.isEmpty()) {

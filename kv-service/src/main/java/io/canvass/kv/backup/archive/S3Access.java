@@ -25,14 +25,20 @@ import org.springframework.boot.ssl.pem.PemContent;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
+import software.amazon.awssdk.http.apache5.ProxyConfiguration;
 
 /** How to reach an S3 store. The files are read for each connection, so they can be replaced while a node runs. */
 public final class S3Access {
+    static final String REGION = "[A-Za-z0-9][A-Za-z0-9-]{0,62}";
+
     private static final String KEY_ID = "AWS_ACCESS_KEY_ID";
     private static final String SECRET = "AWS_SECRET_ACCESS_KEY";
     private static final String SESSION = "AWS_SESSION_TOKEN";
     private static final List<String> NAMES = List.of(KEY_ID, SECRET, SESSION);
-    private static final Pattern ASSIGNMENT = Pattern.compile("(?:export\\s+)?(\\w+)\\s*=\\s*+([\"']?)(.*)\\2");
+    /** As in a shell and in AWS's files, a comment after the value needs a space before it. */
+    private static final Pattern ASSIGNMENT =
+            Pattern.compile("(?:export\\s+)?(\\w+)\\s*=\\s*+([\"']?)(.*?)\\2\\s*+(?:(?<=\\s)[#;].*)?");
+    private static final List<String> ENCRYPTIONS = List.of("", "AES256", "aws:kms", "aws:kms:dsse");
     private static final int MAX_PORT = 65535;
 
     private final KvProperties.S3 settings;
@@ -49,11 +55,61 @@ public final class S3Access {
             throw invalid("endpoint", withoutPassword(settings.endpoint()), "S3 needs the store's URL, without credentials or a query",
                     "set it to a URL such as https://s3.eu-west-1.amazonaws.com");
         }
-        if (!settings.region().matches("[A-Za-z0-9][A-Za-z0-9-]{0,62}")) {
+        if (!settings.region().matches(REGION)) {
             throw invalid("region", settings.region(), "that is not the name of a region", "set it to a name such as us-east-1");
         }
-        if (settings.credentialsFile().isBlank()) {
-            throw invalidCredentials("S3 needs credentials, and none are searched for");
+        if (usesRole()) {
+            requireRole();
+        } else if (settings.credentialsFile().isBlank()) {
+            throw invalidCredentials("S3 needs credentials or " + namePrefix + "role-arn, and none are searched for");
+        }
+        requireProxy();
+        requireEncryption();
+    }
+
+    boolean usesRole() {
+        return !(settings.roleArn() + settings.webIdentityTokenFile() + settings.stsEndpoint()).isEmpty();
+    }
+
+    private void requireRole() {
+        if (!settings.roleArn().matches("\\p{Graph}{1,2048}")) {
+            throw invalid("role-arn", settings.roleArn(), "a token file and a token service need the name of a role",
+                    "set it to an ARN such as arn:aws:iam::123456789012:role/backups");
+        }
+        if (!settings.credentialsFile().isBlank()) {
+            throw invalid("credentials-file", settings.credentialsFile(), namePrefix + "role-arn is set too",
+                    "use either keys or a role");
+        }
+        if (settings.webIdentityTokenFile().isBlank()) {
+            throw invalidToken("a role needs a token, and none is searched for");
+        }
+        // The SDK would drop a path, and send the token to another URL than the configured one.
+        if (!isEndpoint(settings.stsEndpoint()) || !settings.stsEndpoint().matches("https?://[^/]+/?")) {
+            throw invalid("sts-endpoint", withoutPassword(settings.stsEndpoint()),
+                    "a role needs the token service's URL, without credentials, a path or a query",
+                    "set it to a URL such as https://sts.eu-west-1.amazonaws.com");
+        }
+    }
+
+    private void requireProxy() {
+        String proxy = settings.proxy();
+        boolean wanted = !proxy.isEmpty() || !settings.proxyCredentialsFile().isEmpty();
+        if (wanted && !(isEndpoint(proxy) && proxy.matches("http://[^/]+:[1-9]\\d*/?"))) {
+            throw invalid("proxy", withoutPassword(proxy), "a proxy needs a URL of the form http://HOST:PORT",
+                    "set it to one, and put a password into " + namePrefix + "proxy-credentials-file");
+        }
+    }
+
+    private void requireEncryption() {
+        String encryption = settings.serverSideEncryption();
+        if (!ENCRYPTIONS.contains(encryption)) {
+            throw invalid("server-side-encryption", encryption, "S3 has no such encryption",
+                    "set it to AES256, aws:kms or aws:kms:dsse");
+        }
+        String key = settings.kmsKeyId();
+        if (!key.isEmpty() && !(encryption.startsWith("aws:kms") && key.matches("\\p{Graph}{1,2048}"))) {
+            throw invalid("kms-key-id", key, "it must be a key's ID or ARN, and needs an encryption with KMS",
+                    "correct it, or set " + namePrefix + "server-side-encryption to aws:kms");
         }
     }
 
@@ -77,8 +133,53 @@ public final class S3Access {
 
     /** @throws InvalidSettingException if a file is unusable */
     public void checkFiles() {
-        credentials();
+        if (usesRole()) {
+            webIdentityToken();
+        } else {
+            credentials();
+        }
         trust();
+        proxy();
+    }
+
+    String webIdentityToken() {
+        String token;
+        try {
+            token = TextFile.read(Path.of(settings.webIdentityTokenFile()));
+        } catch (IOException e) {
+            throw invalidToken("it cannot be read (" + TextFile.reason(e) + ")");
+        }
+        if (!token.matches("\\p{Graph}+")) {
+            throw invalidToken("it does not hold one token on a single line");
+        }
+        return token;
+    }
+
+    ProxyConfiguration proxy() {
+        ProxyConfiguration.Builder proxy =
+                ProxyConfiguration.builder().useSystemPropertyValues(false).useEnvironmentVariableValues(false);
+        if (!settings.proxy().isEmpty()) {
+            proxy.endpoint(URI.create(settings.proxy().replaceFirst("/$", "")));
+        }
+        if (!settings.proxyCredentialsFile().isEmpty()) {
+            String[] login = proxyLogin().split(":", 2);
+            proxy.username(login[0]).password(login[1]).preemptiveBasicAuthenticationEnabled(true);
+        }
+        return proxy.build();
+    }
+
+    private String proxyLogin() {
+        String problem = "it has another form";
+        try {
+            String line = TextFile.read(Path.of(settings.proxyCredentialsFile()));
+            if (line.matches("[^:\\p{Cc}]+:\\P{Cc}+")) {
+                return line;
+            }
+        } catch (IOException e) {
+            problem = "it cannot be read (" + TextFile.reason(e) + ")";
+        }
+        throw invalid("proxy-credentials-file", settings.proxyCredentialsFile(), problem,
+                "name a file with the one line USER:PASSWORD");
     }
 
     AwsCredentials credentials() {
@@ -147,6 +248,11 @@ public final class S3Access {
     private InvalidSettingException invalidCredentials(String problem) {
         return invalid("credentials-file", settings.credentialsFile(), problem,
                 "name a file with the lines " + KEY_ID + "=... and " + SECRET + "=..., or a folder with two files of those names");
+    }
+
+    private InvalidSettingException invalidToken(String problem) {
+        return invalid("web-identity-token-file", settings.webIdentityTokenFile(), problem,
+                "name the file with the web identity token");
     }
 
     private InvalidSettingException invalid(String name, String value, String problem, String remedy) {

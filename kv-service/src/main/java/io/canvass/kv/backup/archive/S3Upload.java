@@ -8,6 +8,8 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 
+import io.canvass.kv.config.KvProperties;
+import org.jspecify.annotations.Nullable;
 import org.springframework.util.DigestUtils;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -22,16 +24,20 @@ final class S3Upload extends OutputStream {
     private final S3Client client;
     private final String bucket;
     private final String key;
+    private final @Nullable String encryption;
+    private final @Nullable String kmsKey;
     private final byte[] buffer;
     private final List<CompletedPart> parts = new ArrayList<>();
     private int filled;
     /** Empty unless a multipart upload is open. */
     private String uploadId = "";
 
-    S3Upload(S3Client client, String bucket, String key, long maxBytes) {
+    S3Upload(S3Client client, String bucket, String key, long maxBytes, KvProperties.S3 settings) {
         this.client = client;
         this.bucket = bucket;
         this.key = key;
+        this.encryption = settings.serverSideEncryption().isEmpty() ? null : settings.serverSideEncryption();
+        this.kmsKey = settings.kmsKeyId().isEmpty() ? null : settings.kmsKeyId();
         this.buffer = new byte[Math.toIntExact(Math.clamp(maxBytes, 1, Math.max(PART_BYTES, Math.ceilDiv(maxBytes, MAX_PARTS))))];
     }
 
@@ -55,7 +61,8 @@ final class S3Upload extends OutputStream {
 
     private void sendPart() throws IOException {
         if (uploadId.isEmpty()) {
-            uploadId = client.createMultipartUpload(request -> request.bucket(bucket).key(key)).uploadId();
+            uploadId = client.createMultipartUpload(request -> request.bucket(bucket).key(key)
+                    .serverSideEncryption(encryption).ssekmsKeyId(kmsKey)).uploadId();
         }
         int number = parts.size() + 1;
         String md5 = md5();
@@ -68,7 +75,8 @@ final class S3Upload extends OutputStream {
     void complete() throws IOException {
         if (uploadId.isEmpty()) {
             String md5 = md5();
-            client.putObject(request -> request.bucket(bucket).key(key).contentMD5(md5), body());
+            client.putObject(request -> request.bucket(bucket).key(key).contentMD5(md5)
+                    .serverSideEncryption(encryption).ssekmsKeyId(kmsKey), body());
             return;
         }
         sendPart();

@@ -1,5 +1,6 @@
 package io.canvass.kv.backup.archive;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -20,6 +21,9 @@ import io.canvass.kv.backup.SnapshotHeader;
  * @param cluster the first eight and the last four digits of the cluster ID
  */
 public record StoredBackup(String name, Instant time, long revision, String cluster, String node, long bytes) {
+    /** How far the clocks of two machines may differ. */
+    public static final Duration CLOCK_SKEW = Duration.ofMinutes(1);
+
     static final String PREFIX = "canvass-";
     static final String ENCRYPTED = ".age";
     static final Comparator<StoredBackup> OLDEST_FIRST =
@@ -34,7 +38,7 @@ public record StoredBackup(String name, Instant time, long revision, String clus
     }
 
     /** Empty for any other file. */
-    static Optional<StoredBackup> parse(String name, long bytes) {
+    public static Optional<StoredBackup> parse(String name, long bytes) {
         Matcher parts = NAME.matcher(name);
         if (!parts.matches()) {
             return Optional.empty();
@@ -55,6 +59,16 @@ public record StoredBackup(String name, Instant time, long revision, String clus
 
     public boolean isOf(UUID clusterId) {
         return cluster.equals(shortId(clusterId));
+    }
+
+    /** Whether a key had ever been written. */
+    public boolean hasData() {
+        return revision > 0;
+    }
+
+    /** Whether the clock that dated this backup, or the one that gave {@code now}, was wrong. */
+    public boolean isAheadOf(Instant now) {
+        return time.isAfter(now.plus(CLOCK_SKEW));
     }
 
     public boolean encrypted() {

@@ -5,6 +5,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 import io.canvass.kv.backup.archive.Age;
 import io.canvass.kv.backup.archive.Destination;
@@ -12,6 +16,7 @@ import io.canvass.kv.backup.archive.FolderDestination;
 import io.canvass.kv.backup.archive.S3Access;
 import io.canvass.kv.backup.archive.S3Address;
 import io.canvass.kv.backup.archive.S3Destination;
+import io.canvass.kv.config.DataPaths;
 import io.canvass.kv.config.InvalidSettingException;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.disk.FreeSpace;
@@ -20,6 +25,10 @@ import io.canvass.raft.storage.Directories;
 
 /** The checked settings of scheduled backups. Immutable. */
 public final class BackupPlan {
+    private static final Pattern TEMPORARY =
+            Pattern.compile("(?s)(/private)?(/tmp|/var/tmp|/dev/shm|(/var)?/run(?!/media/|/mount/))(/.*)?");
+    private static final long RESOLVE_SECONDS = 2;
+
     private final KvProperties properties;
     private final Schedule schedule;
     private final Optional<S3Access> s3;
@@ -48,7 +57,7 @@ public final class BackupPlan {
         return new BackupPlan(properties);
     }
 
-    /** Like {@link #of}, but also reads the credentials and the CA file. The destination's state never stops a node. */
+    /** Like {@link #of}, but also reads the files that S3 needs. The destination's state never stops a node. */
     public static BackupPlan check(KvProperties properties) {
         BackupPlan plan = of(properties);
         plan.s3.ifPresent(S3Access::checkFiles);
@@ -85,6 +94,32 @@ public final class BackupPlan {
         }
     }
 
+    /** Says so if the system may delete the destination, through whatever links it is named. */
+    public Optional<String> warning() {
+        if (!isOn() || s3.isPresent()) {
+            return Optional.empty();
+        }
+        // A call to a dead mount never returns.
+        Path real = CompletableFuture.supplyAsync(() -> resolved(folder()), Thread::startVirtualThread)
+                .completeOnTimeout(folder(), RESOLVE_SECONDS, TimeUnit.SECONDS)
+                .join();
+        return Stream.of(folder(), real).filter(path -> TEMPORARY.matcher(path.toString()).matches()).findFirst()
+                .map(path -> "kv.backup.destination is " + path + ", in a temporary folder. The system may delete"
+                        + " these backups at any time, and systemd does so whenever the service stops."
+                        + " Choose another folder.");
+    }
+
+    private static Path resolved(Path folder) {
+        try {
+            // The node creates the folder, but not its parent.
+            return Files.exists(folder)
+                    ? folder.toRealPath()
+                    : folder.resolveSibling("").toRealPath().resolve(folder.getFileName());
+        } catch (IOException _) {
+            return folder;
+        }
+    }
+
     boolean isOn() {
         return !settings().destination().isBlank();
     }
@@ -97,6 +132,10 @@ public final class BackupPlan {
         return schedule;
     }
 
+    Path formedEmptyFile() {
+        return DataPaths.formedEmpty(dataDir());
+    }
+
     private Path folder() {
         return Path.of(settings().destination()).toAbsolutePath().normalize();
     }
@@ -105,7 +144,7 @@ public final class BackupPlan {
         return Path.of(properties.dataDir()).toAbsolutePath().normalize();
     }
 
-    /** @throws InvalidSettingException if the credentials or the CA file have become unusable */
+    /** @throws InvalidSettingException if a file that S3 needs has become unusable */
     public Destination open() throws IOException {
         if (s3.isPresent()) {
             return new S3Destination(S3Address.parse(settings().destination()), s3.get());

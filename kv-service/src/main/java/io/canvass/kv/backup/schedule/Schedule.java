@@ -31,20 +31,33 @@ interface Schedule {
 
     private static Schedule cron(String text) {
         String[] fields = text.split("\\s+", -1);
-        // Cron runs if either kind of day matches, but Spring only if both do.
-        if (fields.length == 5 && !fields[2].matches("[*?].*") && !fields[4].matches("[*?].*")) {
-            Schedule monthly = cron(String.join(" ", fields[0], fields[1], fields[2], fields[3], "*"));
-            Schedule weekly = cron(String.join(" ", fields[0], fields[1], "*", fields[3], fields[4]));
-            return last -> Collections.min(List.of(monthly.after(last), weekly.after(last)));
+        List<String> alternatives = List.of(text);
+        if (fields.length == 5) {
+            // Cron counts steps of weekdays from Sunday, but Spring from Monday.
+            String weekdays = fields[4].replace("*/", "0-7/");
+            String time = fields[0] + " " + fields[1];
+            // Cron runs if either kind of day matches, but Spring only if both do.
+            alternatives = fields[2].matches("[*?].*") || fields[4].matches("[*?].*")
+                    ? List.of(String.join(" ", time, fields[2], fields[3], weekdays))
+                    : List.of(String.join(" ", time, fields[2], fields[3], "*"),
+                            String.join(" ", time, "*", fields[3], weekdays));
         }
+        List<CronExpression> possible = alternatives.stream().map(Schedule::expression)
+                .filter(cron -> cron.next(Instant.EPOCH.atZone(ZoneOffset.UTC)) != null)
+                .toList();
+        if (possible.isEmpty()) {
+            throw new IllegalArgumentException("that day does not exist");
+        }
+        return last -> Collections.min(possible.stream()
+                .map(cron -> Objects.requireNonNull(cron.next(last.atZone(ZoneOffset.UTC))).toInstant())
+                .toList());
+    }
+
+    private static CronExpression expression(String text) {
         String withSeconds = text.startsWith("@") ? text : "0 " + text;
         if (!CronExpression.isValidExpression(withSeconds)) {
             throw new IllegalArgumentException("it is neither an interval nor a cron expression with five fields");
         }
-        CronExpression cron = CronExpression.parse(withSeconds);
-        if (cron.next(Instant.EPOCH.atZone(ZoneOffset.UTC)) == null) {
-            throw new IllegalArgumentException("that day does not exist");
-        }
-        return last -> Objects.requireNonNull(cron.next(last.atZone(ZoneOffset.UTC))).toInstant();
+        return CronExpression.parse(withSeconds);
     }
 }

@@ -6,12 +6,17 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 import io.canvass.kv.backup.BackupRunningException;
 import io.canvass.kv.backup.Backups;
@@ -33,16 +38,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the backups that are due while this node leads. Every node lists the destination now and then, so it can report the
- * last backup even without a leader. All I/O runs on one thread that nothing else waits for. Thread-safe.
+ * Makes the backups that are due or requested while this node leads. Every node lists the destination now and then, so
+ * it can report the last backup even without a leader. All I/O runs on one thread of its own. Thread-safe.
  */
 public final class ScheduledBackups implements Alarms, AutoCloseable {
     static final Duration FIRST_RETRY = Duration.ofSeconds(5);
     static final Duration LAST_RETRY = Duration.ofMinutes(10);
     static final Duration LIST_INTERVAL = Duration.ofMinutes(5);
     static final Duration LIST_LIMIT = Duration.ofMinutes(1);
-    /** A backup that is dated further ahead comes from a wrong clock, and must not postpone the next one. */
-    private static final Duration CLOCK_SKEW = Duration.ofMinutes(1);
+    /** Above the number of requests that the nodes of a cluster let wait. */
+    private static final int REMEMBERED_REQUESTS = 256;
     private static final long CLOSE_SECONDS = 2;
     private static final Logger LOG = LoggerFactory.getLogger(ScheduledBackups.class);
 
@@ -54,6 +59,11 @@ public final class ScheduledBackups implements Alarms, AutoCloseable {
     private final GuardedScheduler thread = new GuardedScheduler("kv-backup");
     private final AtomicLong failures = new AtomicLong();
     private final Instant started;
+    private final EarlierBackups earlier;
+    // Guarded by this.
+    private final LinkedHashMap<String, CompletableFuture<StatusReport.Backup.Stored>> requests = new LinkedHashMap<>();
+    /** Shared by the requests whose backup has not begun. */
+    private Optional<CompletableFuture<StatusReport.Backup.Stored>> requested = Optional.empty();
 
     private volatile Optional<StoredBackup> last = Optional.empty();
     private volatile String failure = "";
@@ -66,6 +76,9 @@ public final class ScheduledBackups implements Alarms, AutoCloseable {
     private Instant lastAttempt = Instant.EPOCH;
     private Duration retryDelay = FIRST_RETRY;
     private boolean led;
+    /** Whether the last backup failed after it had begun. */
+    private boolean needsProbe;
+    private boolean warnedOfVersions;
 
     /** This node's place in its cluster. */
     public interface Node {
@@ -85,12 +98,39 @@ public final class ScheduledBackups implements Alarms, AutoCloseable {
         this.node = node;
         this.clock = clock;
         this.started = clock.instant();
+        this.earlier = new EarlierBackups(plan.formedEmptyFile(), node.clusterId(), plan.settings().destination());
     }
 
     public void start() {
         if (plan.isOn()) {
+            plan.warning().ifPresent(warning -> LOG.warn("{}", warning));
             var _ = thread.scheduleWithFixedDelay(this::tick, 1, 1, TimeUnit.SECONDS);
         }
+    }
+
+    /**
+     * Asks for a backup that begins after this call. A repeated ID gets the same backup.
+     *
+     * @return fails with an {@link IOException} that has the reason, or is cancelled if this node stops
+     */
+    public synchronized CompletableFuture<StatusReport.Backup.Stored> request(String id) {
+        if (!plan.isOn()) {
+            return CompletableFuture.failedFuture(new IOException("The leader has no kv.backup.destination"));
+        }
+        if (!requests.containsKey(id)) {
+            requested = requested.or(() -> Optional.of(new CompletableFuture<>()));
+            requests.put(id, requested.orElseThrow());
+        }
+        if (requests.size() > REMEMBERED_REQUESTS) {
+            requests.pollFirstEntry();
+        }
+        return Objects.requireNonNull(requests.get(id));
+    }
+
+    private synchronized Optional<CompletableFuture<StatusReport.Backup.Stored>> takeRequested() {
+        Optional<CompletableFuture<StatusReport.Backup.Stored>> taken = requested;
+        requested = Optional.empty();
+        return taken;
     }
 
     void tick() {
@@ -104,60 +144,93 @@ public final class ScheduledBackups implements Alarms, AutoCloseable {
         boolean wanted = failure.isEmpty()
                 ? (leads && isDue()) || !now.isBefore(lastAttempt.plus(LIST_INTERVAL))
                 : !now.isBefore(retryAt);
-        if (wanted) {
-            attempt();
+        Optional<CompletableFuture<StatusReport.Backup.Stored>> request = takeRequested();
+        if (wanted || request.isPresent()) {
+            attempt(request);
             lastAttempt = clock.instant();
         }
     }
 
-    private void attempt() {
+    private void attempt(Optional<CompletableFuture<StatusReport.Backup.Stored>> request) {
         stuckAt = clock.instant().plus(LIST_LIMIT);
         try (Archive archive = new Archive(destination.call())) {
             UUID cluster = node.clusterId();
-            Instant horizon = clock.instant().plus(CLOCK_SKEW);
-            last = archive.list().reversed().stream().filter(backup -> backup.isOf(cluster) && backup.time().isBefore(horizon)).findFirst();
-            if (node.leads() && isDue()) {
+            List<StoredBackup> listed = archive.list();
+            Instant now = clock.instant();
+            earlier.update(listed, now);
+            Set<String> notOwn = earlier.names();
+            // A backup from a clock that was ahead must not postpone the next one.
+            last = listed.reversed().stream()
+                    .filter(backup -> backup.isOf(cluster) && !notOwn.contains(backup.name()) && !backup.isAheadOf(now))
+                    .findFirst();
+            if (request.isPresent() || (node.leads() && isDue())) {
                 if (!node.catchUp()) {
                     throw new IOException("No majority has confirmed that this node's state is current.");
                 }
-                backUp(archive);
+                StoredBackup stored = backUp(archive);
+                request.ifPresent(result -> result.complete(describe(stored)));
+                prune(archive, stored);
             }
             forgetFailure();
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } catch (Exception | LinkageError e) {
             failed(e);
+            request.filter(_ -> !thread.isShutdown()).ifPresent(result -> result.completeExceptionally(new IOException(
+                    "The leader cannot back up to " + plan.settings().destination() + ". " + reason(e))));
         } finally {
+            // This node is stopping, unless the request has its result.
+            request.ifPresent(result -> result.cancel(false));
             running = false;
             stuckAt = Instant.MAX;
         }
     }
 
-    private void backUp(Archive archive) throws IOException, InterruptedException, BackupRunningException {
+    private StoredBackup backUp(Archive archive) throws IOException, InterruptedException, BackupRunningException {
         KvProperties.Backup settings = plan.settings();
         Instant begun = clock.instant();
         running = true;
         stuckAt = begun.plus(settings.maxDuration());
-        // A former leader finishes its backup, so younger files may be in use.
-        Instant abandoned = begun.minus(settings.maxDuration()).minus(CLOCK_SKEW);
         try {
-            archive.discardUnfinished(abandoned);
+            archive.discardUnfinished(abandonedBefore(begun));
         } catch (IOException e) {
             LOG.warn("Interrupted backups in {} could not be deleted. {}", settings.destination(), reason(e));
         }
+        if (needsProbe) {
+            archive.probe();
+        }
+        needsProbe = true;
         StoredBackup stored;
         try (Backups.Backup backup = backups.begin()) {
             backup.checkRows();
             stored = archive.save(backup, settings.recipients());
         }
+        needsProbe = false;
         lastDuration = Duration.between(begun, clock.instant());
         last = Optional.of(stored);
         LOG.info("Saved and verified the backup {} in {} ({} bytes, {} ms)",
                 stored.name(), settings.destination(), stored.bytes(), lastDuration.toMillis());
+        forgetFailure();
+        return stored;
+    }
+
+    /** A former leader finishes its backup, so younger files may be in use. */
+    private Instant abandonedBefore(Instant begun) {
+        return begun.minus(plan.settings().maxDuration()).minus(StoredBackup.CLOCK_SKEW);
+    }
+
+    private void prune(Archive archive, StoredBackup stored) {
+        KvProperties.Backup settings = plan.settings();
+        Retention retention = new Retention(settings.keep(), settings.keepDaily());
         try {
-            archive.prune(stored, new Retention(settings.keep(), settings.keepDaily()), abandoned);
+            archive.prune(stored, retention, abandonedBefore(stored.time()), earlier.names());
         } catch (IOException e) {
             LOG.warn("Expired backups in {} could not be deleted. {}", settings.destination(), reason(e));
+        }
+        if (archive.hasKeptDeletedFile() && !warnedOfVersions) {
+            warnedOfVersions = true;
+            LOG.warn("The bucket of {} keeps versions, so deleting a backup frees no space. Make sure that a lifecycle"
+                    + " rule expires its noncurrent versions", settings.destination());
         }
     }
 
@@ -207,7 +280,9 @@ public final class ScheduledBackups implements Alarms, AutoCloseable {
 
     @Override
     public List<Alarm> current() {
-        return problem().map(detail -> Alarms.of("BACKUP_FAILED", detail)).stream().toList();
+        return Stream.of(problem().map(detail -> Alarms.of("BACKUP_FAILED", detail)), earlier.alarm())
+                .flatMap(Optional::stream)
+                .toList();
     }
 
     /** Empty if no backups are scheduled. */
@@ -224,13 +299,18 @@ public final class ScheduledBackups implements Alarms, AutoCloseable {
         if (isResponsible()) {
             report.setNextMillis(Math.max(dueAt().toEpochMilli(), retryAt.toEpochMilli()));
         }
-        last.ifPresent(backup -> report.getLastBuilder()
+        last.map(ScheduledBackups::describe).ifPresent(report::setLast);
+        return Optional.of(report.build());
+    }
+
+    private static StatusReport.Backup.Stored describe(StoredBackup backup) {
+        return StatusReport.Backup.Stored.newBuilder()
                 .setName(backup.name())
                 .setTimeMillis(backup.time().toEpochMilli())
                 .setRevision(backup.revision())
                 .setSizeBytes(backup.bytes())
-                .setNode(backup.node()));
-        return Optional.of(report.build());
+                .setNode(backup.node())
+                .build();
     }
 
     public void registerMeters(MeterRegistry registry) {

@@ -45,6 +45,7 @@ final class AdminProblems {
             case NOT_SAFE -> Problem.of(ProblemType.NOT_SAFE_TO_STOP, reply.getDetail() + ".");
             case TOO_MANY_MEMBERS -> of(ProblemType.TOO_MANY_MEMBERS, reply, "Remove a member first.");
             case NOT_SUPPORTED -> of(ProblemType.NOT_SUPPORTED, reply, "Upgrade all members first.");
+            case BACKUP_FAILED -> Problem.of(ProblemType.BACKUP_FAILED, ReportFields.sentence(reply.getDetail()));
             case NONE, OUTCOME_UNKNOWN, UNRECOGNIZED ->
                 throw new IllegalStateException("Expected a definite refusal, but got " + reply.getRefusal());
         };

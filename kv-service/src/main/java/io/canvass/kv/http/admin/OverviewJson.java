@@ -93,14 +93,18 @@ final class OverviewJson {
         ReportFields.known(json, "failure", ReportFields.sentence(backup.getFailure()));
         if (backup.hasLast()) {
             json.writeObjectPropertyStart("last");
-            json.writeStringProperty("name", backup.getLast().getName());
-            ReportFields.time(json, "time", backup.getLast().getTimeMillis());
-            json.writeNumberProperty("revision", backup.getLast().getRevision());
-            json.writeNumberProperty("bytes", backup.getLast().getSizeBytes());
-            json.writeStringProperty("node", backup.getLast().getNode());
+            storedBackup(json, backup.getLast());
             json.writeEndObject();
         }
         json.writeEndObject();
+    }
+
+    static void storedBackup(JsonGenerator json, StatusReport.Backup.Stored backup) {
+        json.writeStringProperty("name", backup.getName());
+        ReportFields.time(json, "time", backup.getTimeMillis());
+        json.writeNumberProperty("revision", backup.getRevision());
+        json.writeNumberProperty("bytes", backup.getSizeBytes());
+        json.writeStringProperty("node", backup.getNode());
     }
 
     private static void disk(JsonGenerator json, StatusReport.Disk disk) {

@@ -42,6 +42,31 @@ public final class BackupOptions {
             description = "File or folder with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Default: KV_BACKUP_S3_CREDENTIALS_FILE.")
     private String credentialsFile = "";
 
+    @Option(names = "--s3-role-arn", paramLabel = "ARN",
+            defaultValue = "${env:KV_BACKUP_S3_ROLE_ARN:-${env:KV_BACKUP_S3_ROLEARN:-}}",
+            description = "A role to assume, in place of credentials. Default: KV_BACKUP_S3_ROLE_ARN.")
+    private String roleArn = "";
+
+    @Option(names = "--s3-web-identity-token-file", paramLabel = "FILE",
+            defaultValue = "${env:KV_BACKUP_S3_WEB_IDENTITY_TOKEN_FILE:-${env:KV_BACKUP_S3_WEBIDENTITYTOKENFILE:-}}",
+            description = "File with the role's token. Default: KV_BACKUP_S3_WEB_IDENTITY_TOKEN_FILE.")
+    private String webIdentityTokenFile = "";
+
+    @Option(names = "--s3-sts-endpoint", paramLabel = "URL",
+            defaultValue = "${env:KV_BACKUP_S3_STS_ENDPOINT:-${env:KV_BACKUP_S3_STSENDPOINT:-}}",
+            description = "URL of the role's token service. Default: KV_BACKUP_S3_STS_ENDPOINT.")
+    private String stsEndpoint = "";
+
+    @Option(names = "--s3-proxy", paramLabel = "URL",
+            defaultValue = "${env:KV_BACKUP_S3_PROXY:-}",
+            description = "An HTTP proxy, as http://HOST:PORT. Default: KV_BACKUP_S3_PROXY.")
+    private String proxy = "";
+
+    @Option(names = "--s3-proxy-credentials-file", paramLabel = "FILE",
+            defaultValue = "${env:KV_BACKUP_S3_PROXY_CREDENTIALS_FILE:-${env:KV_BACKUP_S3_PROXYCREDENTIALSFILE:-}}",
+            description = "File with the proxy's USER:PASSWORD. Default: KV_BACKUP_S3_PROXY_CREDENTIALS_FILE.")
+    private String proxyCredentialsFile = "";
+
     @Option(names = "--s3-ca-file", paramLabel = "FILE", defaultValue = "${env:KV_BACKUP_S3_CA_FILE:-${env:KV_BACKUP_S3_CAFILE:-}}",
             description = "PEM file with the store's CA. Default: KV_BACKUP_S3_CA_FILE, or Java's CAs.")
     private String caFile = "";
@@ -76,9 +101,11 @@ public final class BackupOptions {
             }
             return new FolderDestination(Path.of(location), 0);
         }
+        // Only uploads name an encryption.
+        KvProperties.S3 settings = new KvProperties.S3(endpoint, region, pathStyle, credentialsFile, caFile,
+                roleArn, webIdentityTokenFile, stsEndpoint, proxy, proxyCredentialsFile, "", "");
         try {
-            return new S3Destination(
-                    S3Address.parse(location), new S3Access(new KvProperties.S3(endpoint, region, pathStyle, credentialsFile, caFile), "--s3-"));
+            return new S3Destination(S3Address.parse(location), new S3Access(settings, "--s3-"));
         } catch (InvalidSettingException e) {
             throw new ToolException(ExitStatus.USAGE, String.valueOf(e.getMessage()));
         } catch (IllegalArgumentException e) {

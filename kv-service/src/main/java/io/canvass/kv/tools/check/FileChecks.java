@@ -46,7 +46,9 @@ final class FileChecks {
             var _ = AdminFile.of(settings.properties().security());
         }
         KvProperties.S3 s3 = settings.properties().backup().s3();
-        var _ = lacks(s3.credentialsFile(), s3.caFile()) ? BackupPlan.of(settings.properties()) : BackupPlan.check(settings.properties());
+        boolean absent = lacks(s3.credentialsFile(), s3.caFile(), s3.webIdentityTokenFile(), s3.proxyCredentialsFile());
+        BackupPlan backups = absent ? BackupPlan.of(settings.properties()) : BackupPlan.check(settings.properties());
+        backups.warning().ifPresent(warning -> notes.accept("Warning: " + warning));
     }
 
     private void checkTls() {

@@ -1,5 +1,6 @@
 package io.canvass.kv.tools.rollout;
 
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
@@ -10,6 +11,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -21,6 +24,8 @@ import java.util.regex.Pattern;
 
 import io.canvass.kv.backup.InvalidSnapshotException;
 import io.canvass.kv.backup.SnapshotHeader;
+import io.canvass.kv.backup.archive.Age;
+import io.canvass.kv.backup.archive.StoredBackup;
 import io.canvass.kv.tools.cli.ClusterClient;
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.tools.cli.ToolException;
@@ -34,6 +39,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 final class Preflight {
     private static final String CLUSTER = "/v1/cluster";
+    private static final String STATUS = "/v1/cluster/status";
     private static final String VERSION = "/v1/version";
     private static final String HEALTH = "/actuator/health/cluster/raft";
     /** Tolerated clock skew. */
@@ -108,7 +114,7 @@ final class Preflight {
                 member(member);
             }
         }
-        snapshot(cluster.path("clusterId").asString());
+        snapshot(cluster);
         List<Check> result = List.copyOf(checks);
         checks.clear();
         return result;
@@ -302,7 +308,8 @@ final class Preflight {
             alarms.forEach(alarm -> sentences.add(alarm.asString("")));
             String detail = (sentences.size() == 1 ? "alarm: " : "alarms: ") + String.join("; ", sentences);
             // A migration may need a rollout that raises the limit on values, and backups one that corrects their settings.
-            sentences.removeIf(alarm -> alarm.startsWith("MIGRATING") || alarm.startsWith("BACKUP_FAILED"));
+            sentences.removeIf(alarm -> alarm.startsWith("MIGRATING") || alarm.startsWith("BACKUP_FAILED")
+                    || alarm.startsWith("STARTED_EMPTY"));
             // The node can still return, and the rollout may bring its new certificate.
             sentences.removeIf(alarm -> alarm.startsWith("CERTIFICATE_EXPIRING"));
             boolean onlySpace = sentences.stream().allMatch(alarm -> alarm.startsWith("DISK_LOW"));
@@ -323,13 +330,21 @@ final class Preflight {
         }
     }
 
-    private void snapshot(String clusterId) {
+    private void snapshot(JsonNode cluster) throws InterruptedException {
         Path file = limits.snapshot();
-        if (file == null) {
-            add(Verdict.WARNING, "snapshot", "not checked; pass the latest snapshot with --snapshot");
+        // A path has lost one of the two slashes.
+        if (file == null || file.toString().startsWith("s3:/") || Files.isDirectory(file)) {
+            scheduledBackup(cluster.path("leader").path("url").asString(nodes.url()));
             return;
         }
-        try (InputStream in = Files.newInputStream(file)) {
+        String clusterId = cluster.path("clusterId").asString();
+        try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
+            in.mark(Age.START_BYTES);
+            if (Age.isEncrypted(in.readNBytes(Age.START_BYTES))) {
+                encryptedBackup(file, clusterId);
+                return;
+            }
+            in.reset();
             SnapshotHeader header = SnapshotHeader.read(in);
             long bytes = Files.size(file);
             if (bytes == header.totalBytes()) {
@@ -347,18 +362,54 @@ final class Preflight {
         }
     }
 
+    private void scheduledBackup(String url) throws InterruptedException {
+        String advice = "pass the latest snapshot with --snapshot";
+        try {
+            JsonNode backup = report(url, STATUS).path("backup");
+            JsonNode last = backup.path("last");
+            String destination = backup.path("destination").asString("");
+            if (last.isObject()) {
+                age(Instant.parse(last.path("time").asString("")),
+                        "the scheduled backup " + last.path("name").asString("") + " in " + destination);
+            } else {
+                add(Verdict.WARNING, "snapshot", destination.isEmpty()
+                        ? "not checked; " + advice
+                        : "the nodes report no good backup in " + destination + "; run kvctl snapshot now");
+            }
+        } catch (IOException | DateTimeParseException _) {
+            add(Verdict.WARNING, "snapshot", "not checked; " + advice);
+        }
+    }
+
+    private void encryptedBackup(Path file, String clusterId) {
+        StoredBackup backup = StoredBackup.parse(String.valueOf(file.getFileName()), 0).orElse(null);
+        UUID cluster = uuid(clusterId);
+        if (backup == null) {
+            add(Verdict.WARNING, "snapshot", "the file is encrypted and its name has no date, so its age is unknown");
+        } else if (cluster == null || !backup.isOf(cluster)) {
+            add(Verdict.WARNING, "snapshot", "it belongs to a different cluster, " + backup.cluster());
+        } else {
+            age(backup.time(), "only the name was read; run kvctl snapshot verify for a full check");
+        }
+    }
+
     private void age(SnapshotHeader header, String clusterId) {
-        Duration age = Duration.between(header.createdAt(), clock.instant());
-        if (!header.clusterId().equals(uuid(clusterId))) {
+        if (header.clusterId().equals(uuid(clusterId))) {
+            age(header.createdAt(), "only the header was read; run kvctl snapshot verify for a full check");
+        } else {
             add(Verdict.WARNING, "snapshot", "it belongs to a different cluster, " + header.clusterId());
-        } else if (age.compareTo(limits.maxSnapshotAge()) > 0) {
+        }
+    }
+
+    private void age(Instant made, String basis) {
+        Duration age = Duration.between(made, clock.instant());
+        if (age.compareTo(limits.maxSnapshotAge()) > 0) {
             add(Verdict.WARNING, "snapshot", age.toHours() + " hours old; the limit is "
                     + limits.maxSnapshotAge().toHours() + " hours");
         } else if (age.compareTo(CLOCKS_DIFFER) < 0) {
-            add(Verdict.WARNING, "snapshot", "made " + header.createdAt() + ", which is in the future, so its age is unknown");
+            add(Verdict.WARNING, "snapshot", "made " + made + ", which is in the future, so its age is unknown");
         } else {
-            add(Verdict.OK, "snapshot", "made " + header.createdAt() + " (only the header was read; run kvctl"
-                    + " snapshot verify for a full check)");
+            add(Verdict.OK, "snapshot", "made " + made + " (" + basis + ")");
         }
     }
 

@@ -73,7 +73,8 @@ public final class PreflightCommand implements Callable<Integer> {
             description = "Maximum number of entries a voter may be behind. Default: ${DEFAULT-VALUE}.")
     private long maxLag;
 
-    @Option(names = "--snapshot", paramLabel = "FILE", description = "The latest snapshot file, to check its age.")
+    @Option(names = "--snapshot", paramLabel = "FILE", description = "The latest snapshot file, to check its age."
+            + " Without it, or for a folder or s3://, the last scheduled backup that the nodes report is checked.")
     private @Nullable Path snapshot;
 
     @Option(

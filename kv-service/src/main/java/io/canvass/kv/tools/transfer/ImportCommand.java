@@ -50,7 +50,8 @@ public final class ImportCommand implements Runnable {
     @Parameters(paramLabel = "FILE", description = "'-' is the standard input, which is copied to a private file in TMPDIR.")
     private Path file = Output.STANDARD;
 
-    @Option(names = "--prefix", paramLabel = "TEXT", description = "Put this text before each key.")
+    @Option(names = "--prefix", paramLabel = "TEXT", description = "Put this text before each key. Unlike Consul's"
+            + " -prefix, it adds no slash, so write prod/ to get prod/db.")
     private String prefix = "";
 
     @Option(

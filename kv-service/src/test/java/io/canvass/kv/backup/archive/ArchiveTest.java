@@ -4,14 +4,18 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 
 import io.canvass.kv.backup.Revisions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -38,9 +42,9 @@ class ArchiveTest {
                 add(day, hour, day * 10L + hour, 1);
             }
         }
-        archive().prune(archive().newest(), new Retention(0, 1), Instant.MAX);
+        archive().prune(archive().newest(), new Retention(0, 1), Instant.MAX, Set.of());
         assertThat(archive().list()).hasSize(12);
-        archive().prune(archive().newest(), new Retention(2, 3), Instant.MAX);
+        archive().prune(archive().newest(), new Retention(2, 3), Instant.MAX, Set.of());
         assertThat(archive().list()).map(StoredBackup::revision).containsExactly(23L, 93L, 202L, 203L);
         assertThat(folder.toFile().list()).hasSize(8);
     }
@@ -56,7 +60,7 @@ class ArchiveTest {
         StoredBackup good = add(3, 2, 4, 1);
         StoredBackup wrongClock = add(30, 1, 1, 1);
 
-        archive().prune(good, new Retention(1, 0), inProgress.time());
+        archive().prune(good, new Retention(1, 0), inProgress.time(), Set.of());
 
         assertThat(archive().list()).containsExactly(foreign, good, wrongClock);
         assertThat(manual).exists();
@@ -68,9 +72,55 @@ class ArchiveTest {
     void nodesThatStartedEmptyNeverDeleteTheBackupsFromBefore() throws IOException {
         add(1, 1, 50, 1);
         for (int day = 2; day <= 9; day++) {
-            archive().prune(add(day, 1, day * 10L, 1), new Retention(1, 0), Instant.MAX);
+            archive().prune(add(day, 1, day * 10L, 1), new Retention(1, 0), Instant.MAX, Set.of());
         }
         assertThat(archive().list()).map(StoredBackup::revision).containsExactly(50L, 20L, 90L);
+    }
+
+    @Test
+    void filesThatCannotBeDeletedDoNotProtectTheOthers() throws IOException {
+        List<StoredBackup> all = new ArrayList<>();
+        for (int hour = 1; hour <= 6; hour++) {
+            all.add(add(1, hour, hour, 1));
+        }
+        Archive locking = new Archive(new FaultyDestination(folder) {
+            @Override
+            public void delete(String name) throws IOException {
+                if (name.equals(all.get(0).name()) || name.equals(all.get(4).name())) {
+                    throw new IOException("locked");
+                }
+                super.delete(name);
+            }
+        });
+        Set<String> spared = Set.of(all.get(2).name());
+        assertThatThrownBy(() -> locking.prune(all.getLast(), new Retention(1, 0), Instant.MAX, spared))
+                .hasMessage("2 of 4 remain: locked");
+        assertThat(archive().list()).map(StoredBackup::revision).containsExactly(1L, 3L, 5L, 6L);
+    }
+
+    @Test
+    void aBackupFromTheFutureIsTheNewestOnlyByItsRevision() throws IOException {
+        add(1, 1, 5, 1);
+        String ahead = "canvass-29990101T000000Z-r7-000000000001-kv-1.snapshot";
+        Files.createFile(folder.resolve(ahead));
+        Files.createFile(folder.resolve(ahead + Archive.CHECKSUM));
+        assertThat(archive().newest().name()).isEqualTo(ahead);
+        StoredBackup later = add(1, 2, 9, 1);
+        assertThat(archive().newest()).isEqualTo(later);
+        add(4, 1, 8, 1);
+        assertThatThrownBy(archive()::newest).hasMessageContaining("clock");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void anEmptyBackupIsSkippedButNotTheWritesAfterIt(int cluster) throws IOException {
+        StoredBackup formed = add(1, 1, 0, 1);
+        assertThat(archive().newest()).isEqualTo(formed);
+        StoredBackup real = add(1, 2, 50, 1);
+        add(1, 3, 0, cluster);
+        assertThat(archive().newest()).isEqualTo(real);
+        add(1, 4, 60, cluster);
+        assertThatThrownBy(archive()::newest).hasMessageContainingAll(real.name(), "Name the one");
     }
 
     @Test

@@ -15,7 +15,6 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.e2e.harness.Shell;
 import io.canvass.kv.server.tomcat.connection.ReverseProxy;
 import io.canvass.raft.transport.TestAuthority;
@@ -52,6 +51,16 @@ class KeyFilesTest {
         }
         run("age", "-r", theirs, "-o", "their.age", "plain");
         assertThat(decrypt(Files.readAllBytes(folder.resolve("their.age")), Age.identities(folder.resolve("their.key")))).isEqualTo(plain);
+
+        run("age", "--armor", "-r", ours.recipient(), "-o", "text.age", "plain");
+        byte[] text = Files.readAllBytes(folder.resolve("text.age"));
+        List<String> keys = List.of(ours.identity());
+        try (OpenBackup backup = OpenBackup.of("text.age", new ByteArrayInputStream(text), keys)) {
+            assertThat(backup.content().readAllBytes()).isEqualTo(plain);
+        }
+        for (int length : List.of(20, 100, text.length / 2, text.length - 10)) {
+            assertThatThrownBy(() -> decrypt(Arrays.copyOf(text, length), keys)).hasMessageContaining("cut short");
+        }
     }
 
     @Test
@@ -63,6 +72,31 @@ class KeyFilesTest {
                 .forEach(length -> assertThatThrownBy(() -> decrypt(Arrays.copyOf(whole, length), List.of(key.identity())), "%d bytes", length)
                         .isInstanceOf(IOException.class)
                         .hasMessageContaining("cut short or damaged"));
+    }
+
+    @Test
+    void aCutHeaderIsNotTakenForAWrongKeyAmongSeveral() throws IOException {
+        Age.Key key = Age.newKey();
+        byte[] whole = encrypt(new byte[] {7}, List.of(key.recipient()));
+        String other = Age.newKey().identity();
+        for (List<String> keys : List.of(List.of(key.identity(), other), List.of(other, key.identity()))) {
+            assertThat(decrypt(whole, keys)).containsExactly(7);
+            assertThatThrownBy(() -> decrypt(Arrays.copyOf(whole, 100), keys)).hasMessageContaining("cut short");
+        }
+    }
+
+    @Test
+    void keysOfOtherTypesAreSkippedAndNamedIfNoneFits() throws IOException {
+        Age.Key key = Age.newKey();
+        Path file = Files.write(folder.resolve("keys"),
+                List.of("AGE-SECRET-KEY-PQ-1TULIP", key.identity(), "AGE-PLUGIN-YUBIKEY-1TULIP"));
+        assertThat(decrypt(encrypt(new byte[] {7}, List.of(key.recipient())), Age.identities(file))).containsExactly(7);
+        byte[] foreign = encrypt(new byte[] {7}, List.of(Age.newKey().recipient()));
+        assertThatThrownBy(() -> decrypt(foreign, Age.identities(file)))
+                .hasMessageContainingAll("No key", "AGE-SECRET-KEY-PQ, AGE-PLUGIN-YUBIKEY", "age --decrypt")
+                .hasMessageNotContaining("TULIP");
+        Files.writeString(file, "AGE-SECRET-KEY-1TULIP", StandardOpenOption.APPEND);
+        assertThatThrownBy(() -> Age.identities(file)).hasMessageContaining("intact keys");
     }
 
     @Test
@@ -87,8 +121,11 @@ class KeyFilesTest {
         for (Path path : List.of(
                 folder,
                 windows("ini", "[default]\n# aws_access_key_id = old\naws_access_key_id = id\naws_secret_access_key = a/b= \n", charset),
+                windows("notes", "aws_access_key_id = id # of May\naws_secret_access_key = 'a/b='\t; it's new\n"
+                        + "aws_session_token = # none", charset),
                 windows("env", "export AWS_ACCESS_KEY_ID='id'\n\nAWS_SECRET_ACCESS_KEY=\"a/b=\"", charset))) {
-            S3Access access = new S3Access(new KvProperties.S3("https://localhost", "auto", true, path.toString(), ca), "");
+            S3Access access =
+                    S3Settings.access("endpoint=https://localhost", "credentials-file=" + path, "ca-file=" + ca);
             assertThat(access.credentials()).isEqualTo(AwsBasicCredentials.create("id", "a/b="));
             assertThat(access.trust()).isPresent();
         }

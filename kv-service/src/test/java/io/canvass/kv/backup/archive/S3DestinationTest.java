@@ -18,7 +18,6 @@ import java.util.stream.Stream;
 
 import com.sun.net.httpserver.HttpServer;
 import io.canvass.kv.CanvassApplication;
-import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.e2e.harness.Repository;
 import io.canvass.kv.e2e.harness.Shell;
 import org.junit.jupiter.api.AfterAll;
@@ -107,9 +106,61 @@ class S3DestinationTest {
     }
 
     private static void list(String endpoint, String bucket, Path credentials, String ca) throws IOException {
-        S3Access access = new S3Access(new KvProperties.S3(endpoint, "us-east-1", true, credentials.toString(), ca), "");
+        S3Access access = S3Settings.access("endpoint=" + endpoint, "credentials-file=" + credentials, "ca-file=" + ca);
         try (Destination s3 = new S3Destination(new S3Address(bucket, ""), access)) {
             s3.list("canvass-", 1);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"http", "https"})
+    void aBackupPassesAProxyWithAPassword(String scheme) throws IOException {
+        String endpoint = scheme.equals("http") ? store.settings().endpoint() : "https://localhost:" + store.tlsPort();
+        byte[] bytes = new byte[S3Upload.PART_BYTES + 1];
+        new Random(1).nextBytes(bytes);
+        try (ForwardProxy proxy = new ForwardProxy(folder.resolve("proxy-" + scheme))) {
+            S3Address address = new S3Address(SeaweedFs.BUCKET, "proxy-" + scheme + "/");
+            S3Access access = S3Settings.access("endpoint=" + endpoint, "credentials-file=" + store.credentials(),
+                    "ca-file=" + store.caFile(), "proxy=" + proxy.url(),
+                    "proxy-credentials-file=" + proxy.credentials());
+            try (Destination s3 = new S3Destination(address, access)) {
+                s3.write("canvass-a", bytes.length, out -> out.write(bytes));
+                assertThat(s3.list("canvass-", 10)).containsOnlyKeys("canvass-a");
+                try (InputStream in = s3.read("canvass-a")) {
+                    assertThat(Arrays.mismatch(in.readAllBytes(), bytes)).isNegative();
+                }
+                s3.delete("canvass-a");
+            }
+            assertThat(proxy.log()).contains(scheme.equals("http") ? "PUT " + endpoint : "CONNECT localhost");
+
+            Files.writeString(proxy.credentials(), "canvass:rose");
+            try (Destination s3 = new S3Destination(address, access)) {
+                assertThatThrownBy(() -> s3.list("canvass-", 1))
+                        .hasMessageContaining("the proxy " + proxy.url())
+                        .hasMessageMatching(".*\\b40[17]\\b.*")
+                        .hasMessageNotContaining("rose");
+            }
+        }
+    }
+
+    @Test
+    void aLockedBucketKeepsWhatIsDeletedAndThatIsNoticed() throws IOException {
+        try (S3Connection admin = store.connect();
+                Destination locked = new S3Destination(new S3Address("locked", ""), new S3Access(store.settings(), ""));
+                Destination plain = store.destination("plain")) {
+            admin.client().createBucket(request -> request.bucket("locked").objectLockEnabledForBucket(true));
+            admin.client().putObjectLockConfiguration(request -> request.bucket("locked").objectLockConfiguration(
+                    lock -> lock.objectLockEnabled("Enabled")
+                            .rule(rule -> rule.defaultRetention(time -> time.mode("COMPLIANCE").days(1)))));
+            for (Destination s3 : List.of(locked, plain)) {
+                s3.write("canvass-a", 1, out -> out.write(1));
+                assertThat(s3.list("canvass-", 10)).containsOnlyKeys("canvass-a");
+                s3.delete("canvass-a");
+                assertThat(s3.list("canvass-", 10)).isEmpty();
+            }
+            assertThat(locked.hasKeptDeletedFile()).isTrue();
+            assertThat(plain.hasKeptDeletedFile()).isFalse();
+            assertThat(admin.client().listObjectVersions(request -> request.bucket("locked")).versions()).hasSize(1);
         }
     }
 

@@ -14,7 +14,6 @@ import io.canvass.kv.server.tomcat.connection.ReverseProxy;
 import io.canvass.raft.transport.Ports;
 import io.canvass.raft.transport.TestAuthority;
 import org.junit.jupiter.api.Assumptions;
-import software.amazon.awssdk.services.s3.S3Client;
 
 import static org.awaitility.Awaitility.await;
 
@@ -47,13 +46,17 @@ public final class SeaweedFs implements AutoCloseable {
                 .forEach(name -> server.command().add("-" + name + "=" + Ports.next()));
         server.environment().keySet().retainAll(Set.of("PATH"));
         process = server.directory(folder.toFile()).redirectErrorStream(true).redirectOutput(folder.resolve("log").toFile()).start();
-        try (S3Client client = S3Destination.client(new S3Access(settings(), ""))) {
+        try (S3Connection connection = connect()) {
             await("SeaweedFS").atMost(Duration.ofMinutes(2)).ignoreExceptions().failFast(() -> !process.isAlive())
-                    .untilAsserted(() -> client.createBucket(request -> request.bucket(BUCKET)));
+                    .untilAsserted(() -> connection.client().createBucket(request -> request.bucket(BUCKET)));
         } catch (RuntimeException e) {
             close();
             throw new IOException(Files.readString(folder.resolve("log")), e);
         }
+    }
+
+    S3Connection connect() {
+        return new S3Connection(new S3Access(settings(), ""));
     }
 
     public int tlsPort() {
@@ -69,7 +72,7 @@ public final class SeaweedFs implements AutoCloseable {
     }
 
     public KvProperties.S3 settings() {
-        return new KvProperties.S3("http://127.0.0.1:" + port, "us-east-1", true, credentials().toString(), "");
+        return S3Settings.of("endpoint=http://127.0.0.1:" + port, "credentials-file=" + credentials());
     }
 
     public Destination destination(String prefix) {

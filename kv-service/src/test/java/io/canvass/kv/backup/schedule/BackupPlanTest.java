@@ -35,6 +35,9 @@ class BackupPlanTest {
             */15 * * * * | 2026-01-02T03:15:00Z
             30 2 * * 0   | 2026-01-04T02:30:00Z
             0 0 15 * MON | 2026-01-05T00:00:00Z
+            0 0 * * */2  | 2026-01-03T00:00:00Z
+            0 0 * * */4  | 2026-01-04T00:00:00Z
+            0 0 31 2 MON | 2026-02-02T00:00:00Z
             0 0 29 2 *   | 2028-02-29T00:00:00Z
             """)
     void schedulesAreIntervalsOrCronInUtc(String schedule, Instant next) {
@@ -64,6 +67,12 @@ class BackupPlanTest {
             s3.credentials-file=DIR/empty         | no AWS_ACCESS_KEY_ID
             s3.credentials-file=DIR/twice         | more than one
             s3.ca-file=DIR/empty                  | no valid certificate
+            s3.proxy=proxy:3128                   | http://HOST:PORT
+            s3.proxy=http://localhost             | http://HOST:PORT
+            s3.proxy=http://id:TULIP@localhost:1  | proxy-credentials-file
+            s3.proxy-credentials-file=DIR/keys    | USER:PASSWORD
+            s3.server-side-encryption=aes256      | AES256
+            s3.kms-key-id=alias/backups           | aws:kms
             """)
     void aWrongSettingIsNamedWithoutItsSecret(String setting, String reason, @TempDir Path folder) throws IOException {
         String keys = "AWS_ACCESS_KEY_ID=id\nAWS_SECRET_ACCESS_KEY=TULIP\n";
@@ -71,11 +80,39 @@ class BackupPlanTest {
         Files.writeString(folder.resolve("twice"), keys + keys);
         Files.createFile(folder.resolve("empty"));
         assertThatThrownBy(() -> plan(folder, "destination=s3://bucket", "s3.endpoint=http://localhost", "s3.credentials-file=" + credentials,
-                        setting.replace("DIR", folder.toString())))
+                        "s3.proxy=http://localhost:1", setting.replace("DIR", folder.toString())))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageStartingWith("kv.backup." + setting.substring(0, setting.indexOf('=')))
                 .hasMessageContaining(reason)
                 .hasMessageNotContaining("TULIP");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            s3.role-arn=                         | the name of a role
+            s3.credentials-file=DIR/token        | either keys or a role
+            s3.sts-endpoint=                     | the token service's URL
+            s3.sts-endpoint=http://localhost/sts | a path
+            s3.web-identity-token-file=          | none is searched for
+            s3.web-identity-token-file=DIR/none  | no such file
+            s3.web-identity-token-file=DIR/twice | one token
+            """)
+    void aRoleNeedsItsThreeSettingsAndNoKeys(String setting, String reason, @TempDir Path folder) throws IOException {
+        Path token = Files.writeString(folder.resolve("token"), "TULIP");
+        Files.writeString(folder.resolve("twice"), "TULIP\nTULIP");
+        assertThatThrownBy(() -> plan(folder, "destination=s3://bucket", "s3.endpoint=http://localhost",
+                        "s3.role-arn=role", "s3.sts-endpoint=http://localhost", "s3.web-identity-token-file=" + token,
+                        setting.replace("DIR", folder.toString())))
+                .hasMessageStartingWith("kv.backup." + setting.substring(0, setting.indexOf('=')))
+                .hasMessageContaining(reason)
+                .hasMessageNotContaining("TULIP");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/tmp, true", "/var/tmp/backups, true", "/srv/../dev/shm/backups, true", "/run/backups, true",
+        "/tmpfiles, false", "/srv/tmp/backups, false", "/run/media/disk/backups, false"})
+    void aTemporaryFolderCausesAWarning(String folder, boolean temporary) {
+        assertThat(plan(Path.of("/data"), "destination=" + folder).warning().isPresent()).isEqualTo(temporary);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.canvass.kv.backup.schedule;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 import io.canvass.kv.backup.Backups;
@@ -23,16 +25,24 @@ import io.canvass.kv.backup.archive.Destination;
 import io.canvass.kv.backup.archive.FaultyDestination;
 import io.canvass.kv.backup.archive.FolderDestination;
 import io.canvass.kv.backup.archive.StoredBackup;
+import io.canvass.kv.config.DataPaths;
 import io.canvass.kv.store.KvStore;
 import io.canvass.proto.kv.v1.Alarm;
+import io.canvass.proto.kv.v1.StatusReport;
+import io.canvass.raft.core.Configuration;
+import io.canvass.raft.core.ReplicaKey;
+import io.canvass.raft.storage.Formation;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -156,6 +166,142 @@ class ScheduledBackupsTest {
         fault = Optional.empty();
         assertThat(tick(node, ScheduledBackups.FIRST_RETRY)).singleElement().isNotEqualTo(good);
         assertThat(node.current()).isEmpty();
+    }
+
+    @Test
+    void retriesUploadNoBackupWhileTheStoreReturnsNothing() throws IOException {
+        Files.createDirectory(folder);
+        ScheduledBackups node = node();
+        fault = Optional.of(new FaultyDestination(folder) {
+            @Override
+            public InputStream read(String name) throws IOException {
+                throw new IOException("AccessDenied");
+            }
+
+            @Override
+            public void delete(String name) throws IOException {
+                throw new IOException("AccessDenied");
+            }
+        });
+        for (int i = 0; i < 4; i++) {
+            tick(node, HOUR);
+        }
+        assertThat(folder.toFile().list()).filteredOn(name -> name.endsWith(".snapshot")).hasSize(1);
+        assertThat(node.current()).singleElement().asString().contains("AccessDenied");
+        fault = Optional.empty();
+        assertThat(tick(node, HOUR)).hasSize(1);
+        assertThat(folder.resolve("canvass-probe")).doesNotExist();
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void aBucketWithVersionsIsReportedOnce(CapturedOutput log) throws IOException {
+        Files.createDirectory(folder);
+        ScheduledBackups node = node("keep=1", "keep-daily=0");
+        fault = Optional.of(new FaultyDestination(folder) {
+            @Override
+            public boolean hasKeptDeletedFile() {
+                return true;
+            }
+        });
+        tick(node, HOUR);
+        tick(node, HOUR);
+        assertThat(log.getAll()).containsOnlyOnce("keeps versions");
+    }
+
+    @Test
+    void requestsShareTheNextBackupAndARepeatedOneMakesNone() throws IOException {
+        ScheduledBackups node = node();
+        tick(node, Duration.ZERO);
+        Copies.fill(store, 1);
+        CompletableFuture<StatusReport.Backup.Stored> first = node.request("a");
+        CompletableFuture<StatusReport.Backup.Stored> second = node.request("b");
+        assertThat(first).isNotDone();
+
+        assertThat(tick(node, Duration.ofSeconds(1))).map(StoredBackup::revision).containsExactly(5L, 6L);
+        assertThat(List.of(first, second, node.request("a")))
+                .allSatisfy(result -> assertThat(result).isCompletedWithValueMatching(made -> made.getRevision() == 6));
+        assertThat(tick(node, Duration.ofSeconds(1))).hasSize(2);
+        assertThat(node.request("c")).isNotDone();
+    }
+
+    @Test
+    void aRequestLearnsWhyItFailedAndTheNextDoesNotWaitForTheRetry() throws IOException {
+        assertThat(node("destination=").request("a").exceptionNow()).hasMessageContaining("no kv.backup.destination");
+        ScheduledBackups node = node();
+        hasMajority = false;
+        CompletableFuture<StatusReport.Backup.Stored> failed = node.request("a");
+        node.tick();
+        assertThat(failed.exceptionNow()).hasMessageContainingAll(folder.toString(), "No majority");
+        hasMajority = true;
+        CompletableFuture<StatusReport.Backup.Stored> next = node.request("b");
+        node.tick();
+        assertThat(next).isCompleted();
+        assertThat(node.current()).isEmpty();
+    }
+
+    private void formEmpty(UUID cluster) {
+        Configuration voters = Configuration.ofVoters(
+                List.of(new Configuration.Member(ReplicaKey.ofNode("kv-1"), "kv-1.example:9080")));
+        EarlierBackups.noteFormation(DataPaths.formedEmpty(root.resolve("data")),
+                new Formation.Founding("kv-1", cluster, true, voters), now);
+    }
+
+    private Path earlierBackup(String time, long revision, String cluster) throws IOException {
+        String name = "canvass-" + time + "-r" + revision + "-" + cluster + "-kv-1.snapshot";
+        Files.createFile(Files.createDirectories(folder).resolve(name + ".sha256"));
+        return Files.createFile(folder.resolve(name));
+    }
+
+    /** The second cluster has this one's ID, and the third had a clock that was ahead. */
+    @ParameterizedTest
+    @CsvSource({"20260102T030400Z, 000000000001", "20260102T030400Z, 000000000007", "20270101T000000Z, 000000000001"})
+    void anEmptyStartRaisesAnAlarmUntilTheEarlierBackupIsMoved(String time, String cluster) throws IOException {
+        Path earlier = earlierBackup(time, 3, cluster);
+        formEmpty(Copies.CLUSTER);
+        ScheduledBackups node = node("keep=1", "keep-daily=0");
+        assertThat(tick(node, Duration.ofSeconds(1))).hasSize(2);
+        assertThat(tick(node, HOUR)).hasSize(2);
+        assertThat(node.current()).singleElement().asString()
+                .contains("STARTED_EMPTY", earlier.getFileName().toString(), "sudo canvass restore", "kvctl restore");
+
+        leads = false;
+        ScheduledBackups restarted = node();
+        assertThat(restarted.current()).as("before any listing").isEqualTo(node.current());
+        assertThat(node("destination=" + root.resolve("other")).current()).isEmpty();
+
+        Path away = Files.move(earlier, root.resolve("away"));
+        tick(restarted, HOUR);
+        assertThat(restarted.current()).isEmpty();
+        assertThat(node().current()).isEmpty();
+        Files.move(away, earlier);
+        tick(restarted, HOUR);
+        assertThat(restarted.current()).hasSize(1);
+    }
+
+    @Test
+    void aRestoredClusterHasNoAlarm() throws IOException {
+        earlierBackup("20260101T000000Z", 900, "000000000001");
+        ScheduledBackups restored = node();
+        tick(restored, HOUR);
+        assertThat(restored.current()).isEmpty();
+        formEmpty(new UUID(1, 1));
+        ScheduledBackups recovered = node();
+        tick(recovered, HOUR);
+        assertThat(recovered.current()).isEmpty();
+    }
+
+    @Test
+    void emptyBackupsLaterOnesAndAWrongClockRaiseNoAlarm() throws IOException {
+        earlierBackup("20260101T000000Z", 0, "000000000001");
+        earlierBackup("20260102T030500Z", 900, "000000000002");
+        formEmpty(Copies.CLUSTER);
+        ScheduledBackups node = node();
+        tick(node, HOUR);
+        assertThat(tick(node, Duration.ofDays(-9))).hasSize(4);
+        ScheduledBackups restarted = node();
+        tick(restarted, Duration.ofDays(10));
+        assertThat(restarted.current()).isEmpty();
     }
 
     @Test

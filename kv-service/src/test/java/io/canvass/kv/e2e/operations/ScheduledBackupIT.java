@@ -54,11 +54,12 @@ class ScheduledBackupIT {
 
     private static SeaweedFs store;
 
+    private final Secured secured = new Secured();
     private final int linkPort = Ports.next();
     private final Map<String, String> written = new HashMap<>();
 
     @RegisterExtension
-    private final LocalCluster cluster = LocalCluster.in(new Secured(), 3, settings(linkPort));
+    private final LocalCluster cluster = LocalCluster.in(secured, 3, settings(linkPort));
 
     private static String[] settings(int port) {
         return new String[] {
@@ -93,10 +94,15 @@ class ScheduledBackupIT {
         try (StoreLink _ = new StoreLink(linkPort, store.tlsPort(), Long.MAX_VALUE)) {
             awaitOverview(leader, overview -> overview.at("/backup/last/revision").asLong(0) >= revision
                     && !overview.path("alarms").toString().contains("BACKUP_FAILED"));
+            backUpThroughAFollower();
             cluster.nodes().stream().filter(LocalNode::isRunning).forEach(LocalNode::kill);
+            startEmpty();
+            restoreOnEmptyDisks();
+            JsonNode restored = awaitOverview(
+                    cluster.awaitLeader(), overview -> overview.at("/backup/last/revision").asLong(0) > Backups.RAISE);
+            assertThat(restored.path("alarms").toString()).doesNotContain("STARTED_EMPTY");
         }
 
-        restoreOnEmptyDisks();
         try (Http http = new Http(Backups.PATIENCE, application)) {
             for (LocalNode node : cluster.nodes()) {
                 written.forEach((key, value) -> assertThat(http.get(node.url() + "/v1/kv/" + key + "?consistency=local").body().contains(value))
@@ -126,6 +132,30 @@ class ScheduledBackupIT {
             new Archive(bucket).discardUnfinished(Instant.MAX);
             assertThat(SeaweedFs.unfinished(bucket)).isEmpty();
         }
+    }
+
+    private void backUpThroughAFollower() {
+        LocalNode follower =
+                cluster.others(cluster.awaitLeader()).filter(LocalNode::isRunning).findFirst().orElseThrow();
+        long revision = write(follower, "last", "written just before the disks are lost");
+        try (Http http = new Http(LocalNode.START_LIMIT, secured.access())) {
+            Http.Reply reply = http.post(follower.url() + "/v1/backups");
+            assertThat(reply.json().path("revision").asLong(0)).as(reply.body()).isEqualTo(revision);
+        }
+    }
+
+    /** The empty cluster makes a backup too, which the restore must skip. */
+    private void startEmpty() throws IOException {
+        for (LocalNode node : cluster.nodes()) {
+            FileSystemUtils.deleteRecursively(node.settings().dataDir());
+        }
+        cluster.nodes().forEach(LocalNode::start);
+        cluster.nodes().forEach(LocalNode::awaitReady);
+        JsonNode empty = awaitOverview(cluster.awaitLeader(), overview -> overview.at("/backup/last").isObject()
+                && overview.path("alarms").toString().contains("STARTED_EMPTY"));
+        assertThat(empty.at("/backup/last/revision").asLong()).isZero();
+        assertThat(empty.path("alarms").toString()).contains("sudo canvass restore");
+        cluster.nodes().forEach(LocalNode::kill);
     }
 
     private void restoreOnEmptyDisks() throws IOException {

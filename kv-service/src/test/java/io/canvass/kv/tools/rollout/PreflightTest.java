@@ -12,12 +12,15 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.ZoneOffset;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 import com.sun.net.httpserver.HttpServer;
 import io.canvass.kv.backup.Copies;
+import io.canvass.kv.backup.archive.Age;
+import io.canvass.kv.backup.archive.Encrypted;
 import io.canvass.kv.tools.Kvctl;
 import io.canvass.kv.tools.cli.ClusterClient;
 import io.canvass.kv.tools.cli.Credentials;
@@ -213,6 +216,29 @@ class PreflightTest {
         answers.replaceAll((_, answer) -> answer.replace("-000000000007", "-000000000008"));
         assertThat(snapshot(file, "87600"))
                 .isEqualTo("WARNING   snapshot   it belongs to a different cluster, " + Copies.CLUSTER);
+    }
+
+    @Test
+    void theLastScheduledBackupCounts() throws IOException {
+        String status = "/n1/v1/cluster/status";
+        answers.put(status, "{\"backup\":{\"destination\":\"s3://backups\"}}");
+        assertThat(snapshot(folder, "24")).startsWith("WARNING").contains("no good backup in s3://backups");
+        String name = "canvass-20260102T030405Z-r2-000000000007-n1.snapshot.age";
+        answers.put(status, "{\"backup\":{\"destination\":\"s3://backups\",\"last\":{\"name\":\"" + name
+                + "\",\"time\":\"2026-01-02T03:04:05Z\"}}}");
+        Path encrypted = Files.write(folder.resolve(name), Encrypted.of(new byte[1], Age.newKey()));
+        for (Path source : List.of(Path.of("s3://backups"), folder, encrypted)) {
+            assertThat(snapshot(source, "87600")).startsWith("OK        snapshot   made 2026-01-02T03:04:05Z");
+            assertThat(snapshot(source, "24")).contains("hours old");
+        }
+        assertThat(snapshot(Files.copy(encrypted, folder.resolve(name.replace("07-", "08-"))), "87600"))
+                .contains("different cluster");
+        assertThat(snapshot(Files.copy(encrypted, folder.resolve("my.age")), "87600")).contains("age is unknown");
+
+        answers.put("/n2" + HEALTH, health(2, "UP", "\"STARTED_EMPTY: an earlier backup has data\""));
+        assertThat(preflight("--max-snapshot-age", "87600")).isEqualTo(ExitStatus.DONE);
+        assertThat(out.toString())
+                .contains("the scheduled backup " + name, "WARNING   n2         alarm: STARTED_EMPTY");
     }
 
     private String snapshot(Path file, String hours) {
