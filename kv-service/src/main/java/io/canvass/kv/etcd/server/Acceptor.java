@@ -45,12 +45,11 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
     /** Closing the result's channel also sends the HTTP/2 clients away. */
     ChannelFuture listen(InetSocketAddress address) {
         ChannelFactory<ServerChannel> sockets = loops::newServerChannel;
-        return new ServerBootstrap()
+        return loops.keepingAlive(new ServerBootstrap())
                 .group(loops.acceptor(), loops.workers())
                 .channelFactory(sockets)
                 .option(ChannelOption.SO_BACKLOG, ACCEPT_QUEUE)
                 .childOption(ChannelOption.TCP_NODELAY, true)
-                .childOption(ChannelOption.SO_KEEPALIVE, true)
                 .childOption(ChannelOption.ALLOCATOR, Loops.BUFFERS)
                 .handler(this)
                 .childHandler(new ChannelInitializer<>() {

@@ -2,16 +2,21 @@ package io.canvass.kv.etcd.server;
 
 import java.util.concurrent.TimeUnit;
 
+import io.canvass.kv.config.TcpKeepAlive;
+import io.grpc.netty.shaded.io.netty.bootstrap.ServerBootstrap;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.buffer.PooledByteBufAllocator;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.IoHandlerFactory;
 import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.netty.shaded.io.netty.util.concurrent.Future;
@@ -45,6 +50,18 @@ final class Loops {
 
     ServerChannel newServerChannel() {
         return epoll ? new EpollServerSocketChannel() : new NioServerSocketChannel();
+    }
+
+    /** Sets {@link TcpKeepAlive} for the accepted connections. */
+    ServerBootstrap keepingAlive(ServerBootstrap server) {
+        if (epoll) {
+            server.childOption(EpollChannelOption.TCP_KEEPIDLE, TcpKeepAlive.IDLE_SECONDS)
+                    .childOption(EpollChannelOption.TCP_KEEPINTVL, TcpKeepAlive.INTERVAL_SECONDS)
+                    .childOption(EpollChannelOption.TCP_KEEPCNT, TcpKeepAlive.PROBES);
+        } else {
+            TcpKeepAlive.OPTIONS.forEach((option, value) -> server.childOption(NioChannelOption.of(option), value));
+        }
+        return server.childOption(ChannelOption.SO_KEEPALIVE, true);
     }
 
     /** Closes all connections. */

@@ -2,7 +2,10 @@ package io.canvass.kv.server.tomcat.connection;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.net.SocketOption;
+import java.net.StandardSocketOptions;
 import java.nio.channels.SocketChannel;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -13,6 +16,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
+import io.canvass.kv.config.TcpKeepAlive;
 import io.canvass.kv.http.error.ProblemReplies;
 import jdk.management.VirtualThreadSchedulerMXBean;
 import org.apache.coyote.Processor;
@@ -147,7 +151,22 @@ public class BoundedEndpoint extends NioEndpoint {
     @Override
     protected boolean setSocketOptions(SocketChannel socket) {
         makeRoom();
+        try {
+            keepAlive(socket);
+        } catch (IOException _) {
+            // The client has already left, which the first read will show.
+        }
         return super.setSocketOptions(socket);
+    }
+
+    /** Tomcat has a setting that turns keepalive on, but none for its times. */
+    private static void keepAlive(SocketChannel socket) throws IOException {
+        socket.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
+        for (Map.Entry<SocketOption<Integer>, Integer> option : TcpKeepAlive.OPTIONS.entrySet()) {
+            if (socket.supportedOptions().contains(option.getKey())) {
+                socket.setOption(option.getKey(), option.getValue());
+            }
+        }
     }
 
     /** Waits only while every connection has a request in progress or has just become idle. */
