@@ -32,16 +32,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A client for the membership service. It connects by address, so it works for non-members and before the transport is
- * open. Connections are cached until {@link #keepOnly}. Thread-safe; futures complete on gRPC's threads.
+ * open. Connections are cached until {@link #keepOnly} or a failure. Thread-safe; futures complete on gRPC's threads.
  */
 final class MemberCalls implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofSeconds(1);
+    /** Longer than a call, so that a slow handshake can finish for the next one. */
+    private static final Duration CONNECT_LIMIT = Duration.ofSeconds(3);
+
     private static final int MAX_ANSWER_BYTES = 1 << 20;
     private static final Duration IDLE = Duration.ofSeconds(30);
 
-    private final ConcurrentHashMap<String, ManagedChannel> channels = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<String, Dialled> channels = new ConcurrentHashMap<>();
     private final PeerSecurity security;
     private volatile boolean closed;
+
+    private record Dialled(ManagedChannel channel, long sinceNanos) {}
 
     MemberCalls(PeerSecurity security) {
         this.security = security;
@@ -52,7 +57,7 @@ final class MemberCalls implements AutoCloseable {
         DiscoverRequest.Builder request = DiscoverRequest.newBuilder();
         self.ifPresent(info -> request.setFrom(NodeInfoCodec.encode(info)));
         Shown shown = new Shown();
-        return call(() -> ClientInterceptors.intercept(channelTo(address), shown), MembersGrpc.getDiscoverMethod(), request.build())
+        return call(address, MembersGrpc.getDiscoverMethod(), request.build(), shown)
                 .thenApply(reply -> certified(NodeInfoCodec.decode(reply.getStanding()), shown));
     }
 
@@ -95,22 +100,36 @@ final class MemberCalls implements AutoCloseable {
     }
 
     CompletableFuture<JoinReply> join(String address, JoinRequest request) {
-        return call(() -> channelTo(address), MembersGrpc.getJoinMethod(), request);
+        return call(address, MembersGrpc.getJoinMethod(), request);
     }
 
     /** Closes the connections to all other addresses. */
     void keepOnly(Collection<String> addresses) {
-        channels.forEach((address, channel) -> {
-            if (!addresses.contains(address) && channels.remove(address, channel)) {
-                channel.shutdown();
+        channels.forEach((address, dialled) -> {
+            if (!addresses.contains(address)) {
+                drop(address, dialled);
             }
         });
     }
 
-    private static <Q, T> CompletableFuture<T> call(Supplier<Channel> channel, MethodDescriptor<Q, T> method, Q request) {
+    /** Calls in progress may finish. */
+    private void drop(String address, Dialled dialled) {
+        if (channels.remove(address, dialled)) {
+            dialled.channel().shutdown();
+        }
+    }
+
+    private <Q, T> CompletableFuture<T> call(
+            String address, MethodDescriptor<Q, T> method, Q request, ClientInterceptor... interceptors) {
+        Supplier<Channel> channel = () -> ClientInterceptors.intercept(channelTo(address), interceptors);
         return PeerCall.start(channel, method, request, TIMEOUT).reply().thenApply(reply -> switch (reply) {
             case PeerReply.Answered<T> answered -> answered.response();
             case PeerReply.Failed<T> failed -> {
+                // gRPC would wait without a limit on a connection that the other end no longer has.
+                Dialled dialled = channels.get(address);
+                if (dialled != null && System.nanoTime() - dialled.sinceNanos() > CONNECT_LIMIT.toNanos()) {
+                    drop(address, dialled);
+                }
                 RuntimeException cause = failed.status().asRuntimeException();
                 throw new IllegalStateException(reason(cause), cause);
             }
@@ -118,7 +137,8 @@ final class MemberCalls implements AutoCloseable {
     }
 
     private Channel channelTo(String address) {
-        ManagedChannel channel = channels.computeIfAbsent(address, this::dial);
+        ManagedChannel channel = channels.computeIfAbsent(address, _ -> new Dialled(dial(address), System.nanoTime()))
+                .channel();
         if (closed) {
             channel.shutdownNow();
         }
@@ -154,6 +174,6 @@ final class MemberCalls implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        channels.values().forEach(ManagedChannel::shutdownNow);
+        channels.values().forEach(dialled -> dialled.channel().shutdownNow());
     }
 }

@@ -32,6 +32,7 @@ import io.canvass.raft.transport.GrpcTransport;
 import io.canvass.raft.transport.PeerSecurity;
 import io.canvass.raft.transport.Ports;
 import io.canvass.raft.transport.ServicePort;
+import io.canvass.raft.transport.SilentProxy;
 import io.canvass.raft.transport.Transport;
 import io.canvass.raft.transport.TransportConfig;
 import org.junit.jupiter.api.AfterEach;
@@ -62,6 +63,18 @@ class DiscoveryTest {
             one.close();
         }
         calls.close();
+    }
+
+    @Test
+    void aConnectionThatNeverGetsAFirstFrameIsReplaced() throws Exception {
+        try (ServicePort port = new ServicePort("127.0.0.1", 0, PeerSecurity.plain(), List.of());
+                SilentProxy proxy = new SilentProxy(port.port())) {
+            proxy.swallowNext();
+            String address = "127.0.0.1:" + proxy.port();
+            // The port has no services, so this error shows that a call has reached it.
+            await().atMost(LIMIT).untilAsserted(() -> assertThatThrownBy(calls.discover(address)::join)
+                    .hasMessageContaining("does not support this request"));
+        }
     }
 
     @Test

@@ -30,6 +30,11 @@ import org.springframework.core.NestedExceptionUtils;
 final class EtcdConnection implements AutoCloseable {
     static final int MAX_MESSAGE_BYTES = 32 << 20;
 
+    /** A watch has no deadline, so only pings find its connection dead. These are the times of kube-apiserver. */
+    private static final long KEEP_ALIVE_SECONDS = 30;
+
+    private static final long KEEP_ALIVE_TIMEOUT_SECONDS = 10;
+
     private final List<Member> members;
     private final Optional<AuthenticateRequest> login;
     private final Retries retries;
@@ -86,6 +91,8 @@ final class EtcdConnection implements AutoCloseable {
         ManagedChannel channel = Grpc.newChannelBuilder("dns:///" + member.host() + ":" + member.port(), member.credentials())
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES)
                 .disableServiceConfigLookUp()
+                .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
+                .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .build();
         open = channel;
         Metadata headers = new Metadata();
