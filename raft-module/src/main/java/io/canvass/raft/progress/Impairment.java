@@ -10,7 +10,7 @@ public enum Impairment {
     COMMIT_STALLED,
     /** It leads, and so many voters cannot call it that the rest is no majority. */
     UNREACHABLE,
-    /** It follows a leader that does not answer its calls. */
+    /** It follows a leader that does not answer its calls, or its large packets reach no majority. */
     CUT_OFF,
     /** It has not applied what others applied ten election timeouts ago. It may be receiving a snapshot. */
     BEHIND,

@@ -1,9 +1,11 @@
 package io.canvass.raft.progress;
 
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 import io.canvass.raft.core.ReplicaKey;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +28,9 @@ public final class PeerVitals {
         long answeredNanos = NEVER;
         /** When the first probe after the last answer was sent. */
         long askedNanos = NEVER;
+        long askedLargeNanos = NEVER;
+        /** Since when a large probe has been unanswered while small ones pass. */
+        long awaitsLargeNanos = NEVER;
 
         Peer(ReplicaKey key) {
             this.key = key;
@@ -68,6 +73,39 @@ public final class PeerVitals {
         });
     }
 
+    /**
+     * The voters that have not answered their large probe, and at most one whose next is due. More at once would delay
+     * the heartbeats on a slow link.
+     *
+     * @param waitedNanos see {@link SelfCheck#waitedNanos}
+     */
+    public synchronized List<ReplicaKey> dueLarge(List<ReplicaKey> voters, long waitedNanos, long now) {
+        List<Peer> all = voters.stream().flatMap(voter -> find(voter).stream()).toList();
+        // A silent peer is probed early too, so that its dead connection is replaced before the silence counts.
+        Optional<Peer> next = all.stream()
+                .filter(peer -> peer.awaitsLargeNanos == NEVER)
+                .filter(peer -> now - peer.askedLargeNanos
+                        >= timing.largeProbeNanos(Math.max(waitedNanos, now - peer.answeredNanos)))
+                .min(Comparator.comparingLong(peer -> peer.askedLargeNanos));
+        return Stream.concat(all.stream().filter(peer -> peer.awaitsLargeNanos != NEVER), next.stream())
+                .map(peer -> peer.key)
+                .toList();
+    }
+
+    /** Records that a large probe is sent, or is still awaited. */
+    public synchronized void askedLarge(ReplicaKey to, long now) {
+        find(to).filter(peer -> peer.awaitsLargeNanos == NEVER || !isRecent(peer.answeredNanos, now))
+                .ifPresent(peer -> {
+                    peer.askedLargeNanos = now;
+                    peer.awaitsLargeNanos = now;
+                });
+    }
+
+    /** Records the answer to a large probe of this replica. */
+    public synchronized void answeredLarge(ReplicaKey from) {
+        find(from).ifPresent(peer -> peer.awaitsLargeNanos = NEVER);
+    }
+
     /** The reports of the last election timeout, by node ID. */
     public synchronized Map<String, Vitals> recent(long now) {
         Map<String, Vitals> recent = new LinkedHashMap<>();
@@ -87,7 +125,7 @@ public final class PeerVitals {
     synchronized Map<String, Latency> roundTrips(long now) {
         Map<String, Latency> answering = new LinkedHashMap<>();
         peers.forEach((id, peer) -> {
-            if (isRecent(peer.answeredNanos, now)) {
+            if (isRecent(peer.answeredNanos, now) && onlySmallNanos(peer, now) < timing.onlySmallNanos()) {
                 answering.put(id, peer.roundTrips.latency(now));
             }
         });
@@ -96,10 +134,23 @@ public final class PeerVitals {
 
     /** Returns 0 for a peer that sends no probes itself, because earlier releases do not answer any. */
     synchronized long unansweredNanos(ReplicaKey to, long now) {
-        return find(to)
+        long small = find(to)
                 .filter(peer -> peer.askedNanos != NEVER && isRecent(peer.heardNanos, now))
                 .map(peer -> now - peer.askedNanos)
                 .orElse(0L);
+        return Math.max(small, find(to).map(peer -> onlySmallNanos(peer, now)).orElse(0L));
+    }
+
+    /** The node IDs of the voters that answer only small probes. */
+    public synchronized List<String> answeringOnlySmall(long now) {
+        return peers.values().stream()
+                .filter(peer -> onlySmallNanos(peer, now) >= timing.onlySmallNanos())
+                .map(peer -> peer.key.nodeId())
+                .toList();
+    }
+
+    private long onlySmallNanos(Peer peer, long now) {
+        return peer.awaitsLargeNanos != NEVER && isRecent(peer.answeredNanos, now) ? now - peer.awaitsLargeNanos : 0;
     }
 
     private boolean isRecent(long atNanos, long now) {

@@ -49,6 +49,8 @@ public final class SelfCheck {
     /** It never falls, so that a short stall of the others does not make this replica look current. */
     private long highestAppliedByOthers;
 
+    private long waitedNanos;
+
     public SelfCheck(Timing timing, long starts, PeerVitals peers) {
         this.timing = timing;
         this.starts = starts;
@@ -73,6 +75,11 @@ public final class SelfCheck {
                 cpuPermille(measured, now), impairment, Optional.empty());
     }
 
+    /** How long any voter's calls to the leader, or this leader's entries, had been stuck at the last check. */
+    public long waitedNanos() {
+        return waitedNanos;
+    }
+
     private Optional<Impairment> impairment(CoreStatus core, Vitals.Stage log, Vitals.Stage state, long unanswered, Voters voters, long now) {
         boolean leads = core.role() == RoleName.LEADER;
         long logTrailed = logTrails.observe(log.index(), furthest(voters, Vitals::log), now);
@@ -83,6 +90,9 @@ public final class SelfCheck {
         long overdueIndex = appliedByOthers.beforeWindow(now);
         long uncommitted = committing.observe(replicated(core), leads && couldStore(core, voters) ? core.end().index() : 0, now);
         long complaints = voters.count(voter -> voter.unansweredNanos() >= timing.stuckNanos());
+        waitedNanos = voters.reports().values().stream()
+                .mapToLong(Vitals::unansweredNanos)
+                .reduce(Math.max(unanswered, uncommitted), Math::max);
         if (isStuck(log, logTrailed, timing.logStuckNanos())) {
             return Optional.of(Impairment.LOG_STALLED);
         } else if (isStuck(state, stateTrailed, timing.stuckNanos())) {
@@ -92,6 +102,9 @@ public final class SelfCheck {
         } else if (leads && voters.size() - complaints < voters.majority()) {
             return Optional.of(Impairment.UNREACHABLE);
         } else if (unanswered >= timing.cutOffNanos()) {
+            return Optional.of(Impairment.CUT_OFF);
+        } else if (!leads && voters.size() - peers.answeringOnlySmall(now).size() < voters.majority()) {
+            // The fault is its own, so it must not be made the leader.
             return Optional.of(Impairment.CUT_OFF);
         } else if (!leads && state.index() < overdueIndex) {
             return Optional.of(Impairment.BEHIND);

@@ -32,6 +32,21 @@ public record Timing(long timeoutNanos, long diskStallNanos) {
         return diskStallNanos > seconds(5) ? diskStallNanos : stuckNanos();
     }
 
+    /**
+     * The time between two large probes to one voter.
+     *
+     * @param waitedNanos how long traffic has been stuck. A second is enough to probe sooner even with a long election
+     *     timeout, because a stuck connection is replaced after a few, and small messages then pass again
+     */
+    long largeProbeNanos(long waitedNanos) {
+        return waitedNanos >= Math.min(timeoutNanos, SECOND_NANOS) ? timeoutNanos : 5 * timeoutNanos;
+    }
+
+    /** A link does not work if it has carried only small probes for this time. */
+    long onlySmallNanos() {
+        return 2 * timeoutNanos;
+    }
+
     /** A replica is behind if it has not applied what another had applied this long ago. */
     long behindNanos() {
         return 10 * timeoutNanos;

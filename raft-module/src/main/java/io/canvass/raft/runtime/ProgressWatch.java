@@ -62,6 +62,7 @@ final class ProgressWatch implements RaftListener {
     // Only the core thread uses these.
     private final Deque<Mark> unapplied = new ArrayDeque<>();
     private long dueNanos;
+    private List<String> onlySmall = List.of();
     private @Nullable Attempt attempt;
 
     /** @param clock the core's clock */
@@ -117,7 +118,21 @@ final class ProgressWatch implements RaftListener {
             }
             transport.probe(voter, now, report);
         }
+        probeLarge(others(core.configuration().voters()), report, now);
         return request;
+    }
+
+    private void probeLarge(List<ReplicaKey> otherVoters, Vitals report, long now) {
+        for (ReplicaKey voter : peers.dueLarge(otherVoters, selfCheck.waitedNanos(), now)) {
+            if (transport.probeLarge(voter, report)) {
+                peers.askedLarge(voter, now);
+            }
+        }
+        List<String> found = peers.answeringOnlySmall(now);
+        if (!onlySmall.containsAll(found)) {
+            LOG.warn("Small probes to {} are answered, but large ones are not. Check the network's MTU", found);
+        }
+        onlySmall = found;
     }
 
     private Optional<Event> lead(CoreStatus core, Vitals vitals, long now) {
@@ -210,6 +225,10 @@ final class ProgressWatch implements RaftListener {
         peers.heard(from, vitals, now);
         peers.answered(from, sentAtNanos, now);
         events.probeAnswered(from.nodeId(), now - sentAtNanos);
+    }
+
+    void answeredLarge(ReplicaKey from) {
+        peers.answeredLarge(from);
     }
 
     void use(HandoverSettings other) {

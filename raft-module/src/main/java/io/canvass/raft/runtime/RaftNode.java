@@ -160,6 +160,11 @@ public final class RaftNode<R> implements AutoCloseable {
             }
 
             @Override
+            public void largeProbeAnswered(ReplicaKey from) {
+                progress.answeredLarge(from);
+            }
+
+            @Override
             public void peerLost(ReplicaKey peer, Lane lane) {
                 inbox.offer(new Event.StreamLost(peer, lane));
             }

@@ -3,11 +3,13 @@ package io.canvass.raft.transport;
 import java.net.ConnectException;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.canvass.proto.raft.v1.Frame;
 import io.canvass.raft.core.Lane;
 import io.canvass.raft.core.Message;
 import io.canvass.raft.core.ReplicaKey;
+import io.canvass.raft.progress.Vitals;
 import io.canvass.raft.transport.Handshake.AckVerdict;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -29,6 +31,7 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
     private final Lane lane;
     private final long session;
     private final ClientCall<Frame, Frame> call;
+    private final AtomicBoolean awaitsLargeProbe = new AtomicBoolean();
 
     // Set after the handshake. Used only on gRPC's thread.
     private @Nullable Deliveries deliveries;
@@ -153,6 +156,12 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
             refuse(RefusalReason.HELLO_REPEATED, "Received a second handshake on the same stream");
             return;
         }
+        if (frame.hasProbe() && lane == Lane.SNAPSHOT) {
+            awaitsLargeProbe.set(false);
+            context.listener().largeProbeAnswered(open.from());
+            call.request(1);
+            return;
+        }
         if (frame.hasProbe()) {
             context.listener().probeAnswered(open.from(), frame.getProbe().getSentAtNanos(), ProbeCodec.decode(frame.getProbe()));
             call.request(1);
@@ -228,6 +237,17 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
         if (acceptsProbes) {
             signal(frame);
         }
+    }
+
+    /** Does nothing while the previous one is unanswered. */
+    void probeLarge(Vitals vitals) {
+        if (acceptsProbes && !awaitsLargeProbe.getAndSet(true) && trySend(ProbeCodec.encodeLarge(vitals)).isPresent()) {
+            awaitsLargeProbe.set(false);
+        }
+    }
+
+    boolean acceptsProbes() {
+        return acceptsProbes;
     }
 
     @Override

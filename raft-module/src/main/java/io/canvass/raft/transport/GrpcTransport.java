@@ -27,10 +27,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A transport over gRPC. It keeps a control stream and a data stream to each member, and opens a third for snapshots.
- * Each stream has its own TCP connection, so that large messages never delay a heartbeat. A broken stream reconnects
- * at once, and then with a backoff of up to one second. Each attempt looks the name up again. All waits and queues are
- * bounded.
+ * A transport over gRPC. It keeps a control stream and a data stream to each member, and opens a third for snapshots
+ * and large probes. Each stream has its own TCP connection, so that large messages never delay a heartbeat. A broken
+ * stream reconnects at once, and then with a backoff of up to one second. Each attempt looks the name up again, and
+ * uses the last known addresses if the lookup fails or is slow. All waits and queues are bounded.
  *
  * <p>Thread-safe. {@link Transport.Listener} is called on the transport's threads, in order for each stream.
  * {@link Transport.Listener#peerLost} is called once per established stream, after its last message and before any
@@ -173,7 +173,7 @@ public final class GrpcTransport implements Transport {
                 duplicates,
                 loop,
                 resolver,
-                new PeerChannels(config, eventLoops, resolver, security),
+                new PeerChannels(config, eventLoops, security),
                 new AtomicLong());
         PeerServer server = new PeerServer(config.listening(), eventLoops, refusals, tls, served(inbound, tls));
         return new Running(listener, loop, resolver, eventLoops, server, table, new Dialler(context));
@@ -214,9 +214,11 @@ public final class GrpcTransport implements Transport {
     @Override
     public void connect(Configuration configuration) {
         if (!closed.get()) {
-            members.set(configuration.members().stream()
+            Set<String> nodeIds = configuration.members().stream()
                     .map(member -> member.key().nodeId())
-                    .collect(Collectors.toUnmodifiableSet()));
+                    .collect(Collectors.toUnmodifiableSet());
+            members.set(nodeIds);
+            parts().table().dials(nodeIds);
             parts().dialler().connect(configuration);
         }
     }
@@ -243,6 +245,21 @@ public final class GrpcTransport implements Transport {
         if (parts != null && parts.table().dialled(to, Lane.CONTROL).orElse(null) instanceof DialledStream stream) {
             stream.probe(ProbeCodec.encode(sentAtNanos, vitals));
         }
+    }
+
+    @Override
+    public boolean probeLarge(ReplicaKey to, Vitals vitals) {
+        Running parts = running.get();
+        if (parts == null) {
+            return true;
+        }
+        if (parts.table().dialled(to, Lane.SNAPSHOT).orElse(null) instanceof DialledStream stream) {
+            stream.probeLarge(vitals);
+        } else if (parts.table().dialled(to, Lane.CONTROL).orElse(null) instanceof DialledStream control
+                && control.acceptsProbes()) {
+            boolean _ = prepare(to, Lane.SNAPSHOT);
+        }
+        return true;
     }
 
     @Override
@@ -355,6 +372,13 @@ public final class GrpcTransport implements Transport {
         public void probeAnswered(ReplicaKey from, long sentAtNanos, Vitals vitals) {
             if (open) {
                 listener.probeAnswered(from, sentAtNanos, vitals);
+            }
+        }
+
+        @Override
+        public void largeProbeAnswered(ReplicaKey from) {
+            if (open) {
+                listener.largeProbeAnswered(from);
             }
         }
 

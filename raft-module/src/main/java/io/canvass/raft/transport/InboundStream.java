@@ -24,6 +24,7 @@ final class InboundStream extends ServerCall.Listener<Frame> implements PeerStre
 
     // Set after the handshake. Used only on gRPC's thread.
     private @Nullable Deliveries deliveries;
+    private boolean acted;
 
     // Guards the fields "call" (which is not thread-safe) and "closed". Never held while blocking.
     private final Object sending = new Object();
@@ -109,6 +110,12 @@ final class InboundStream extends ServerCall.Listener<Frame> implements PeerStre
             refuse(RefusalReason.WRONG_DIRECTION, "Unexpected handshake response on an incoming stream");
             return;
         }
+        if (!frame.getProbe().getPadding().isEmpty()) {
+            // Its vitals may be older than those on the control lane.
+            signal(frame);
+            call.request(1);
+            return;
+        }
         if (frame.hasProbe()) {
             streams.listener()
                     .probed(open.from(), ProbeCodec.decode(frame.getProbe()))
@@ -125,6 +132,7 @@ final class InboundStream extends ServerCall.Listener<Frame> implements PeerStre
             switch (MessageDecoder.decode(frame)) {
                 case Message.Request request -> {
                     if (open.carries(request)) {
+                        noteAction(request);
                         streams.table()
                                 .requestArrived(this, frame.getCorrelation())
                                 .ifPresent(correlation -> open.deliver(frame, correlation, request));
@@ -138,6 +146,16 @@ final class InboundStream extends ServerCall.Listener<Frame> implements PeerStre
             }
         } catch (MalformedFrameException e) {
             refuse(RefusalReason.MALFORMED_FRAME, e.getMessage() + ", in " + frame.getBodyCase());
+        }
+    }
+
+    /** Pre-votes and reads change no data directory. Any other request comes from a candidate or a leader. */
+    private void noteAction(Message.Request request) {
+        boolean harmless = request instanceof Message.ReadIndexRequest
+                || (request instanceof Message.VoteRequest vote && vote.preVote());
+        if (!acted && !harmless) {
+            acted = true;
+            streams.table().acted(this);
         }
     }
 

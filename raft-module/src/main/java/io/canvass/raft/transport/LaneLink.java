@@ -3,6 +3,7 @@ package io.canvass.raft.transport;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
@@ -34,17 +35,20 @@ final class LaneLink implements DialledStream.Owner {
 
     private final PeerContext context;
     private final PeerAddress address;
+    private final PeerLookup lookup;
     private final Lane lane;
     private final Watcher watcher;
 
     /** The current stream once its handshake has succeeded; otherwise null. */
     private final AtomicReference<@Nullable DialledStream> up = new AtomicReference<>();
 
+    /** Written only on the dial loop. */
+    private volatile @Nullable Dial dialled;
+
     // Accessed only on the dial loop.
     private ReplicaKey peer;
     private final DialBackoff backoff = new DialBackoff(ThreadLocalRandom.current());
     private final RefusedDials<InetAddress> refusedDials = new RefusedDials<>();
-    private @Nullable Dial dialled;
     /** Set from the break of a control stream for as long as the port refuses. A gRPC channel takes milliseconds to find that out. */
     private boolean knocksFirst;
 
@@ -58,8 +62,13 @@ final class LaneLink implements DialledStream.Owner {
     private Demand demand;
     private long wantedNanos;
 
-    /** An attempt at one of a name's addresses. */
-    private record Dial(InetAddress chosen, List<InetAddress> addresses, long begunNanos) {}
+    /**
+     * An attempt at one of a name's addresses.
+     *
+     * @param lookupFailure present if these are the addresses of an earlier lookup
+     */
+    private record Dial(
+            InetAddress chosen, List<InetAddress> addresses, Optional<String> lookupFailure, long begunNanos) {}
 
     /** Whether the link should be connected. */
     private enum Demand {
@@ -89,9 +98,10 @@ final class LaneLink implements DialledStream.Owner {
     }
 
     /** @param peer the expected peer, whose directory ID may be unassigned */
-    LaneLink(PeerContext context, PeerAddress address, Lane lane, ReplicaKey peer, Watcher watcher) {
+    LaneLink(PeerContext context, PeerAddress address, PeerLookup lookup, Lane lane, ReplicaKey peer, Watcher watcher) {
         this.context = context;
         this.address = address;
+        this.lookup = lookup;
         this.lane = lane;
         this.peer = peer;
         this.watcher = watcher;
@@ -142,6 +152,12 @@ final class LaneLink implements DialledStream.Owner {
         return up.get() != null;
     }
 
+    /** The address at which the peer has answered, while the stream is up. May be called from any thread. */
+    Optional<InetAddress> connectedAddress() {
+        DialledStream current = up.get();
+        return Optional.ofNullable(dialled).filter(_ -> current != null && current == up.get()).map(Dial::chosen);
+    }
+
     /** Sets the replica that later handshakes expect. */
     void expect(ReplicaKey key) {
         context.loop().execute(() -> peer = key);
@@ -173,25 +189,26 @@ final class LaneLink implements DialledStream.Owner {
         long attempt = ++attempts;
         dialled = null;
         deadline = context.loop().schedule(() -> expire(attempt), context.config().connectTimeout().toNanos());
-        context.resolver()
-                .resolve(address.host(), answer -> context.loop().execute(() -> resolved(attempt, answer)));
+        lookup.resolve(answer -> resolved(attempt, answer));
     }
 
     private void resolved(long attempt, Resolution answer) {
-        if (closed || attempt != attempts || stream != null) {
+        if (closed || attempt != attempts || dialled != null) {
             return;
         }
         switch (answer) {
-            case Resolution.Found(List<InetAddress> addresses) -> connect(addresses);
+            case Resolution.Found(List<InetAddress> addresses) -> connect(addresses, Optional.empty());
+            case Resolution.Failed(String why) when !lookup.last().isEmpty() ->
+                connect(lookup.last(), Optional.of(why));
             case Resolution.Failed(String why) -> fail(why);
         }
     }
 
     /** Tries a different address on each attempt, because some of a name's addresses may be unreachable. */
-    private void connect(List<InetAddress> addresses) {
+    private void connect(List<InetAddress> addresses, Optional<String> lookupFailure) {
         InetAddress chosen = addresses.get(Math.floorMod(rotation, addresses.size()));
         rotation++;
-        dialled = new Dial(chosen, addresses, System.nanoTime());
+        dialled = new Dial(chosen, addresses, lookupFailure, System.nanoTime());
         InetSocketAddress target = new InetSocketAddress(chosen, address.port());
         if (knocksFirst) {
             knocksFirst = false;
@@ -209,7 +226,7 @@ final class LaneLink implements DialledStream.Owner {
         if (refused) {
             knocksFirst = true;
             weigh(true);
-            watcher.unreached(lane, "UNAVAILABLE, Connection refused");
+            unreached("UNAVAILABLE, Connection refused");
             retry(false);
         } else {
             openStream(target);
@@ -238,8 +255,15 @@ final class LaneLink implements DialledStream.Owner {
 
     private void fail(String why) {
         refusedDials.failed();
-        watcher.unreached(lane, why);
+        unreached(why);
         retry(false);
+    }
+
+    private void unreached(String why) {
+        watcher.unreached(lane, Optional.ofNullable(dialled)
+                .flatMap(Dial::lookupFailure)
+                .map(failure -> failure + ". At its last known address: " + why)
+                .orElse(why));
     }
 
     private void retry(boolean refused) {
@@ -296,7 +320,7 @@ final class LaneLink implements DialledStream.Owner {
             }
         } else if (!closed) {
             weigh(ended.foundPortClosed());
-            watcher.unreached(lane, why);
+            unreached(why);
         }
         if (closed) {
             return;
@@ -321,7 +345,7 @@ final class LaneLink implements DialledStream.Owner {
     /** Reports that the peer's process is gone, if this failed attempt completes the evidence. */
     private void weigh(boolean portClosed) {
         Dial dial = dialled;
-        if (lane != Lane.CONTROL || dial == null || !portClosed) {
+        if (lane != Lane.CONTROL || dial == null || !portClosed || dial.lookupFailure().isPresent()) {
             refusedDials.failed();
             return;
         }

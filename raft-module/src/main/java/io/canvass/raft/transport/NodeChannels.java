@@ -34,14 +34,17 @@ public final class NodeChannels {
 
     static NettyChannelBuilder towards(String address, ChannelCredentials credentials, HostResolver resolver) {
         // The resolver needs no closing, because its threads exit when idle.
-        return towards(PeerAddress.parse(address), credentials, new AsyncResolver(resolver, "node-dns"));
+        AsyncResolver lookups = new AsyncResolver(resolver, "node-dns");
+        PeerAddress peer = PeerAddress.parse(address);
+        return towards(peer, credentials, then -> lookups.resolve(peer.host(), then));
     }
 
     // gRPC's replacement for the deprecated nameResolverFactory is a JVM-wide registry, but this resolver is specific
     // to one address.
     @SuppressWarnings("deprecation")
-    static NettyChannelBuilder towards(PeerAddress peer, ChannelCredentials credentials, AsyncResolver resolver) {
+    static NettyChannelBuilder towards(
+            PeerAddress peer, ChannelCredentials credentials, PeerNameResolver.Lookup lookup) {
         return NettyChannelBuilder.forTarget(PeerNameResolver.SCHEME + ":///", credentials)
-                .nameResolverFactory(PeerNameResolver.towards(peer, resolver));
+                .nameResolverFactory(PeerNameResolver.towards(peer, lookup));
     }
 }

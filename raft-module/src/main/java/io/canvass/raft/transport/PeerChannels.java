@@ -19,14 +19,12 @@ import io.grpc.netty.shaded.io.netty.channel.epoll.EpollChannelOption;
 final class PeerChannels {
     private final TransportConfig config;
     private final EventLoops loops;
-    private final AsyncResolver resolver;
     private final PeerSecurity security;
 
-    PeerChannels(TransportConfig config, EventLoops loops, AsyncResolver resolver, PeerSecurity security) {
+    PeerChannels(TransportConfig config, EventLoops loops, PeerSecurity security) {
         this.config = config;
         this.security = security;
         this.loops = loops;
-        this.resolver = resolver;
     }
 
     /**
@@ -65,10 +63,12 @@ final class PeerChannels {
         }
     }
 
-    /** Creates a channel for additional services. It connects lazily and reconnects with a new DNS lookup. */
-    ServiceChannel forServices(String nodeId, PeerAddress peer) {
-        return new ServiceChannel(
-                prepared(NodeChannels.towards(peer, security.towards(nodeId), resolver)).build());
+    /** Creates a channel for additional services. It connects lazily and reconnects with a new lookup. */
+    ServiceChannel forServices(String nodeId, PeerAddress peer, PeerNameResolver.Lookup lookup) {
+        return new ServiceChannel(prepared(NodeChannels.towards(peer, security.towards(nodeId), lookup))
+                // Otherwise the first call after a quiet time would be the one that finds the connection dead.
+                .keepAliveWithoutCalls(true)
+                .build());
     }
 
     private NettyChannelBuilder prepared(NettyChannelBuilder builder) {

@@ -1,7 +1,9 @@
 package io.canvass.raft.transport;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 import io.canvass.raft.core.Lane;
 import io.canvass.raft.core.ReplicaKey;
@@ -48,15 +50,45 @@ final class PeerLink implements LaneLink.Watcher {
         this.context = context;
         this.peer = peer;
         this.address = address;
-        control = new LaneLink(context, address, Lane.CONTROL, peer, this);
-        data = new LaneLink(context, address, Lane.DATA, peer, this);
-        snapshot = new LaneLink(context, address, Lane.SNAPSHOT, peer, this);
+        PeerLookup lookup = new PeerLookup(context, address.host());
+        control = new LaneLink(context, address, lookup, Lane.CONTROL, peer, this);
+        data = new LaneLink(context, address, lookup, Lane.DATA, peer, this);
+        snapshot = new LaneLink(context, address, lookup, Lane.SNAPSHOT, peer, this);
     }
 
     /** Connects the control and data lanes. */
     void open() {
         control.open();
         data.open();
+        context.loop().execute(this::checkServices);
+    }
+
+    /** Runs on the dial loop until the link is closed. */
+    private void checkServices() {
+        ServiceChannel made;
+        synchronized (this) {
+            if (closed) {
+                return;
+            }
+            made = services;
+        }
+        long intervalNanos = context.config().connectTimeout().toNanos() / ServiceChannel.CHECKS_PER_TIMEOUT;
+        var _ = context.loop().schedule(this::checkServices, intervalNanos);
+        if (made != null && control.isUp()) {
+            made.peerIsReachable();
+        } else if (made != null) {
+            made.peerIsUnreachable();
+        }
+    }
+
+    /**
+     * The services have no handshake that would reveal another node at an outdated address, so they rely on the control
+     * lane's.
+     */
+    private void locateServices(Consumer<Resolution> then) {
+        control.connectedAddress().ifPresentOrElse(
+                found -> then.accept(new Resolution.Found(List.of(found))),
+                () -> context.resolver().resolve(address.host(), then));
     }
 
     LaneLink lane(Lane lane) {
@@ -100,7 +132,7 @@ final class PeerLink implements LaneLink.Watcher {
             made = null;
         }
         if (made == null) {
-            made = context.channels().forServices(peer.nodeId(), address);
+            made = context.channels().forServices(peer.nodeId(), address, this::locateServices);
             services = made;
         }
         return made.channel();
@@ -123,6 +155,7 @@ final class PeerLink implements LaneLink.Watcher {
         }
         if (lane == Lane.CONTROL) {
             data.redial();
+            snapshot.redial();
         }
         if (waiting != null) {
             // The peer is back, so skip the channel's own backoff, which can reach minutes.

@@ -4,6 +4,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.List;
+import java.util.function.Consumer;
 
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
@@ -21,24 +22,29 @@ import org.jspecify.annotations.Nullable;
 final class PeerNameResolver extends NameResolver {
     static final String SCHEME = "canvass-peer";
 
-    private final AsyncResolver resolver;
+    private final Lookup lookup;
     private final PeerAddress peer;
     private final SynchronizationContext context;
     private @Nullable Listener2 listener;
     private boolean resolving;
 
-    private PeerNameResolver(AsyncResolver resolver, PeerAddress peer, SynchronizationContext context) {
-        this.resolver = resolver;
+    /** Finds the addresses of one peer. Calls back once, on any thread. */
+    interface Lookup {
+        void resolve(Consumer<Resolution> then);
+    }
+
+    private PeerNameResolver(Lookup lookup, PeerAddress peer, SynchronizationContext context) {
+        this.lookup = lookup;
         this.peer = peer;
         this.context = context;
     }
 
     /** Returns a factory that always resolves this peer, whatever the channel's target. */
-    static NameResolver.Factory towards(PeerAddress peer, AsyncResolver resolver) {
+    static NameResolver.Factory towards(PeerAddress peer, Lookup lookup) {
         return new NameResolver.Factory() {
             @Override
             public NameResolver newNameResolver(URI target, NameResolver.Args args) {
-                return new PeerNameResolver(resolver, peer, args.getSynchronizationContext());
+                return new PeerNameResolver(lookup, peer, args.getSynchronizationContext());
             }
 
             @Override
@@ -63,7 +69,7 @@ final class PeerNameResolver extends NameResolver {
     public void refresh() {
         if (!resolving && listener != null) {
             resolving = true;
-            resolver.resolve(peer.host(), answer -> context.execute(() -> resolved(answer)));
+            lookup.resolve(answer -> context.execute(() -> resolved(answer)));
         }
     }
 

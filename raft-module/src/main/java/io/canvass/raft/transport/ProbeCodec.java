@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
+import com.google.protobuf.ByteString;
 import io.canvass.proto.raft.v1.Frame;
 import io.canvass.proto.raft.v1.Probe;
 import io.canvass.raft.progress.HandoverReason;
@@ -18,7 +19,14 @@ final class ProbeCodec {
     /** About a day. Sums of such times cannot overflow. */
     private static final long MAX_NANOS = 1L << 46;
 
+    /** More than a jumbo frame holds, and less than TCP sends without waiting for an acknowledgement. */
+    private static final ByteString PADDING = ByteString.copyFrom(new byte[9500]);
+
     private ProbeCodec() {}
+
+    static Frame encodeLarge(Vitals vitals) {
+        return Frame.newBuilder().setProbe(encode(0, vitals).getProbe().toBuilder().setPadding(PADDING)).build();
+    }
 
     static Frame encode(long sentAtNanos, Vitals vitals) {
         Probe.Builder probe = Probe.newBuilder()

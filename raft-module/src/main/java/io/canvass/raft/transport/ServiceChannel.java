@@ -5,6 +5,7 @@ import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
+import io.grpc.ConnectivityState;
 import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.ManagedChannel;
@@ -17,12 +18,17 @@ import io.grpc.Status;
  * internal error until the channel is replaced. Thread-safe.
  */
 final class ServiceChannel implements ClientInterceptor {
+    /** How often per connect timeout to call {@link #peerIsReachable} or {@link #peerIsUnreachable}. */
+    static final int CHECKS_PER_TIMEOUT = 4;
+
     /** The prefix of the status description in panic mode. */
     private static final String PANIC = "Panic!";
 
     private final ManagedChannel channel;
     private final Channel watched;
     private volatile boolean broken;
+    /** The number of checks in a row that found the channel without a connection. Only the dial loop uses it. */
+    private int unconnected;
 
     ServiceChannel(ManagedChannel channel) {
         this.channel = channel;
@@ -41,6 +47,26 @@ final class ServiceChannel implements ClientInterceptor {
     /** Resolves the name and reconnects immediately, skipping the backoff. */
     void reconnect() {
         channel.resetConnectBackoff();
+    }
+
+    /**
+     * Starts afresh if the channel has failed to connect to a reachable peer for a whole connect timeout. gRPC waits
+     * for the server's first frame without a limit, and its backoff can reach minutes. Waiting calls move to the new
+     * connection.
+     */
+    void peerIsReachable() {
+        ConnectivityState state = channel.getState(false);
+        // After one failure, gRPC reports TRANSIENT_FAILURE throughout all further attempts.
+        boolean connecting = state == ConnectivityState.CONNECTING || state == ConnectivityState.TRANSIENT_FAILURE;
+        unconnected = connecting ? unconnected + 1 : 0;
+        if (unconnected > CHECKS_PER_TIMEOUT) {
+            unconnected = 0;
+            channel.enterIdle();
+        }
+    }
+
+    void peerIsUnreachable() {
+        unconnected = 0;
     }
 
     void close() {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
 
@@ -25,8 +26,8 @@ import io.canvass.raft.core.ReplicaKey;
  *   <li>Each stream numbers its requests from a random first number, so responses meant for another stream or an
  *       earlier process do not match.
  *   <li>The loss of an outgoing stream is reported to the core once, after the stream's last message.
- *   <li>If two processes claim to be one replica, the connected one is kept and the other is refused. See
- *       {@link IdentityOwners}.
+ *   <li>If two processes claim to be one replica, the connected one is kept and the other is refused, unless only
+ *       the other has answered at the member's address. See {@link IdentityOwners}.
  * </ul>
  *
  * <p><b>Handshake.</b> Each end of a connection has its own table and its own stream object.
@@ -73,6 +74,7 @@ public final class StreamTable<S> {
     private final IdentityHashMap<S, Line<S>> lines = new IdentityHashMap<>();
     private final Map<Place, Line<S>> inUse = new HashMap<>();
     private final IdentityOwners holders = new IdentityOwners();
+    private Set<String> dialledNodes = Set.of();
     private long rival;
     private boolean stopped;
 
@@ -132,6 +134,11 @@ public final class StreamTable<S> {
 
     Incarnation incarnation() {
         return incarnation;
+    }
+
+    /** Sets the nodes whose addresses this process dials. */
+    synchronized void dials(Set<String> nodeIds) {
+        dialledNodes = Set.copyOf(nodeIds);
     }
 
     // ---- handshake
@@ -227,7 +234,7 @@ public final class StreamTable<S> {
                 .filter(other -> other.peer().equals(line.peer()) && other.incarnation().equals(holder))
                 .map(Line::stream)
                 .toList();
-        return switch (holders.claim(line.peer(), line.incarnation(), knownRival, !held.isEmpty())) {
+        return switch (holders.claim(line.peer(), line.incarnation(), contact(line), knownRival, !held.isEmpty())) {
             case ACCEPTED -> {
                 if (line.incarnation().isKnown() && !line.incarnation().equals(holder)) {
                     starts.started(line.peer(), holder.isKnown() && line.incarnation().starts() > holder.starts());
@@ -248,6 +255,15 @@ public final class StreamTable<S> {
                         holder.process(),
                         held);
         };
+    }
+
+    private IdentityOwners.Contact contact(Line<S> line) {
+        if (line.place().direction() == Direction.DIALLED) {
+            return IdentityOwners.Contact.ANSWERED;
+        }
+        return dialledNodes.contains(line.peer().nodeId())
+                ? IdentityOwners.Contact.CALLED
+                : IdentityOwners.Contact.CALLED_AS_STRANGER;
     }
 
     private static String runningCopy(Line<?> line, Incarnation holder) {
@@ -278,6 +294,14 @@ public final class StreamTable<S> {
         Line<S> line = lines.get(stream);
         if (line != null) {
             holders.outlived(line.peer(), line.incarnation(), claimant);
+        }
+    }
+
+    /** Records that the process on this stream campaigns or leads. Call it before {@link #requestArrived}. */
+    synchronized void acted(S stream) {
+        Line<S> line = lines.get(stream);
+        if (line != null) {
+            holders.acted(line.peer(), line.incarnation());
         }
     }
 
@@ -342,7 +366,9 @@ public final class StreamTable<S> {
      */
     public synchronized OptionalLong requestArrived(S stream, long number) {
         Line<S> line = lines.get(stream);
-        return line == null ? OptionalLong.empty() : OptionalLong.of(line.outstanding().add(number));
+        return line == null || holders.isDisplaced(line.peer(), line.incarnation())
+                ? OptionalLong.empty()
+                : OptionalLong.of(line.outstanding().add(number));
     }
 
     /** Routes an outgoing response. Returns empty if the request's stream is no longer active. */

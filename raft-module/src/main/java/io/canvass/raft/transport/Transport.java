@@ -47,6 +47,17 @@ public interface Transport extends AutoCloseable {
     default void probe(ReplicaKey to, long sentAtNanos, Vitals vitals) {}
 
     /**
+     * Sends a probe that fills the largest packets in both directions, without blocking. It uses the snapshot lane, so
+     * that it holds up no heartbeat or append if it is lost. Repeat the call until {@link Listener#largeProbeAnswered}:
+     * the lane may have to connect first, and a stream carries only one such probe at a time.
+     *
+     * @return false if this transport has no large probes
+     */
+    default boolean probeLarge(ReplicaKey to, Vitals vitals) {
+        return false;
+    }
+
+    /**
      * Returns whether a request can be sent to this member on this lane now. The control and data lanes are always
      * connected. The snapshot lane connects only while this method is polled, and backs off for longer if the peer
      * refuses it, as an older release does. May be called from any thread.
@@ -97,6 +108,9 @@ public interface Transport extends AutoCloseable {
 
         /** The answer to a {@link Transport#probe} arrived. */
         default void probeAnswered(ReplicaKey from, long sentAtNanos, Vitals vitals) {}
+
+        /** The answer to a {@link Transport#probeLarge} arrived. */
+        default void largeProbeAnswered(ReplicaKey from) {}
 
         /** An outgoing stream broke. */
         void peerLost(ReplicaKey peer, Lane lane);

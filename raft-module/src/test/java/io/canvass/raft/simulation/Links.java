@@ -23,6 +23,8 @@ final class Links {
     private final List<Predicate<Connection>> silenced = new ArrayList<>();
     private final Map<Integer, LongSupplier> delays = new HashMap<>();
 
+    private boolean carriesLargeProbes;
+
     Links(Simulation simulation, RandomGenerator random) {
         this.simulation = simulation;
         this.random = random;
@@ -67,6 +69,21 @@ final class Links {
         carry(connection, to, vitals.handover().isPresent() ? 0 : drawDelay(connection), () -> to.transport()
                 .probed(sender, vitals)
                 .ifPresent(answer -> carry(connection, from, drawDelay(connection), () -> asking.probeAnswered(receiver, sentAtNanos, answer))));
+    }
+
+    /** They are off by default, so that they do not change the other runs' draws. */
+    void carryLargeProbes() {
+        carriesLargeProbes = true;
+    }
+
+    boolean probeLarge(SimulatedReplica from, ReplicaKey key) {
+        if (carriesLargeProbes) {
+            Connection connection = new Connection(from, simulation.replica(key.nodeId()), Lane.SNAPSHOT);
+            SimulatedTransport asking = from.transport();
+            carry(connection, connection.acceptor(), drawDelay(connection),
+                    () -> carry(connection, from, drawDelay(connection), () -> asking.largeProbeAnswered(key)));
+        }
+        return carriesLargeProbes;
     }
 
     private long drawDelay(Connection connection) {

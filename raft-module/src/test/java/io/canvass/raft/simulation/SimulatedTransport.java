@@ -56,6 +56,11 @@ final class SimulatedTransport extends TransportModel {
     }
 
     @Override
+    public boolean probeLarge(ReplicaKey to, Vitals vitals) {
+        return !isClosed() && simulation.links().probeLarge(replica, to);
+    }
+
+    @Override
     public boolean prepare(ReplicaKey to, Lane lane) {
         return !isClosed() && simulation.network().isReady(replica, to, lane);
     }

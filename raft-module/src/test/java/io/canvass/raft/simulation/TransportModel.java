@@ -62,6 +62,12 @@ public abstract class TransportModel implements Transport {
         }
     }
 
+    void largeProbeAnswered(ReplicaKey from) {
+        if (listener != null && !closed) {
+            listener.largeProbeAnswered(from);
+        }
+    }
+
     public void streamLost(ReplicaKey peer, Lane lane) {
         if (listener != null && !closed) {
             listener.peerLost(peer, lane);

@@ -5,6 +5,8 @@ import io.canvass.raft.core.Message;
 import io.canvass.raft.core.ReplicaKey;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static io.canvass.raft.transport.TestNode.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -90,6 +92,54 @@ class CopiedDirectoryTest {
             assertThat(member.isConnectedTo("n2")).isFalse();
             assertThat(original.lost).isEmpty();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, 4", "4, 5", "5, 4"})
+    void aCloneThatStartsFirstYieldsToTheProcessAtTheMembersAddress(long cloneStarts, long originalStarts) {
+        TransportConfig home = homeOfAStoppedMember(3);
+        try (TestNode clone = joined(cloneStarts);
+                TestNode original = TestNode.start(home, originalStarts)) {
+            original.dial(member.member());
+            original.awaitConnectedTo(member);
+            member.awaitConnectedTo(original);
+            assertRefused(clone, original);
+        }
+    }
+
+    @Test
+    void aCloneThatHasLedKeepsItsPlace() {
+        TransportConfig home = homeOfAStoppedMember(3);
+        try (TestNode clone = joined(4)) {
+            clone.transport.send(member.key, Lane.CONTROL, 1, Messages.heartbeat(member.key));
+            await().until(() -> member.received.size() == 1);
+            member.received.clear();
+            try (TestNode original = TestNode.start(home, 4)) {
+                original.dial(member.member());
+                assertRefused(original, clone);
+            }
+        }
+    }
+
+    @Test
+    void aRolledBackDirectoryIsRefusedAlsoAtTheMembersAddress() {
+        TransportConfig home = homeOfAStoppedMember(3);
+        try (TestNode moved = joined(4);
+                TestNode rolledBack = TestNode.start(home, 3)) {
+            rolledBack.dial(member.member());
+            assertRefused(rolledBack, moved);
+        }
+    }
+
+    /** The member keeps dialling the address at which n2 has run. */
+    private TransportConfig homeOfAStoppedMember(long starts) {
+        TransportConfig home = TestNode.config("n2", Ports.next());
+        try (TestNode before = TestNode.start(home, starts)) {
+            member.dial(before.member());
+            member.awaitConnectedTo(before);
+        }
+        await().until(() -> member.lost.size() == 2);
+        return home;
     }
 
     @Test

@@ -47,7 +47,7 @@ class HostNamesTest {
         reach(host, resolver, tls(authority, "n1"), tls(authority, "n2"));
     }
 
-    private static PeerSecurity tls(TestAuthority authority, String id) {
+    static PeerSecurity tls(TestAuthority authority, String id) {
         PeerIdentity identity = new PeerIdentity(List.of(PeerIdentity.DEFAULT_FORM));
         return new PeerTls(PeerTls.Mode.REQUIRE, identity, TestAuthority.material(authority.issue(id), authority));
     }

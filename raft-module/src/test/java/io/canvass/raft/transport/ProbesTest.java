@@ -1,10 +1,12 @@
 package io.canvass.raft.transport;
 
+import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 
 import io.canvass.proto.raft.v1.Frame;
 import io.canvass.proto.raft.v1.Probe;
+import io.canvass.raft.core.Configuration.Member;
 import io.canvass.raft.core.Lane;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.progress.HandoverReason;
@@ -19,6 +21,7 @@ import static io.canvass.raft.transport.TestNode.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class ProbesTest {
+    private static final int JUMBO_FRAME_BYTES = 9216;
     private static final ReplicaKey PEER = TestNode.key("n2");
     private static final Vitals VITALS = new Vitals(1, 2, 3, new Vitals.Stage(4, 5, new Latency(6, 7)), new Vitals.Stage(8, 9, new Latency(10, 11)),
             Map.of("n3", new Latency(12, 13)), 14, Vitals.UNKNOWN_CPU, Optional.of(Impairment.CUT_OFF), Optional.of(HandoverReason.SLOW));
@@ -38,6 +41,39 @@ class ProbesTest {
         try (FakePeer peer = FakePeer.sound("n2")) {
             assertThat(firstFrameAfterAProbeAndARequest(peer).getBodyCase()).isEqualTo(Frame.BodyCase.VOTE_REQUEST);
         }
+    }
+
+    @Test
+    void aLargeProbeExceedsAJumboFrameInBothDirections() throws IOException {
+        try (TestNode two = TestNode.start("n2");
+                SilentProxy proxy = new SilentProxy(two.port());
+                TestNode one = TestNode.start("n1")) {
+            one.dial(new Member(two.key, TestNode.HOST + ":" + proxy.port()));
+            await().until(() -> one.transport.prepare(PEER, Lane.SNAPSHOT) && one.isConnectedTo("n2"));
+            long sent = proxy.bytesToTarget();
+            long received = proxy.bytesFromTarget();
+
+            assertThat(one.transport.probeLarge(PEER, VITALS)).isTrue();
+
+            await().until(() -> one.answeredLarge.contains(PEER));
+            assertThat(proxy.bytesToTarget() - sent).isGreaterThan(JUMBO_FRAME_BYTES);
+            assertThat(proxy.bytesFromTarget() - received).isGreaterThan(JUMBO_FRAME_BYTES);
+        }
+    }
+
+    @Test
+    void largeProbesConnectTheirLaneByThemselves() {
+        try (TestNode two = TestNode.start("n2");
+                TestNode one = TestNode.start("n1")) {
+            one.dial(two.member());
+            await().until(() -> one.transport.probeLarge(PEER, VITALS) && one.answeredLarge.size() >= 3);
+        }
+    }
+
+    /** Such a release takes it for an ordinary probe. */
+    @Test
+    void aLargeProbeHasTrueVitalsForAnEarlierRelease() {
+        assertThat(ProbeCodec.decode(ProbeCodec.encodeLarge(VITALS).getProbe())).isEqualTo(VITALS);
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 
 import io.canvass.proto.raft.v1.Frame;
 import io.canvass.raft.core.Configuration.Member;
@@ -22,6 +23,8 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ServerCalls;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.canvass.raft.transport.TestNode.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -29,14 +32,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Calls to additional services when name lookups are slow or their results change. */
 class SlowNameServerTest {
-    private static final Frame FRAME = MessageEncoder.encode(3, Messages.voteRequest(TestNode.key("n2")));
+    static final Frame FRAME = MessageEncoder.encode(3, Messages.voteRequest(TestNode.key("n2")));
     private static final CallOptions PATIENT = CallOptions.DEFAULT.withWaitForReady();
-    private static final MethodDescriptor<Frame, Frame> ECHO = FrameMarshaller.EXCHANGE.toBuilder()
+    static final MethodDescriptor<Frame, Frame> ECHO = FrameMarshaller.EXCHANGE.toBuilder()
             .setFullMethodName("test.Echo/Echo")
             .setType(MethodDescriptor.MethodType.UNARY)
             .build();
 
-    private static BindableService echo(AtomicBoolean failing) {
+    static BindableService echo(AtomicBoolean failing) {
         return () -> ServerServiceDefinition.builder("test.Echo")
                 .addMethod(ECHO, ServerCalls.<Frame, Frame>asyncUnaryCall((request, response) -> {
                     if (failing.get()) {
@@ -94,6 +97,57 @@ class SlowNameServerTest {
                 one.awaitConnectedTo(after);
                 assertThat(ClientCalls.blockingUnaryCall(one.transport.channelTo("n2"), ECHO, PATIENT, FRAME))
                         .isEqualTo(FRAME);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMemberIsReachedAgainWhileLookupsFailOrHang(boolean hanging) {
+        AtomicBoolean outage = new AtomicBoolean();
+        HostResolver names = host -> {
+            if (!outage.get()) {
+                return List.of(TestNode.LOOPBACK);
+            }
+            while (hanging && !Thread.currentThread().isInterrupted()) {
+                LockSupport.park();
+            }
+            throw new UnknownHostException(host);
+        };
+        TransportConfig config = TestNode.config("n2", Ports.next());
+        try (TestNode one = TestNode.start("n1", names)) {
+            try (TestNode before = TestNode.start(config)) {
+                one.dial(named(before));
+                one.awaitConnectedTo(before);
+                outage.set(true);
+            }
+            await().until(() -> one.detail("n2").contains("The name n2.example"));
+            try (TestNode after = TestNode.start(config, List.of(echo(new AtomicBoolean())))) {
+                one.awaitConnectedTo(after);
+                assertThat(ClientCalls.blockingUnaryCall(one.transport.channelTo("n2"), ECHO, PATIENT, FRAME))
+                        .isEqualTo(FRAME);
+            }
+        }
+    }
+
+    @Test
+    void aMovedMemberIsFoundAlthoughEveryLookupIsSlow() {
+        AtomicReference<InetAddress> address = new AtomicReference<>(TestNode.LOOPBACK);
+        HostResolver slow = _ -> {
+            LockSupport.parkNanos(TransportConfig.DEFAULT_CONNECT_TIMEOUT.toNanos() / 4);
+            return List.of(address.get());
+        };
+        int port = Ports.next();
+        try (TestNode one = TestNode.start("n1", slow)) {
+            try (TestNode before = TestNode.start(TestNode.config("n2", port))) {
+                one.dial(named(before));
+                one.awaitConnectedTo(before);
+            }
+            await().until(() -> !one.isConnectedTo("n2"));
+            address.set(InetAddress.ofLiteral("127.0.0.2"));
+            TransportConfig elsewhere = TransportConfig.of(TestNode.CLUSTER, TestNode.key("n2"), "127.0.0.2", port);
+            try (TestNode after = TestNode.start(elsewhere)) {
+                one.awaitConnectedTo(after);
             }
         }
     }

@@ -34,6 +34,7 @@ final class TestNode implements Transport.Listener, AutoCloseable {
     final List<Lost> lost = new CopyOnWriteArrayList<>();
     final List<String> withdrawn = new CopyOnWriteArrayList<>();
     final List<Gone> gone = new CopyOnWriteArrayList<>();
+    final List<ReplicaKey> answeredLarge = new CopyOnWriteArrayList<>();
     private final boolean releasing;
 
     record Gone(ReplicaKey peer, long seenAtNanos) {}
@@ -61,6 +62,10 @@ final class TestNode implements Transport.Listener, AutoCloseable {
     /** @param starts how often its data directory was opened */
     static TestNode start(String nodeId, long starts) {
         return new TestNode(config(nodeId, 0), starts);
+    }
+
+    static TestNode start(TransportConfig config, long starts) {
+        return new TestNode(config, starts);
     }
 
     static TestNode start(String nodeId) {
@@ -173,6 +178,11 @@ final class TestNode implements Transport.Listener, AutoCloseable {
         if (releasing) {
             inbound.release();
         }
+    }
+
+    @Override
+    public void largeProbeAnswered(ReplicaKey from) {
+        answeredLarge.add(from);
     }
 
     @Override

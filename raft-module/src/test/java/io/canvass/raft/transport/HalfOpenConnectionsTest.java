@@ -1,0 +1,60 @@
+package io.canvass.raft.transport;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+import io.canvass.raft.core.Configuration.Member;
+import io.grpc.CallOptions;
+import io.grpc.stub.ClientCalls;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import static io.canvass.raft.transport.SlowNameServerTest.ECHO;
+import static io.canvass.raft.transport.SlowNameServerTest.FRAME;
+import static io.canvass.raft.transport.SlowNameServerTest.echo;
+import static io.canvass.raft.transport.TestNode.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The channel for additional services gets a connection that opens, and on which nothing ever arrives. */
+@Tag("promise")
+class HalfOpenConnectionsTest {
+    @Test
+    void aConnectionWithoutAFirstFrameIsReplacedAndClosed() throws IOException {
+        callAfter(SilentProxy::swallowNext, PeerSecurity.plain(), PeerSecurity.plain());
+    }
+
+    @Test
+    void soIsOneThatFollowsAFailedAttempt() throws IOException {
+        Consumer<SilentProxy> faults = proxy -> {
+            proxy.closeNext();
+            proxy.swallowNext();
+        };
+        callAfter(faults, PeerSecurity.plain(), PeerSecurity.plain());
+    }
+
+    @Test
+    void soIsOneWithoutATlsHandshake() throws IOException {
+        TestAuthority authority = new TestAuthority("ours");
+        callAfter(SilentProxy::swallowNext, HostNamesTest.tls(authority, "n1"), HostNamesTest.tls(authority, "n2"));
+    }
+
+    private static void callAfter(Consumer<SilentProxy> faults, PeerSecurity first, PeerSecurity second)
+            throws IOException {
+        try (TestNode two = TestNode.start("n2", second, echo(new AtomicBoolean()));
+                SilentProxy proxy = new SilentProxy(two.port());
+                TestNode one = TestNode.start("n1", first, _ -> List.of(TestNode.LOOPBACK))) {
+            two.dial(one.member());
+            one.dial(new Member(two.key, TestNode.HOST + ":" + proxy.port()));
+            one.awaitConnectedTo(two);
+            faults.accept(proxy);
+
+            CallOptions patient = CallOptions.DEFAULT.withWaitForReady().withDeadlineAfter(30, TimeUnit.SECONDS);
+            assertThat(ClientCalls.blockingUnaryCall(one.transport.channelTo("n2"), ECHO, patient, FRAME))
+                    .isEqualTo(FRAME);
+            await().until(() -> proxy.abandoned() == 1);
+        }
+    }
+}
