@@ -2,8 +2,9 @@
  * delayed-links HOSTS: creates the TUN devices link1 to linkHOSTS, prints a line, and carries IPv4 packets between them.
  * Host N has the address x.x.x.N. Unlike netem, this needs no optional part of the kernel.
  *
- * The input consists of pairs of big-endian 32-bit numbers: a host, and the one-way delay of its links in microseconds.
- * A negative delay drops all packets. A link has the longer delay of its two hosts. The program ends with its input.
+ * The input consists of triples of big-endian 32-bit numbers: a host, the one-way delay of its links in microseconds,
+ * and their bytes per second, or 0 for no limit. A negative delay drops all packets. A link has the longer delay and
+ * the lower rate of its two hosts. The program ends with its input.
  */
 #define _GNU_SOURCE
 #include <arpa/inet.h>
@@ -31,11 +32,14 @@ struct packet {
 static struct queue {
     struct packet *first, *last;
     long bytes;
+    /* When the last packet has left its sender. */
+    long sent_micros;
 } queues[MAX_HOSTS + 1][MAX_HOSTS + 1];
 
 /* The input, and then each host's device. */
 static struct pollfd files[MAX_HOSTS + 1] = {{STDIN_FILENO, POLLIN, 0}};
 static int delay_micros[MAX_HOSTS + 1];
+static int bytes_per_second[MAX_HOSTS + 1];
 static int hosts;
 
 static long now_micros(void) {
@@ -66,6 +70,14 @@ static long deliver(void) {
     return next > now ? next - now : 0;
 }
 
+static long sending_micros(int host, long size) {
+    return bytes_per_second[host] == 0 ? 0 : size * 1000000 / bytes_per_second[host];
+}
+
+static long larger(long one, long other) {
+    return one > other ? one : other;
+}
+
 static void receive(int from) {
     static unsigned char data[65536];
     long size;
@@ -80,7 +92,9 @@ static void receive(int from) {
             continue;
         }
         packet->next = NULL;
-        packet->due_micros = now_micros() + delay_micros[delay_micros[from] > delay_micros[to] ? from : to];
+        queue->sent_micros = larger(now_micros(), queue->sent_micros)
+                + larger(sending_micros(from, size), sending_micros(to, size));
+        packet->due_micros = queue->sent_micros + larger(delay_micros[from], delay_micros[to]);
         packet->size = size;
         memcpy(packet->data, data, size);
         *(queue->first == NULL ? &queue->first : &queue->last->next) = packet;
@@ -90,11 +104,12 @@ static void receive(int from) {
 }
 
 static void read_delay(void) {
-    uint32_t pair[2];
-    if (read(STDIN_FILENO, pair, sizeof pair) != sizeof pair || ntohl(pair[0]) > MAX_HOSTS) {
+    uint32_t triple[3];
+    if (read(STDIN_FILENO, triple, sizeof triple) != sizeof triple || ntohl(triple[0]) > MAX_HOSTS) {
         exit(0);
     }
-    delay_micros[ntohl(pair[0])] = (int32_t)ntohl(pair[1]);
+    delay_micros[ntohl(triple[0])] = (int32_t)ntohl(triple[1]);
+    bytes_per_second[ntohl(triple[0])] = (int32_t)ntohl(triple[2]);
 }
 
 int main(int count, char **arguments) {

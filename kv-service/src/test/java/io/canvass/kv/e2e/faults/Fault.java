@@ -33,6 +33,10 @@ final class Fault {
     }
 
     private static final String TO_PEER_PORT = "tcp dport " + NamespacedNode.PEER_PORT;
+    private static final String FROM_PEER_PORT = "tcp sport " + NamespacedNode.PEER_PORT;
+    /** Leaves the packets that open a connection, and bare acknowledgements. */
+    private static final String DATA_OR_END = " tcp flags & (psh|fin|rst) != 0";
+
     private static final String JUMBO = "meta length gt 1500";
 
     final String name;
@@ -49,6 +53,9 @@ final class Fault {
     final Predicate<Victim> evidence;
     /** What is needed besides {@link ZonedCluster#endFaults}, before a stopped node is started. */
     Consumer<Victim> repair = _ -> {};
+
+    /** Whether the node cannot even end its streams. Only a client's own timeout would leave it. */
+    boolean freezes;
 
     private Fault(String name, Kind kind, Consumer<Victim> injection, Predicate<Victim> evidence) {
         this.name = name;
@@ -68,7 +75,9 @@ final class Fault {
         };
         return List.of(
                 new Fault("killed", Kind.CRASH, victim -> victim.node().kill(), victim -> victim.dial() == Victim.Dial.REFUSED),
-                new Fault("paused", Kind.SILENCE, victim -> shell("kill -STOP " + victim.node().pid()), Victim::isPaused),
+                new Fault("paused", Kind.SILENCE, victim -> shell("kill -STOP " + victim.node().pid()),
+                        Victim::isPaused)
+                        .freezing(),
                 new Fault("host-lost", Kind.SILENCE, loseHost, victim -> victim.dial() == Victim.Dial.UNANSWERED),
                 new Fault("killed-behind-proxy", Kind.SILENCE, victim -> victim.node().kill(),
                                 victim -> !victim.node().isRunning() && victim.dial() == Victim.Dial.ACCEPTED)
@@ -93,12 +102,28 @@ final class Fault {
             victim.dropOutgoing(JUMBO);
             victim.dropIncoming(JUMBO);
         };
+        // New connections open, but get no data, and their dialler never learns that the other end has given up.
+        Consumer<Victim> halfOpenDialled = victim -> {
+            victim.dropIncoming(FROM_PEER_PORT + DATA_OR_END);
+            NamespacedNode.reset(List.of(victim.node()), "dport = :" + NamespacedNode.PEER_PORT);
+        };
+        Consumer<Victim> halfOpenAccepted = victim -> {
+            victim.dropOutgoing(FROM_PEER_PORT + DATA_OR_END);
+            NamespacedNode.reset(victim.cluster().others(victim.node()),
+                    "dst " + victim.node().address() + " dport = :" + NamespacedNode.PEER_PORT);
+        };
         return List.of(
                 new Fault("cannot-send", Kind.NETWORK, victim -> victim.dropOutgoing(""), Victim::hasLostPackets),
                 new Fault("cannot-receive", Kind.NETWORK, victim -> victim.dropIncoming(""), Victim::hasLostPackets),
                 new Fault("peer-port-unreachable", Kind.NETWORK, victim -> victim.dropIncoming(TO_PEER_PORT), Victim::hasLostPackets),
                 new Fault("own-connections-lost", Kind.NETWORK, victim -> victim.dropOutgoing(TO_PEER_PORT), Victim::hasLostPackets),
-                new Fault("large-packets-lost", Kind.NETWORK, dropLargePackets, Victim::hasLostPackets));
+                new Fault("large-packets-lost", Kind.NETWORK, dropLargePackets, Victim::hasLostPackets),
+                new Fault("cannot-receive-large", Kind.NETWORK, victim -> victim.dropIncoming(JUMBO),
+                        Victim::hasLostPackets),
+                new Fault("cannot-send-large", Kind.NETWORK, victim -> victim.dropOutgoing(JUMBO),
+                        Victim::hasLostPackets),
+                new Fault("half-open-dialled", Kind.NETWORK, halfOpenDialled, Victim::hasLostPackets),
+                new Fault("half-open-accepted", Kind.NETWORK, halfOpenAccepted, Victim::hasLostPackets));
     }
 
     private static List<Fault> ofSpeed() {
@@ -156,6 +181,11 @@ final class Fault {
     private Fault onColdKey(Consumer<Api> request) {
         trigger = Optional.of(request);
         return after(Victim::storeColdKeys);
+    }
+
+    private Fault freezing() {
+        freezes = true;
+        return this;
     }
 
     private Fault then(Consumer<Victim> step) {

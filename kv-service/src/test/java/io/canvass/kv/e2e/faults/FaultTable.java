@@ -13,16 +13,19 @@ import io.canvass.kv.e2e.harness.LeaderChanges;
 import io.canvass.kv.e2e.harness.NamespacedNode;
 import io.canvass.kv.e2e.harness.Tempo;
 import io.canvass.kv.e2e.harness.ZonedCluster;
+import io.canvass.kv.e2e.load.NodeWatchers;
 import io.canvass.kv.e2e.load.SteadyLoad;
 import org.awaitility.core.ConditionTimeoutException;
 
 import static io.canvass.kv.e2e.harness.Namespaces.shell;
+import static io.canvass.kv.e2e.harness.ZonedCluster.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
  * Gives each {@link Fault} to the leader and to a follower under {@link SteadyLoad}, and prints what the clients of the other two
- * nodes see. The counts include the repair, which has a tenth of the load. The times end before it.
+ * nodes see. The counts include the repair and the round of leadership after it, which have a tenth of the load. The
+ * times end before them.
  */
 final class FaultTable {
     private static final String HEADER = """
@@ -32,6 +35,9 @@ final class FaultTable {
     private static final int MAX_SETTLING_SECONDS = 15;
     /** The TTL of the leases in production. */
     private static final Duration AFTER_REACTION = Duration.ofSeconds(5);
+
+    /** A follower notices after ten election timeouts that it is behind. Its fault has already lasted five. */
+    private static final int WATCHERS_SECONDS = 15;
 
     private record Row(String role, Fault fault) {
         boolean onLeader() {
@@ -100,9 +106,14 @@ final class FaultTable {
         return problems.isEmpty();
     }
 
-    /** Avoids a transfer where it can, because a leader that an operator chose is slower to hand over. */
     private Victim prepare() {
         NamespacedNode leader = cluster.awaitWhole();
+        if (row.onLeader() && row.fault().kind == Fault.Kind.SLOWNESS) {
+            // A leader that an operator chose, as after the last row, does not hand over for speed.
+            leader.kill();
+            cluster.start(leader);
+            leader = cluster.awaitWhole();
+        }
         Victim victim = new Victim(cluster, row.onLeader() ? leader : cluster.after(leader));
         mark(victim, "preparation");
         row.fault().preparation.accept(victim);
@@ -113,7 +124,8 @@ final class FaultTable {
     private String measure(Victim victim) throws InterruptedException {
         List<NamespacedNode> healthy = cluster.others(victim.node());
         LeaderChanges changes = new LeaderChanges(healthy);
-        try (SteadyLoad load = new SteadyLoad(cluster, healthy)) {
+        try (SteadyLoad load = new SteadyLoad(cluster, healthy);
+                NodeWatchers watchers = load.watch()) {
             Duration usual = settle(load);
             assertThat(victim.node().health().leads()).as("%s leads before the fault", victim.node()).isEqualTo(row.onLeader());
             mark(victim, "fault");
@@ -127,12 +139,16 @@ final class FaultTable {
             hold(victim);
             long endNanos = System.nanoTime();
             load.slowDown();
+            watchers.expectCurrent(
+                    row.fault().freezes ? healthy : cluster.nodes(), cluster.tempo().seconds(WATCHERS_SECONDS));
             repair(victim);
-            problems.addAll(load.finish());
             long changed = changes.count();
             if (changed != (row.needsNewLeader() ? 1 : 0)) {
                 problems.add("The leader changed " + changed + " times" + changes.stories());
             }
+            leadInTurn(victim);
+            problems.addAll(load.finish());
+            problems.addAll(watchers.finish());
             return "%d | %d | %d | %d | %d ms | %s | %s".formatted(
                     load.requests(), load.failedRequests(), load.lostLeases(), changed, usual.toMillis(),
                     seconds(load.times().longestPause(faultNanos, endNanos)),
@@ -175,6 +191,25 @@ final class FaultTable {
             victim.start();
         }
         cluster.awaitWhole();
+    }
+
+    /** A broken connection may stay hidden until its other end leads. */
+    private void leadInTurn(Victim victim) {
+        mark(victim, "round of leadership");
+        NamespacedNode leader = cluster.awaitWhole();
+        for (int turn = 1; turn < cluster.nodes().size(); turn++) {
+            NamespacedNode next = cluster.after(leader);
+            // A node that has just been repaired may be refused as long as the others' reports of it are outdated.
+            until("a transfer to " + next, () -> next.health().leads()
+                    || next.send("POST", "/v1/cluster/leader", "{\"to\":\"" + next.id() + "\"}").isSuccess());
+            for (NamespacedNode node : cluster.nodes()) {
+                if (!node.acceptsAWrite() || !node.send("GET", "/v1/kv/" + node.id(), "").isSuccess()) {
+                    problems.add(node + " does not serve after the transfer to " + next);
+                }
+            }
+            assertThat(next.health().leads()).as("%s leads in its turn", next).isTrue();
+            leader = next;
+        }
     }
 
     private void expect(String otherwise, Callable<Boolean> condition) {

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.condition.EnabledIf;
 @EnabledIf(value = "io.canvass.kv.e2e.harness.Namespaces#mayDelayLinks", disabledReason = "needs cc, network namespaces and TUN devices")
 @Tag("promise")
 class FaultTableIT {
-    private static final String ROWS = "leader:killed,leader:host-lost,leader:state-hangs,leader:peer-port-unreachable,follower:removed";
+    private static final String ROWS = "leader:killed,leader:host-lost,leader:state-hangs,"
+            + "leader:peer-port-unreachable,follower:removed,leader:cannot-receive-large,follower:half-open-dialled";
 
     @Test
     void aFailingNodeFailsNoRequestToTheOthers() throws IOException, InterruptedException {

@@ -9,6 +9,7 @@ import io.canvass.kv.e2e.harness.NamespacedNode;
 import io.canvass.kv.e2e.harness.Tempo;
 import io.canvass.kv.e2e.harness.ZonedCluster;
 import io.canvass.kv.e2e.load.FullLoad;
+import io.canvass.kv.e2e.load.NodeWatchers;
 import io.canvass.kv.e2e.load.SteadyLoad;
 
 import static io.canvass.kv.e2e.harness.Namespaces.shell;
@@ -17,9 +18,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Conditions in which no other leader would do better, so the leader must stay. */
 final class Stability {
-    static final List<String> SCENARIOS = List.of("slow-disks", "small-values", "large-values", "hiccups");
+    static final List<String> SCENARIOS = List.of("slow-disks", "small-values", "large-values", "hiccups", "slow-link");
 
     private static final Duration SLOW_SYNC = Duration.ofMillis(200);
+    private static final Duration SLOW_ONE_WAY = Duration.ofMillis(50);
+    /** 2 Mbit/s. */
+    private static final int SLOW_BYTES_PER_SECOND = 250_000;
 
     private final ZonedCluster cluster;
     private final Duration length;
@@ -47,6 +51,7 @@ final class Stability {
             switch (scenario) {
                 case "slow-disks" -> underSteadyLoad(_ -> slowDisks());
                 case "hiccups" -> underSteadyLoad(_ -> hiccups());
+                case "slow-link" -> underSteadyLoad(_ -> slowLinks());
                 case "small-values" -> fullLoad(100);
                 case "large-values" -> fullLoad(60_000);
                 default -> throw new IllegalArgumentException(scenario);
@@ -66,7 +71,8 @@ final class Stability {
     }
 
     private void underSteadyLoad(ZonedCluster.Scenario faults) throws InterruptedException {
-        try (SteadyLoad load = new SteadyLoad(cluster, cluster.nodes())) {
+        try (SteadyLoad load = new SteadyLoad(cluster, cluster.nodes());
+                NodeWatchers watchers = load.watch()) {
             long begunNanos = System.nanoTime();
             faults.run(cluster);
             long endNanos = System.nanoTime();
@@ -75,6 +81,7 @@ final class Stability {
                     load.requests(), load.failedRequests(), load.lostLeases(), load.times().median(begunNanos, endNanos).orElseThrow().toMillis(),
                     load.times().longestPause(begunNanos, endNanos).toMillis());
             assertThat(problems).isEmpty();
+            assertThat(watchers.finish()).isEmpty();
         }
     }
 
@@ -82,6 +89,13 @@ final class Stability {
         cluster.nodes().forEach(node -> cluster.disk(node).delaySyncs(SLOW_SYNC));
         Thread.sleep(length);
         assertThat(cluster.nodes()).allMatch(node -> cluster.disk(node).hasAffectedASync());
+    }
+
+    private void slowLinks() throws InterruptedException {
+        cluster.nodes().forEach(node -> cluster.links().slow(node, SLOW_ONE_WAY, SLOW_BYTES_PER_SECOND));
+        Thread.sleep(length);
+        assertThat(new Victim(cluster, cluster.nodes().getFirst()).roundTripMillis())
+                .isGreaterThan(2 * SLOW_ONE_WAY.toMillis());
     }
 
     /** Each node in turn pauses, then each node's syncs stall, and then each node's links are slow. */

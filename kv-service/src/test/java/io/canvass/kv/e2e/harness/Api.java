@@ -3,6 +3,7 @@ package io.canvass.kv.e2e.harness;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /** The same requests on either API of one node, without retries and idempotency keys. Thread-safe. A failed request throws. */
 public interface Api extends AutoCloseable {
@@ -22,6 +23,9 @@ public interface Api extends AutoCloseable {
         }
     }
 
+    /** A write that a watch has delivered. */
+    record Change(long revision, String key, long version) {}
+
     NamespacedNode node();
 
     /** A linearizable read. A missing key has the value {@link ClientHistory#DELETED}. */
@@ -37,6 +41,12 @@ public interface Api extends AutoCloseable {
 
     /** Grants a lease. The result renews it, and returns whether it still exists. */
     BooleanSupplier grant(Duration ttl);
+
+    /**
+     * Delivers the writes under a prefix that ends with a slash. Returns why the stream has ended, also after an
+     * interrupt.
+     */
+    String watch(String prefix, long fromRevision, Consumer<Change> changes);
 
     @Override
     void close();

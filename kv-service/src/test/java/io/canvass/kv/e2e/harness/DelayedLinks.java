@@ -19,6 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Carries the packets between the nodes through {@code delayed-links.c}. Clients reach the nodes without delay. */
 public final class DelayedLinks {
     private static final String SOURCE = "delayed-links.c";
+    private static final int UNLIMITED = 0;
 
     private final Process relay;
 
@@ -41,17 +42,26 @@ public final class DelayedLinks {
 
     /** Sets the delay of each packet from and to the node. */
     public void delay(NamespacedNode node, Duration oneWay) {
-        send(node, Math.toIntExact(TimeUnit.MICROSECONDS.convert(oneWay)));
+        slow(node, oneWay, UNLIMITED);
+    }
+
+    /**
+     * Also limits each direction of each of the node's links. Packets queue in one line, so large ones delay
+     * heartbeats.
+     */
+    public void slow(NamespacedNode node, Duration oneWay, int bytesPerSecond) {
+        send(node, Math.toIntExact(TimeUnit.MICROSECONDS.convert(oneWay)), bytesPerSecond);
     }
 
     /** Drops each packet from and to the node, until the next {@link #delay}. */
     public void cut(NamespacedNode node) {
-        send(node, -1);
+        send(node, -1, UNLIMITED);
     }
 
-    private void send(NamespacedNode node, int delayMicros) {
+    private void send(NamespacedNode node, int delayMicros, int bytesPerSecond) {
         try {
-            relay.getOutputStream().write(ByteBuffer.allocate(2 * Integer.BYTES).putInt(node.number()).putInt(delayMicros).array());
+            relay.getOutputStream().write(ByteBuffer.allocate(3 * Integer.BYTES)
+                    .putInt(node.number()).putInt(delayMicros).putInt(bytesPerSecond).array());
             relay.getOutputStream().flush();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

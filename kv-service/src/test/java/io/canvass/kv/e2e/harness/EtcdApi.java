@@ -6,9 +6,11 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
+import io.canvass.proto.etcd.Event;
 import io.canvass.proto.etcd.KeyValue;
 import io.canvass.proto.etcd.LeaseGrantRequest;
 import io.canvass.proto.etcd.LeaseGrpc;
@@ -17,6 +19,10 @@ import io.canvass.proto.etcd.LeaseKeepAliveResponse;
 import io.canvass.proto.etcd.PutRequest;
 import io.canvass.proto.etcd.PutResponse;
 import io.canvass.proto.etcd.RangeRequest;
+import io.canvass.proto.etcd.WatchCreateRequest;
+import io.canvass.proto.etcd.WatchGrpc;
+import io.canvass.proto.etcd.WatchRequest;
+import io.canvass.proto.etcd.WatchResponse;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.BlockingClientCall;
@@ -53,6 +59,33 @@ record EtcdApi(NamespacedNode node, EtcdConnection connection, Duration timeout)
     public BooleanSupplier grant(Duration ttl) {
         LeaseGrantRequest grant = LeaseGrantRequest.newBuilder().setTTL(ttl.toSeconds()).build();
         return new KeepAlive(call(() -> LeaseGrpc.newBlockingStub(connection.channel()).withDeadlineAfter(timeout).leaseGrant(grant)).getID());
+    }
+
+    @Override
+    public String watch(String prefix, long fromRevision, Consumer<Change> changes) {
+        BlockingClientCall<WatchRequest, WatchResponse> call =
+                WatchGrpc.newBlockingV2Stub(connection.channel()).watch();
+        try {
+            call.write(WatchRequest.newBuilder()
+                    .setCreateRequest(WatchCreateRequest.newBuilder()
+                            .setKey(ByteString.copyFromUtf8(prefix))
+                            .setRangeEnd(ByteString.copyFromUtf8(prefix.replaceFirst("/$", "0")))
+                            .setStartRevision(fromRevision))
+                    .build());
+            WatchResponse response = call.read();
+            for (; response != null && !response.getCanceled(); response = call.read()) {
+                response.getEventsList().stream().map(Event::getKv).forEach(entry -> changes.accept(
+                        new Change(entry.getModRevision(), entry.getKey().toStringUtf8(), entry.getVersion())));
+            }
+            return response == null ? "OK" : "Cancelled: " + response.getCancelReason();
+        } catch (StatusException e) {
+            return e.toString();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return e.toString();
+        } finally {
+            call.cancel("The watch has ended", null);
+        }
     }
 
     @Override

@@ -11,6 +11,9 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.Iterator;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -94,6 +97,26 @@ public final class Http implements AutoCloseable {
     /** @param tag the If-Match value, including quotes */
     public Reply deleteIf(String url, String tag) {
         return send(request(url).DELETE().header("If-Match", tag));
+    }
+
+    /** Passes on the lines of a response until it ends, or until the thread is interrupted. Returns how it ended. */
+    String stream(String url, Consumer<String> lines) {
+        try {
+            HttpResponse<Stream<String>> response = client.send(request(url).build(), BodyHandlers.ofLines());
+            try (Stream<String> body = response.body()) {
+                String last = "";
+                for (Iterator<String> next = body.filter(line -> !line.isEmpty()).iterator(); next.hasNext(); ) {
+                    last = next.next();
+                    lines.accept(last);
+                }
+                return response.statusCode() + " " + last;
+            }
+        } catch (IOException | UncheckedIOException e) {
+            return e.toString();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return e.toString();
+        }
     }
 
     private HttpRequest.Builder request(String url) {

@@ -3,11 +3,15 @@ package io.canvass.kv.e2e.harness;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** {@code /v1} over HTTP/1.1. */
 record HttpApi(NamespacedNode node, Http http) implements Api {
+    private static final String DATA = "data: ";
+
     @Override
     public Optional<String> get(String key) {
         Http.Reply reply = http.get(url("kv/" + key));
@@ -37,6 +41,19 @@ record HttpApi(NamespacedNode node, Http http) implements Api {
             Http.Reply reply = http.post(url("leases/" + id + "/keepalive"));
             return reply.status() != 404 && successful(reply).isSuccess();
         };
+    }
+
+    @Override
+    public String watch(String prefix, long fromRevision, Consumer<Change> changes) {
+        return http.stream(url("watch?prefix=" + prefix + "&from-revision=" + fromRevision), line -> {
+            if (line.startsWith(DATA)) {
+                JsonNode event = JsonMapper.shared().readTree(line.substring(DATA.length()));
+                event.path("changes").forEach(change -> changes.accept(new Change(
+                        event.required("revision").asLong(),
+                        change.required("key").asString(),
+                        change.required("version").asLong())));
+            }
+        });
     }
 
     @Override

@@ -92,7 +92,8 @@ public final class SteadyLoad implements AutoCloseable {
 
     /** Lets new nodes compile their code. Until then, three of them can overload a small machine. */
     public static void warmUp(ZonedCluster cluster) throws InterruptedException {
-        try (SteadyLoad _ = new SteadyLoad(cluster, cluster.nodes())) {
+        try (SteadyLoad load = new SteadyLoad(cluster, cluster.nodes());
+                NodeWatchers _ = load.watch()) {
             Thread.sleep(Duration.parse(System.getProperty("canvass.warm.up", "PT1M")));
         }
     }
@@ -106,6 +107,11 @@ public final class SteadyLoad implements AutoCloseable {
     /** Leaves the cores to a node that starts. */
     public void slowDown() {
         requestsPerSecond = Math.ceilDiv(tempo.requestsPerSecond(), 10);
+    }
+
+    /** Starts to watch this load's keys on both APIs of all nodes. */
+    public NodeWatchers watch() {
+        return new NodeWatchers(targets.stream().map(Target::api).toList(), healthy, prefix);
     }
 
     public ServiceTimes times() {
