@@ -77,8 +77,9 @@ final class IdentityOwners {
 
         /** A dispute persists even if the accepted process restarts. */
         Holder followedBy(Incarnation next) {
-            // A directory that lacks a start of a firm holder was rolled back, wherever it answers.
-            long least = Math.min(next.starts(), yieldsFrom == FIRM ? incarnation.starts() + 1 : yieldsFrom);
+            // A directory may lack only starts that are known to have been provisional.
+            boolean stillProvisional = yieldsFrom != FIRM && next.starts() == incarnation.starts() + 1;
+            long least = stillProvisional ? yieldsFrom : next.starts();
             return new Holder(next, 0, settled || refused == next.process() ? 0 : refused, false, least);
         }
     }

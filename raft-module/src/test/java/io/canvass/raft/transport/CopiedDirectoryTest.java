@@ -98,6 +98,9 @@ class CopiedDirectoryTest {
     @CsvSource({"4, 4", "4, 5", "5, 4"})
     void aCloneThatStartsFirstYieldsToTheProcessAtTheMembersAddress(long cloneStarts, long originalStarts) {
         TransportConfig home = homeOfAStoppedMember(3);
+        for (long starts = 4; starts < cloneStarts; starts++) {
+            joined(starts).close();
+        }
         try (TestNode clone = joined(cloneStarts);
                 TestNode original = TestNode.start(home, originalStarts)) {
             original.dial(member.member());
