@@ -64,6 +64,13 @@ public final class NodeOptions {
 
     private @Nullable Connection connection;
 
+    /** The options of a command that names only this context. */
+    public static NodeOptions ofContext(Path file) {
+        NodeOptions options = new NodeOptions();
+        options.contextOption = Optional.of(file.toAbsolutePath().toString());
+        return options;
+    }
+
     private Connection connection() {
         if (connection == null) {
             Map<String, String> given = new HashMap<>();

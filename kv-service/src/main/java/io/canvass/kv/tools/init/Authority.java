@@ -73,7 +73,7 @@ record Authority(X509CertificateHolder certificate, PrivateKey key) {
             throws IOException, GeneralSecurityException {
         Instant end = Collections.min(List.of(now.plus(validity), certificate.getNotAfter().toInstant()));
         if (!end.isAfter(now)) {
-            throw new GeneralSecurityException("ca.crt expired at " + end + ". Replace the CA, as docs/operate/tls.md describes");
+            throw new GeneralSecurityException("ca.crt expired at " + end + ". Replace the CA with --new-ca");
         }
         X509v3CertificateBuilder builder = builder(certificate.getSubject(), name(id), subjectKey, now, end)
                 .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
@@ -93,8 +93,12 @@ record Authority(X509CertificateHolder certificate, PrivateKey key) {
     }
 
     boolean hasIssued(X509CertificateHolder other) throws GeneralSecurityException {
+        return hasIssued(certificate, other);
+    }
+
+    static boolean hasIssued(X509CertificateHolder ca, X509CertificateHolder other) throws GeneralSecurityException {
         try {
-            return other.isSignatureValid(new JcaContentVerifierProviderBuilder().build(certificate));
+            return other.isSignatureValid(new JcaContentVerifierProviderBuilder().build(ca));
         } catch (CertException | OperatorCreationException _) {
             // It was signed with another kind of key.
             return false;

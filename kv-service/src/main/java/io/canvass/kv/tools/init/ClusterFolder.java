@@ -26,22 +26,23 @@ import io.canvass.kv.files.TextFile;
 import io.canvass.kv.security.Tokens;
 import io.canvass.kv.tools.cli.Context;
 import io.canvass.kv.tools.cli.YamlFile;
-import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.GeneralName;
-import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.bouncycastle.cert.X509CertificateHolder;
 import org.springframework.util.FileSystemUtils;
 
-/** The folders of the admin and the nodes. Each operation prepares all files before it writes one, and none replaces a key. */
+/** The folders of the admin and the nodes. Each operation prepares all files before it writes one. */
 final class ClusterFolder {
     static final String ADMIN = "admin";
+    static final String CA = "ca.crt";
+    static final String CA_KEY = "ca.key";
+    /** The CAs that have been replaced. */
+    static final String RETIRED = "retired-ca.crt";
+    static final String CERTIFICATE = "node.crt";
+    static final String KEY = "node.key";
 
-    private static final String CA = "ca.crt";
-    private static final String CA_KEY = "ca.key";
     private static final String TOKEN = "admin-token";
     private static final String NODES = "nodes.yaml";
-    private static final String CERTIFICATE = "tls/node.crt";
     private static final int TOKEN_BYTES = 32;
     private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -103,22 +104,49 @@ final class ClusterFolder {
         return Files.isRegularFile(token) && !TextFile.read(token).startsWith(Tokens.PREFIX);
     }
 
-    /** Each certificate keeps its key and names, so a node has only one file to replace. */
+    /** Each certificate keeps its key and names, so a node has only one file to replace. It gains the node's current host. */
     void renew(List<Node> nodes) throws IOException, GeneralSecurityException {
         Authority authority = authority();
         Map<Path, String> renewed = new LinkedHashMap<>();
         for (Node node : nodes) {
-            Path file = root.resolve(node.id()).resolve(CERTIFICATE);
-            X509CertificateHolder old = Pem.certificate(file);
-            GeneralNames names = GeneralNames.fromExtensions(old.getExtensions(), Extension.subjectAlternativeName);
-            if (!authority.hasIssued(old) || names == null || !List.of(names.getNames()).containsAll(node.names())) {
-                throw new GeneralSecurityException(file + " was not issued for " + node.id() + " on " + node.host() + " by " + admin.resolve(CA));
-            }
-            renewed.put(file, issue(authority, node, old.getSubjectPublicKeyInfo(), List.of(names.getNames())));
+            X509CertificateHolder old = certificate(node);
+            renewed.put(inTls(node, CERTIFICATE), issue(authority, node, old.getSubjectPublicKeyInfo(), Pem.names(old)));
         }
-        for (Map.Entry<Path, String> file : renewed.entrySet()) {
-            PrivateFiles.replace(file.getKey(), bytes(file.getValue()));
+        replace(renewed);
+    }
+
+    /** A key is written before its certificate, so an interrupted call leaves the old certificate and can be repeated. */
+    void renewWithNewKeys(List<Node> nodes, Authority authority) throws IOException, GeneralSecurityException {
+        Map<Path, String> renewed = new LinkedHashMap<>();
+        for (Node node : nodes) {
+            KeyPair pair = Authority.newKey();
+            renewed.put(inTls(node, KEY), Pem.of(pair.getPrivate()));
+            renewed.put(inTls(node, CERTIFICATE), issue(authority, node, Authority.publicKey(pair), Pem.names(certificate(node))));
         }
+        replace(renewed);
+    }
+
+    private X509CertificateHolder certificate(Node node) throws IOException, GeneralSecurityException {
+        Path file = inTls(node, CERTIFICATE);
+        X509CertificateHolder found = Pem.certificate(file);
+        if (!Authority.hasIssued(Pem.certificate(admin.resolve(CA)), found) || !Pem.names(found).contains(node.identity())) {
+            throw new GeneralSecurityException(file + " was not issued for " + node.id() + " by " + admin.resolve(CA));
+        }
+        return found;
+    }
+
+    private static void replace(Map<Path, String> files) throws IOException {
+        for (Map.Entry<Path, String> file : files.entrySet()) {
+            Pem.write(file.getKey(), file.getValue());
+        }
+    }
+
+    Path inAdmin(String file) {
+        return admin.resolve(file);
+    }
+
+    Path inTls(Node node, String file) {
+        return root.resolve(node.id()).resolve("tls").resolve(file);
     }
 
     /** The nodes that have been created or added. Never empty. */
@@ -138,10 +166,13 @@ final class ClusterFolder {
 
     @SuppressWarnings("JavaUtilDate") // Bouncy Castle uses Date.
     Instant expiry(Node node) throws IOException {
-        return Pem.certificate(root.resolve(node.id()).resolve(CERTIFICATE)).getNotAfter().toInstant();
+        return Pem.certificate(inTls(node, CERTIFICATE)).getNotAfter().toInstant();
     }
 
-    private Authority authority() throws IOException {
+    Authority authority() throws IOException {
+        if (Files.exists(admin.resolve(CaChange.NEXT))) {
+            throw new IOException("A change of the CA is in progress. Finish its steps with --new-ca first");
+        }
         return new Authority(Pem.certificate(admin.resolve(CA)), Pem.key(admin.resolve(CA_KEY)));
     }
 
@@ -156,8 +187,8 @@ final class ClusterFolder {
         Map<String, String> files = new HashMap<>(Map.of(
                 "application.yaml", SettingsFile.text(node, voters),
                 "tls/" + CA, trusted,
-                "tls/node.key", Pem.of(pair.getPrivate()),
-                CERTIFICATE, issue(authority, node, Authority.publicKey(pair), node.names())));
+                "tls/" + KEY, Pem.of(pair.getPrivate()),
+                "tls/" + CERTIFICATE, issue(authority, node, Authority.publicKey(pair), List.of())));
         if (token.isPresent()) {
             byte[] hash = MessageDigest.getInstance("SHA-256").digest(bytes(token.get()));
             files.put(TOKEN + ".sha256", "sha256:" + HexFormat.of().formatHex(hash) + "\n");
@@ -167,7 +198,9 @@ final class ClusterFolder {
 
     private String issue(Authority authority, Node node, SubjectPublicKeyInfo key, List<GeneralName> names)
             throws IOException, GeneralSecurityException {
-        List<GeneralName> all = Stream.concat(names.stream(), moreNames.stream().map(Host::inCertificate)).toList();
+        List<GeneralName> all = Stream.of(names, node.names(), moreNames.stream().map(Host::inCertificate).toList())
+                .flatMap(List::stream)
+                .toList();
         return Pem.of(authority.issue(node.id(), key, all, now, validity));
     }
 

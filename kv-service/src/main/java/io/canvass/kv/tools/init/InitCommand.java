@@ -14,8 +14,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.canvass.kv.files.TextFile;
+import io.canvass.kv.tools.cli.Context;
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.tools.cli.JsonOutput;
 import io.canvass.kv.tools.cli.Output;
@@ -34,9 +36,11 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "init",
         description = "Write the certificates, settings and first token of a secured cluster: one folder for each node, and one for"
-                + " the admin. Contacts no host, and never overwrites a key.")
+                + " the admin. Only --new-ca contacts the nodes. Only it and --new-key replace a key.")
 public final class InitCommand implements Callable<Integer> {
     private static final int MAX_NAMES = 32;
+    private static final String INSTALL = "Copy each folder to its host, and run there: sudo /opt/canvass/bin/canvass install FOLDER"
+            + "\nWithout systemd, replace the files in the node's folder tls.";
 
     @Spec
     private @Nullable CommandSpec spec;
@@ -58,6 +62,20 @@ public final class InitCommand implements Callable<Integer> {
 
     @Option(names = "--renew", description = "Renew the certificates of the named nodes, or of all. Keys and settings stay.")
     private boolean renew;
+
+    @Option(names = "--new-key", description = "With --renew, replace the keys too. If a key has leaked, use --new-ca.")
+    private boolean newKey;
+
+    @Option(names = "--new-ca", paramLabel = "STEP", description = "Replace the CA and all keys, in the steps trust, switch,"
+            + " retire and check. Each first checks that the running nodes have the files of the step before.")
+    private String newCa = "";
+
+    @Option(names = "--wait", paramLabel = "TIME", converter = TimeSpan.class,
+            description = "How long --new-ca waits for the nodes to load their files, up to 1h. Default: 30s.")
+    private Duration patience = Duration.ofSeconds(30);
+
+    @Option(names = "--unchecked", description = "Take a step of --new-ca without asking the nodes, as after the CA has expired.")
+    private boolean unchecked;
 
     @Option(names = "--port", paramLabel = "N", description = "The HTTPS port. Default: 8443, or with --add that of the first node.")
     private @Nullable Integer port;
@@ -83,9 +101,14 @@ public final class InitCommand implements Callable<Integer> {
         try {
             requireValidOptions();
             ClusterFolder folder = new ClusterFolder(dir, names.stream().map(Host::parse).toList(), Instant.now(), validity);
-            List<Node> members = add || renew ? folder.nodes() : List.of();
-            List<Node> nodes = renew ? named(members) : newNodes(members);
-            if (renew) {
+            List<Node> members = add || changesCertificates() ? folder.nodes() : List.of();
+            List<Node> nodes = changesCertificates() ? named(members) : newNodes(members);
+            if (!newCa.isEmpty()) {
+                RunningNodes running = unchecked ? RunningNodes.UNCHECKED : new AskedNodes(folder.inAdmin(Context.FILE), patience);
+                new CaChange(folder, nodes, running).take(step(), Instant.now());
+            } else if (newKey) {
+                folder.renewWithNewKeys(nodes, folder.authority());
+            } else if (renew) {
                 folder.renew(nodes);
             } else if (add) {
                 folder.add(members, nodes);
@@ -103,11 +126,29 @@ public final class InitCommand implements Callable<Integer> {
         }
     }
 
+    private boolean changesCertificates() {
+        return renew || !newCa.isEmpty();
+    }
+
+    private CaChange.Step step() {
+        return Stream.of(CaChange.Step.values()).filter(step -> step.name().equalsIgnoreCase(newCa)).findAny()
+                .orElseThrow(() -> new IllegalArgumentException("--new-ca takes one of the steps trust, switch, retire and check"));
+    }
+
     private void requireValidOptions() {
+        if (!newCa.isEmpty() && (add || renew || port != null || peerPort != null || !hosts.isEmpty())) {
+            throw new IllegalArgumentException("--new-ca changes all nodes. Leave out the hosts, --add, --renew and the ports");
+        }
+        if ((newKey && !renew) || (unchecked && (newCa.isEmpty() || step() == CaChange.Step.CHECK))) {
+            throw new IllegalArgumentException("--new-key needs --renew, and --unchecked a step of --new-ca other than check");
+        }
+        if (patience.compareTo(Duration.ofHours(1)) > 0) {
+            throw new IllegalArgumentException("--wait must be at most 1h");
+        }
         if (renew && (add || port != null || peerPort != null)) {
             throw new IllegalArgumentException("--renew changes only certificates. Leave out --add, --port and --peer-port");
         }
-        if (!renew && hosts.isEmpty()) {
+        if (!changesCertificates() && hosts.isEmpty()) {
             throw new IllegalArgumentException("Name the nodes' hosts, as in: kvctl init kv-1.example.net kv-2.example.net kv-3.example.net");
         }
         if (validity.compareTo(Duration.ofHours(1)) < 0 || validity.compareTo(Authority.VALIDITY) > 0) {
@@ -158,11 +199,24 @@ public final class InitCommand implements Callable<Integer> {
 
     record Written(String id, String url, String folder, String expiresAt) {}
 
+    private String afterStep(ClusterFolder folder) {
+        return switch (step()) {
+            case TRUST -> INSTALL + "\nGive every client " + Printable.text(folder.inAdmin(ClusterFolder.CA).toString())
+                    + ", which has both CAs. Then run: kvctl init --new-ca switch";
+            case SWITCH -> INSTALL + "\nReplace any client certificate of the old CA. Then run: kvctl init --new-ca retire";
+            case RETIRE -> INSTALL + "\nThen run: kvctl init --new-ca check";
+            case CHECK -> "No node trusts the old CA. Give every client the new ca.crt, so that none trusts it either.";
+        };
+    }
+
     private void printNextSteps(PrintWriter out, ClusterFolder folder, List<Node> nodes) throws IOException {
         out.println();
+        if (!newCa.isEmpty()) {
+            out.println(afterStep(folder));
+            return;
+        }
         if (renew) {
-            out.println("Copy each folder to its host, and run 'sudo canvass install FOLDER' there, or replace the node's tls/node.crt.");
-            out.println("The nodes need no restart.");
+            out.println(INSTALL + " The nodes need no restart.");
             return;
         }
         out.println(nodes.getFirst().host().isLoopback()

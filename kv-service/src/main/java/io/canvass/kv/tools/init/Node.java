@@ -88,7 +88,11 @@ record Node(String id, Host host, int port, int peerPort) {
     List<GeneralName> names() {
         return Stream.concat(
                         Stream.concat(Stream.of(host), Host.LOOPBACK.stream()).map(Host::inCertificate),
-                        Stream.of(new GeneralName(GeneralName.uniformResourceIdentifier, IDENTITY.replace("{id}", id))))
+                        Stream.of(identity()))
                 .toList();
+    }
+
+    GeneralName identity() {
+        return new GeneralName(GeneralName.uniformResourceIdentifier, IDENTITY.replace("{id}", id));
     }
 }

@@ -23,6 +23,7 @@ import io.canvass.kv.e2e.harness.Shell;
 import io.canvass.kv.tools.Kvctl;
 import io.canvass.kv.tools.cli.Context;
 import io.canvass.kv.tools.cli.ExitStatus;
+import io.canvass.raft.transport.Ports;
 import org.bouncycastle.cert.X509CertificateHolder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -128,6 +129,44 @@ class InitCommandTest {
         assertThat(renewed.getNotAfter()).isEqualTo(Pem.certificate(folder.resolve("admin/ca.crt")).getNotAfter());
         verifyStrictly("a", "-verify_hostname", "old.example.net");
         verifyStrictly("a", "-verify_hostname", "new.example.net");
+    }
+
+    @Test
+    void aMovedNodeGetsItsNewAddress() throws IOException {
+        succeed("192.0.2.1 192.0.2.2");
+        Path nodes = folder.resolve("admin/nodes.yaml");
+        Files.writeString(nodes, Files.readString(nodes).replace("192.0.2.2:", "192.0.2.22:"));
+        succeed("--renew");
+        verifyStrictly("kv-2", "-verify_ip", "192.0.2.22");
+    }
+
+    @Test
+    void aNewKeyReplacesOnlyTheNamedNodesKeyAndCertificate() throws IOException {
+        succeed("a b");
+        Map<String, String> before = files();
+        succeed("--renew a --new-key");
+        assertThat(files().entrySet()).filteredOn(file -> !before.entrySet().contains(file)).map(Map.Entry::getKey)
+                .containsExactly("a/tls/node.crt", "a/tls/node.key");
+        verifyStrictly("a", "-verify_hostname", "a");
+    }
+
+    @Test
+    void theStepsOfANewCaHaveOneOrder() throws IOException {
+        succeed("127.0.0.1 --port " + Ports.next());
+        refuse("--new-ca trust", ExitStatus.REFUSED, "kv-1 cannot be checked");
+        refuse("--new-ca switch --unchecked", ExitStatus.REFUSED, "It begins with --new-ca trust");
+        refuse("--new-ca next", ExitStatus.USAGE, "trust, switch, retire and check");
+        refuse("--new-ca check --unchecked", ExitStatus.USAGE, "other than check");
+        succeed("--new-ca trust --unchecked");
+        refuse("--renew", ExitStatus.REFUSED, "A change of the CA is in progress");
+        refuse("--new-ca retire --unchecked", ExitStatus.REFUSED, "kv-1 has no certificate of the new CA");
+        succeed("--new-ca switch --unchecked");
+        refuse("--new-ca check", ExitStatus.REFUSED, "still trusted");
+        succeed("--new-ca retire --unchecked");
+        succeed("--renew");
+        succeed("--add 127.0.0.2");
+        verifyStrictly("kv-1", "-verify_ip", "127.0.0.1");
+        verifyStrictly("kv-2", "-verify_ip", "127.0.0.2");
     }
 
     @Test
