@@ -2,6 +2,8 @@ package io.canvass.kv.config;
 
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.regex.Pattern;
 
 import org.springframework.boot.EnvironmentPostProcessor;
@@ -13,6 +15,7 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
 
 /**
  * Rejects a path that the JVM cannot pass to the operating system. Without a locale, that is any path beyond ASCII.
@@ -31,11 +34,30 @@ final class PathSettings implements EnvironmentPostProcessor {
         for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
             if (source instanceof IterableConfigurationPropertySource names) {
                 names.stream()
-                        .filter(name -> NAMES.matcher(name.toString().replaceAll("[.-]", "")).matches())
+                        .filter(name -> isPath(name.toString()))
                         .forEach(name -> binder.bind(name, Bindable.of(String.class))
                                 .ifBound(path -> check(name, path)));
             }
         }
+    }
+
+    /** Overrides the service's own relative paths, for a process that runs in another directory than the node. */
+    static void resolve(ConfigurableEnvironment environment, Path home) {
+        Binder binder = Binder.get(environment);
+        Map<String, Object> resolved = new HashMap<>(Map.of("kv.data-dir", home.resolve("data").toString()));
+        for (String name : new SettingNames().all()) {
+            String path = isPath(name) ? binder.bind(name, String.class).orElse("") : "";
+            if (path != null && !path.isEmpty() && !NO_PATH.matcher(path).find()) {
+                resolved.put(name, home.resolve(path).normalize().toString());
+            }
+        }
+        environment.getPropertySources().addFirst(new MapPropertySource(home.toString(), resolved));
+        // Keeps Spring Boot's view of all sources in front.
+        ConfigurationPropertySources.attach(environment);
+    }
+
+    private static boolean isPath(String name) {
+        return NAMES.matcher(name.replaceAll("[.-]", "")).matches();
     }
 
     private static void check(ConfigurationPropertyName name, String path) {

@@ -1,9 +1,11 @@
 package io.canvass.kv.config;
 
+import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 
 import io.canvass.raft.transport.PeerIdentity;
 import org.springframework.boot.Banner;
@@ -53,6 +55,20 @@ public final class SettingsDryRun implements AutoCloseable {
      * @throws RuntimeException the failure that would stop the node
      */
     public static SettingsDryRun of(List<String> arguments) {
+        return of(arguments, _ -> {});
+    }
+
+    /** Reads the settings of a node whose working directory is the folder. The paths under {@code kv} are absolute. */
+    public static SettingsDryRun in(Path folder) {
+        Path home = folder.toAbsolutePath().normalize();
+        // Spring Boot treats commas and semicolons as separators between locations.
+        String url = home.toUri().toString().replace(",", "%2C").replace(";", "%3B");
+        String locations = "classpath:/," + url + ",optional:" + url + "config/";
+        return of(List.of("--spring.config.location=" + locations, "--logging.level.root=warn"),
+                environment -> PathSettings.resolve(environment, home));
+    }
+
+    private static SettingsDryRun of(List<String> arguments, Consumer<ConfigurableEnvironment> beforeBinding) {
         SpringApplication application = new SpringApplication(Binding.class);
         application.setWebApplicationType(WebApplicationType.NONE);
         application.setBannerMode(Banner.Mode.OFF);
@@ -64,6 +80,7 @@ public final class SettingsDryRun implements AutoCloseable {
         ConfigurationFiles.attach(application, SettingsDryRun.class);
         ConfigurableApplicationContext context = application.run(arguments.toArray(String[]::new));
         try {
+            beforeBinding.accept(context.getEnvironment());
             return new SettingsDryRun(context);
         } catch (RuntimeException e) {
             context.close();

@@ -35,7 +35,7 @@ public final class DataPermissions {
             boolean partsHidden = true;
             for (Path entry : entries.toList()) {
                 String name = entry.getFileName().toString();
-                if (DATA.matcher(name).matches() && Files.isDirectory(entry)) {
+                if (holdsData(entry)) {
                     partsHidden &= hide(entry);
                 } else {
                     dedicated &= MARKERS.matcher(name).matches();
@@ -45,6 +45,11 @@ public final class DataPermissions {
         } catch (IOException _) {
             return false;
         }
+    }
+
+    /** Whether this entry of a data directory is one of the subdirectories with keys and values. */
+    public static boolean holdsData(Path entry) {
+        return DATA.matcher(entry.getFileName().toString()).matches() && Files.isDirectory(entry);
     }
 
     /**

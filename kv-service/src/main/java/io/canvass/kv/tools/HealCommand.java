@@ -21,6 +21,7 @@ import io.canvass.raft.storage.RocksRaftStore;
 import io.canvass.raft.storage.StorageException;
 import io.canvass.raft.storage.StoreInspection;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -44,17 +45,19 @@ final class HealCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init")
     private CommandSpec spec;
 
-    @Option(names = "--data-dir", required = true, paramLabel = "DIR", description = "The node's kv.data-dir.")
-    @SuppressWarnings("NullAway.Init")
-    private Path dataDir;
+    @Mixin
+    private StoppedNode node = new StoppedNode();
 
     @Option(names = "--dry-run", description = "Show what would be done, without doing it.")
     private boolean dryRun;
 
     /** Holds the log's lock throughout, so that a supervisor cannot start the node in between. */
     @Override
-    public Integer call() {
-        Path data = dataDir.toAbsolutePath().normalize();
+    public Integer call() throws Exception {
+        return node.call(() -> heal(node.dataDir()));
+    }
+
+    private Integer heal(Path data) {
         try {
             return RocksRaftStore.inspect(data.resolve(KvProperties.RAFT), log -> heal(data, log));
         } catch (StorageException e) {

@@ -1,7 +1,6 @@
 package io.canvass.kv.tools;
 
 import java.io.PrintWriter;
-import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
 import java.util.UUID;
@@ -16,6 +15,7 @@ import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.LogPosition;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -36,12 +36,8 @@ final class RecoverCommand implements Callable<Integer> {
     @Spec
     private @Nullable CommandSpec spec;
 
-    @Option(
-            names = "--data-dir",
-            required = true,
-            paramLabel = "DIR",
-            description = "The surviving node's kv.data-dir. The node must be stopped.")
-    private Path dataDir = Path.of("");
+    @Mixin
+    private StoppedNode node = new StoppedNode();
 
     @Option(names = "--i-accept-data-loss", description = "Perform the recovery instead of a dry run.")
     private boolean accepted;
@@ -61,9 +57,10 @@ final class RecoverCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        SoleSurvivor survivor = new SoleSurvivor(dataDir, dropDamagedEnd ? DamagedEnd.DROP : DamagedEnd.REFUSE);
+        node.requireNoClusterId();
+        SoleSurvivor survivor = new SoleSurvivor(node.dataDir(), dropDamagedEnd ? DamagedEnd.DROP : DamagedEnd.REFUSE);
         PrintWriter out = Output.of(spec);
-        SoleSurvivor.Findings found = Offline.call(survivor::look);
+        SoleSurvivor.Findings found = node.call(survivor::look);
         report(out, found);
         warn(out, found);
         if (!accepted) {
@@ -71,7 +68,7 @@ final class RecoverCommand implements Callable<Integer> {
             out.println("Nothing was changed. To proceed, run this again with --i-accept-data-loss.");
             return ExitStatus.DONE;
         }
-        UUID clusterId = Offline.call(() -> survivor.goOn(bump, Clock.systemUTC()));
+        UUID clusterId = node.call(() -> survivor.goOn(bump, Clock.systemUTC()));
         out.println();
         out.printf("Done: %s is the only voter of the new cluster %s, in epoch %d. Start it without kv.cluster.id"
                 + " or with that"

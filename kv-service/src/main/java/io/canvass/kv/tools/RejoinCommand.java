@@ -13,6 +13,7 @@ import io.canvass.raft.storage.DirectoryLock;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.FileSystemUtils;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -37,17 +38,21 @@ final class RejoinCommand implements Callable<Integer> {
     @Option(names = {"-h", "--help"}, usageHelp = true, description = "Show this help.")
     boolean help;
 
-    @Option(names = "--data-dir", required = true, paramLabel = "DIR", description = "The node's kv.data-dir.")
-    private Path directory = Path.of("");
+    @Mixin
+    private StoppedNode node = new StoppedNode();
 
     @Option(names = "--wipe", required = true, description = "Confirm that the log, votes and state will be deleted.")
     private boolean wipe;
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws Exception {
         if (!wipe) {
             throw new ToolException(ExitStatus.USAGE, "A node cannot rejoin with its old data. Pass --wipe to delete it.");
         }
+        return node.call(() -> rejoin(node.dataDir()));
+    }
+
+    private Integer rejoin(Path directory) {
         Path marker = directory.resolve(MARKER);
         if (!Files.isDirectory(directory)) {
             throw new ToolException(ExitStatus.REFUSED, "There is no directory " + directory + ". Nothing was deleted.");
@@ -57,7 +62,7 @@ final class RejoinCommand implements Callable<Integer> {
                     + MARKER + "). Nothing was deleted. Remove the node first: kvctl member remove.");
         }
         try {
-            wipe(marker);
+            wipe(directory, marker);
         } catch (IOException e) {
             throw new ToolException(
                     ExitStatus.REFUSED, directory + " was only partly deleted (" + e + "), so the node will not"
@@ -67,10 +72,10 @@ final class RejoinCommand implements Callable<Integer> {
         return ExitStatus.DONE;
     }
 
-    private void wipe(Path marker) throws IOException {
+    private static void wipe(Path directory, Path marker) throws IOException {
         Path log = directory.resolve(LOG);
         if (Files.isDirectory(log)) {
-            try (DirectoryLock _ = DirectoryLock.tryAcquire(log).orElseThrow(this::running)) {
+            try (DirectoryLock _ = DirectoryLock.tryAcquire(log).orElseThrow(() -> running(directory))) {
                 FileSystemUtils.deleteRecursively(log);
             }
         }
@@ -80,7 +85,7 @@ final class RejoinCommand implements Callable<Integer> {
         Files.delete(marker);
     }
 
-    private ToolException running() {
+    private static ToolException running(Path directory) {
         return new ToolException(
                 ExitStatus.REFUSED, "A running node uses " + directory + ". Nothing was deleted. Stop the node first, then"
                         + " try again.");

@@ -6,6 +6,7 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -20,10 +21,14 @@ import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.tools.backup.BackupOptions;
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.tools.cli.Output;
+import io.canvass.kv.tools.cli.ToolException;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.Binder;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -40,24 +45,28 @@ import picocli.CommandLine.Spec;
                     + " out nodes left over from the first restore."
         })
 final class RestoreCommand implements Callable<Integer> {
+    /** The system property in which the archive's launcher names the folder of an installed node. */
+    static final String INSTALLED = "canvass.installed";
+
     @Spec
     private @Nullable CommandSpec spec;
 
-    @Parameters(paramLabel = "SOURCE", description = BackupOptions.SOURCE)
+    @Parameters(paramLabel = "SOURCE", arity = "0..1", description = BackupOptions.SOURCE
+            + " Default with --node: its kv.backup.destination.")
     private String source = "";
 
-    @Option(names = "--data-dir", required = true, paramLabel = "DIR", description = "The node's kv.data-dir. It must"
-            + " be empty or absent, unless --replace is given.")
-    private Path dataDir = Path.of("");
+    @Mixin
+    private StoppedNode node = new StoppedNode();
 
-    @Option(names = "--node-id", required = true, paramLabel = "ID", description = "The node's kv.node.id.")
+    @Option(names = "--node-id", paramLabel = "ID", description = "The node's kv.node.id. Required with --data-dir.")
     private String nodeId = "";
 
     @Option(
             names = "--voters",
             split = ",",
             paramLabel = "ID@HOST:PORT",
-            description = "All voters of the new cluster, as in kv.cluster.voters. Default: only this node.")
+            description = "All voters of the new cluster, as in kv.cluster.voters. Default: that setting of"
+                    + " --node, or else only this node.")
     private List<String> voters = new ArrayList<>();
 
     @Option(
@@ -77,7 +86,7 @@ final class RestoreCommand implements Callable<Integer> {
     @Option(
             names = "--replace",
             description = "Replace the data of a stopped node. It is moved to DIR/before-restore-N after the snapshot is"
-                    + " verified and unpacked, so the disk needs space for both.")
+                    + " verified and unpacked, so the disk needs space for both. Otherwise DIR must be empty or absent.")
     private boolean replace;
 
     @Mixin
@@ -85,18 +94,83 @@ final class RestoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        node.settings().ifPresentOrElse(this::takeDefaults, this::requireDirectoryOfNode);
         try (OpenBackup backup = Offline.call(() -> backups.open(source))) {
-            ReplacingRestore.Replaced replaced = Offline.call(() -> restore(backup.content()));
+            ReplacingRestore.Replaced replaced = node.call(() -> restore(backup.content()));
             Output.of(spec).printf("source      %s%n", backup.name());
             report(Output.of(spec), replaced);
         }
         return ExitStatus.DONE;
     }
 
+    private void takeDefaults(StoppedNode.Settings settings) {
+        ClusterPlan plan = settings.plan();
+        if (!nodeId.isEmpty() && !nodeId.equals(plan.nodeId())) {
+            throw new ToolException(ExitStatus.USAGE, "This node is " + plan.nodeId() + ". Leave out --node-id.");
+        }
+        nodeId = plan.nodeId();
+        if (!plan.clusterId().equals(clusterId)) {
+            node.requireNoClusterId();
+        }
+        if (voters.isEmpty()) {
+            if (!plan.isListed()) {
+                throw Offline.refused(nodeId + " is not in its kv.cluster.voters. Nothing was changed. Restore the nodes"
+                        + " that are. Then start this node with an empty data directory, and it joins them.");
+            }
+            voters = plan.bootstrap().voters().stream().map(voter -> voter.key().nodeId() + "@" + voter.address()).toList();
+        }
+        source = source.isEmpty() ? settings.properties().backup().destination() : source;
+        if (source.isEmpty()) {
+            throw new ToolException(ExitStatus.USAGE, "The node has no kv.backup.destination. Name a snapshot or a destination.");
+        }
+        takeStore(settings.binder());
+    }
+
+    /** Each option for S3 is named after its setting. */
+    private void takeStore(Binder settings) {
+        CommandLine command = Objects.requireNonNull(spec).commandLine();
+        for (OptionSpec option : command.getCommandSpec().options()) {
+            if (option.longestName().startsWith("--s3-") && !command.getParseResult().hasMatchedOption(option)) {
+                settings.bind(option.longestName().replace("--s3-", "kv.backup.s3."), option.type()).ifBound(option::setValue);
+            }
+        }
+    }
+
+    /** The installed node would start without the data, and form an empty cluster. */
+    private void requireDirectoryOfNode() {
+        if (source.isEmpty() || nodeId.isEmpty()) {
+            throw new ToolException(ExitStatus.USAGE, "With --data-dir, name a snapshot and the --node-id.");
+        }
+        String folder = System.getProperty(INSTALLED, "");
+        if (folder.isEmpty()) {
+            return;
+        }
+        StoppedNode.Settings installed;
+        try {
+            installed = StoppedNode.Settings.in(Path.of(folder));
+        } catch (ToolException _) {
+            // No node is installed, or its settings are not for this user.
+            return;
+        }
+        if (installed.plan().nodeId().equals(nodeId) && !real(installed.dataDir()).equals(real(node.dataDir()))) {
+            throw Offline.refused("The installed node " + nodeId + " reads " + installed.dataDir() + ", and not "
+                    + node.dataDir() + ". Nothing was changed. Use 'sudo canvass restore', or another --node-id to practise.");
+        }
+    }
+
+    /** Follows the links in the part of the path that exists. */
+    private static Path real(Path path) {
+        try {
+            return path.toRealPath();
+        } catch (IOException _) {
+            return real(path.resolveSibling("")).resolve(path.getFileName());
+        }
+    }
+
     private ReplacingRestore.Replaced restore(InputStream snapshot) throws IOException, InvalidSnapshotException {
         return replace
-                ? new ReplacingRestore(dataDir, this::into).run(snapshot)
-                : new ReplacingRestore.Replaced(into(dataDir).run(snapshot), Optional.empty());
+                ? new ReplacingRestore(node.dataDir(), this::into).run(snapshot)
+                : new ReplacingRestore.Replaced(into(node.dataDir()).run(snapshot), Optional.empty());
     }
 
     private Restore into(Path directory) {
@@ -114,7 +188,7 @@ final class RestoreCommand implements Callable<Integer> {
         out.printf("revision    %d once the new cluster has a leader; earlier history counts as compacted%n",
                 restored.revision());
         replaced.aside().ifPresent(aside -> out.printf("old data    %s; delete it when the new cluster works%n", aside));
-        out.println("Restored into " + dataDir + ". Start the node when all voters are restored, without"
+        out.println("Restored into " + node.dataDir() + ". Start the node when all voters are restored, without"
                 + " kv.cluster.id or"
                 + " with the id above.");
     }

@@ -1,15 +1,23 @@
 package io.canvass.kv.tools;
 
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 
 import io.canvass.kv.backup.Copies;
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.tools.cli.ExitStatus;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
+import picocli.CommandLine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -83,6 +91,58 @@ class OfflineCommandsTest {
         assertThat(run("restore", file, "--data-dir", temporary.resolve("other"), "--node-id", "n1", "--voters", "n1"))
                 .isEqualTo(ExitStatus.REFUSED);
         assertThat(err.toString()).contains("id@host:peerPort");
+    }
+
+    private Path node(String settings) throws IOException {
+        Path folder = Files.createDirectories(temporary.resolve("node, 1"));
+        Files.writeString(folder.resolve("application.yaml"), """
+                kv.node.id: n1
+                kv.cluster.voters: [n2@127.0.0.1:7002=http://127.0.0.1:8002, n1@127.0.0.1:7001]
+                """ + settings);
+        return folder;
+    }
+
+    private String clusterLine() {
+        return out.toString().lines().filter(line -> line.startsWith("cluster ")).findFirst().orElseThrow();
+    }
+
+    @Test
+    void aNodesSettingsStandForTheFlags() throws IOException {
+        run("restore", file, "--data-dir", temporary.resolve("other"), "--node-id", "n2", "--voters",
+                "n1@127.0.0.1:7001,n2@127.0.0.1:7002");
+        String cluster = clusterLine();
+        Path node = node("kv.data-dir: own");
+        assertThat(run("restore", file, "--node", node)).as("%s", err).isEqualTo(ExitStatus.DONE);
+        assertThat(clusterLine()).isEqualTo(cluster);
+        assertThat(node.resolve("own/raft")).isDirectory();
+        assertThat(run("recover", "--node", node)).isEqualTo(ExitStatus.DONE);
+        assertThat(run("heal", "--dry-run", "--node", node)).isEqualTo(ExitStatus.DONE);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            kv.cluster.id: 0c2f7a52-6f0e-4d3e-9a55-2f1d8f0f6a01 | --bump=2000000000 | Remove that setting on every node
+            kv.data-dir: data                                   | --data-dir=other  | Leave out --data-dir
+            kv.data-dir: data                                   | --node-id=n2      | This node is n1
+            kv.data-dir: data                                   | --owner=nobody-x  | There is no user nobody-x
+            kv.no-such: 1                                       | --replace         | There is no setting kv.no-such
+            """)
+    void aRestoreThatTheNodeCouldNotUseIsRefused(String setting, String option, String words) throws IOException {
+        Path node = node(setting);
+        assertThat(run("restore", file, "--node", node, option)).isNotEqualTo(ExitStatus.DONE);
+        assertThat(err.toString()).contains(words).doesNotContain("\tat ");
+        assertThat(node.toFile().list()).containsExactly("application.yaml");
+    }
+
+    @Test
+    void everyS3OptionOfARestoreIsNamedAfterItsSetting() {
+        List<String> settings = Stream.of(KvProperties.S3.class.getRecordComponents())
+                .map(setting -> "--s3-" + DataObjectPropertyName.toDashedForm(setting.getName()))
+                .toList();
+        assertThat(new CommandLine(new RestoreCommand()).getCommandSpec().optionsMap().keySet())
+                .filteredOn(option -> option.startsWith("--s3-"))
+                .isNotEmpty()
+                .isSubsetOf(settings);
     }
 
     @Test

@@ -136,7 +136,7 @@ public final class CheckSettingsCommand implements Callable<Integer> {
     }
 
     /** Uses the words of a node's own report. Analyzers that need an application context are skipped. */
-    private static String explain(RuntimeException failure) {
+    public static String explain(RuntimeException failure) {
         return SpringFactoriesLoader.forDefaultResourceLocation(CheckSettingsCommand.class.getClassLoader())
                 .load(FailureAnalyzer.class, (_, _, _) -> {})
                 .stream()
