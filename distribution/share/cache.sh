@@ -12,9 +12,10 @@ restore_dates() {
     [ -w "$canvass_home/app/canvass.jar" ] && (cd "$canvass_home/app" && sha256sum -c SHA256SUMS && date_jars) >/dev/null 2>&1
 }
 
-# node_java FLAG...: a JVM with a node's flags, but none from the environment.
+# node_java FLAG...: a JVM with a node's flags, but none from the environment. as_user is a command that changes the user.
+as_user=""
 node_java() {
-    env -u JAVA_TOOL_OPTIONS -u JDK_JAVA_OPTIONS -u _JAVA_OPTIONS "$canvass_home/runtime/bin/java" \
+    $as_user env -u JAVA_TOOL_OPTIONS -u JDK_JAVA_OPTIONS -u _JAVA_OPTIONS -u NOTIFY_SOCKET "$canvass_home/runtime/bin/java" \
         "@$canvass_home/app/jvm.options" -cp "$canvass_home/app/canvass.jar" "$@"
 }
 

@@ -8,6 +8,7 @@ import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.config.MemoryPlan;
 import io.canvass.kv.etcd.call.EtcdPort;
 import io.canvass.kv.replica.RaftAccess;
+import io.canvass.kv.tasks.Systemd;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -59,6 +60,7 @@ class StartLine {
                 Runtime.getRuntime().maxMemory() >> MIB_SHIFT,
                 memory.cacheBytes() >> MIB_SHIFT,
                 memory.writeBufferBytes() >> MIB_SHIFT);
+        Systemd.reportStarted();
         if (!hasAotCache()) {
             LOG.info("This node runs without an AOT cache, so it starts and warms up more slowly."
                     + " The archive and the image have one; see docs/operate/performance.md");

@@ -7,11 +7,14 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.config.InvalidSettingException;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.node.Bootstrapper;
+import io.canvass.kv.tasks.Systemd;
 import io.canvass.raft.bootstrap.Bootstrap;
 import io.canvass.raft.bootstrap.BootstrapDecision;
 import io.canvass.raft.bootstrap.BootstrapSettings;
@@ -108,8 +111,7 @@ final class NodeBootstrapper implements Bootstrapper {
             opened.complete(discovery);
             membership.forming(discovery::waitsFor);
             discovery.start();
-            // No timeout is needed: Spring interrupts this thread when the process is asked to stop.
-            return discovery.decision().get();
+            return await(discovery);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InvalidSettingException(
@@ -119,6 +121,20 @@ final class NodeBootstrapper implements Bootstrapper {
         } catch (ExecutionException e) {
             throw new IllegalStateException("The other nodes could not be asked", e.getCause());
         }
+    }
+
+    /** Needs no limit: Spring interrupts this thread when the process is asked to stop. */
+    private static BootstrapDecision await(Discovery discovery) throws InterruptedException, ExecutionException {
+        do {
+            try {
+                return discovery.decision().get(1, TimeUnit.SECONDS);
+            } catch (TimeoutException _) {
+                // The nodes that answer at once may still refuse this start.
+            }
+        } while (discovery.waitsFor().isEmpty());
+        // The operator may start the next node only when this start has returned.
+        Systemd.reportStarted();
+        return discovery.decision().get();
     }
 
     private ServicePort listen(MembersService service, EarlyHandshakes greetings) {
