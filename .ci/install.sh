@@ -71,6 +71,9 @@ install_tools() {
     has nft || has /usr/sbin/nft || missing+=(nftables)
     { has prlimit && has setsid; } || missing+=(util-linux)
     has chromium-headless-shell || has chromium || has google-chrome || choose_browser
+    has ssh || missing+=(openssh-client)
+    has systemd-nspawn || missing+=(systemd-container)
+    has debootstrap || has /usr/sbin/debootstrap || missing+=(debootstrap)
     has node || missing+=(nodejs)
     has npm || missing+=(npm)
     find_java_home >/dev/null || missing+=("openjdk-$NEEDED_JAVA-jdk-headless")

@@ -23,6 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Runs the runbooks' curl commands against a node with authentication, in a shell set up as in docs/runbooks/README.md.
+ * {@link InstalledCluster} runs the other commands.
  */
 @Timeout(300)
 @Tag("promise")
@@ -59,7 +60,7 @@ class RunbooksIT {
         try (Stream<Path> pages = Files.list(PAGES)) {
             lines = pages.flatMap(page -> LOOKS.matcher(text(page)).results().map(found -> found.group(1))).distinct().toList();
         }
-        assertThat(lines).hasSizeGreaterThan(7);
+        assertThat(lines).hasSizeGreaterThan(4);
         Path token = Files.writeString(folder.resolve("admin-token"), ADMIN + "\n");
         String prepared = preparation().replace("cluster/admin/admin-token", token.toString());
         for (String line : lines) {
@@ -72,7 +73,7 @@ class RunbooksIT {
     private static void assertEachPageSaysWhereTheShellIsPrepared() throws IOException {
         try (Stream<Path> pages = Files.list(PAGES)) {
             assertThat(pages.filter(page -> !page.endsWith("README.md")).filter(page -> ANY.matcher(text(page)).find()))
-                    .hasSizeGreaterThan(5)
+                    .hasSizeGreaterThan(2)
                     .allMatch(page -> text(page).contains("](README.md#with-authentication-or-tls)"));
         }
     }

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-import io.canvass.kv.e2e.harness.Namespaces;
 import io.canvass.kv.e2e.harness.Repository;
 import io.canvass.kv.e2e.harness.Shell;
 import io.canvass.raft.transport.Ports;
@@ -20,36 +19,23 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Builds the archive, and runs the commands of docs/operate/secure-cluster.md as they are written, on hosts without Java. */
+/** Runs the archive without systemd. {@link InstalledCluster} installs it. */
 @Timeout(1800)
-@Tag("promise")
+@Tag("long")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "the archive is for Linux")
 class SecuredClusterIT {
     private static final Duration LIMIT = Duration.ofMinutes(12);
-    private static final Path HOSTS = Repository.root().resolve("kv-service/src/test/resources/hosts");
+    static final Path HOSTS = Repository.root().resolve("kv-service/src/test/resources/hosts");
 
     @TempDir
     private Path folder;
 
     @Test
-    void theManualLeadsFromTheArchiveToASecuredCluster() throws IOException {
-        if (!Namespaces.mayCreate()) {
-            System.out.println("This user may not create namespaces, so the nodes run on loopback, and nothing is installed.");
-            followOnLoopback(Files.readString(HOSTS.resolve("loopback.md")));
-            return;
-        }
-        String page = Files.readString(Repository.root().resolve("docs/operate/secure-cluster.md"));
-        follow(Namespaces.unshare(HOSTS.resolve("enter").toString(), "bash", "-e"), page + Files.readString(HOSTS.resolve("checks.md")));
-    }
-
-    @Test
-    @Tag("long")
     void theArchiveRunsASecuredClusterOnLoopback() throws IOException {
         followOnLoopback(Files.readString(HOSTS.resolve("loopback.md")));
     }
 
     @Test
-    @Tag("long")
     void theLauncherTrainsOnceIfTheCacheDoesNotFit() throws IOException {
         followOnLoopback("""
                 <!-- session -->
@@ -75,11 +61,14 @@ class SecuredClusterIT {
     /** The trap ends the nodes, also after a timeout. */
     private void followOnLoopback(String document) throws IOException {
         Path cleanup = Files.writeString(folder.resolve("cleanup"), "trap 'kill -KILL $(jobs -p) 2>/dev/null || true; wait' EXIT");
-        follow(List.of("env", "-i", "PATH=/usr/bin:/bin", "LANG=C.UTF-8", "HOME=" + folder, "BASH_ENV=" + cleanup,
-                "PORT=" + Ports.next(), "PEER_PORT=" + Ports.next(), "timeout", LIMIT.minusMinutes(1).toSeconds() + "s", "bash", "-e"), document);
+        provideArchive(folder);
+        List<String> shell = List.of("env", "-i", "PATH=/usr/bin:/bin", "LANG=C.UTF-8", "HOME=" + folder, "BASH_ENV=" + cleanup,
+                "PORT=" + Ports.next(), "PEER_PORT=" + Ports.next(), "timeout", LIMIT.minusMinutes(1).toSeconds() + "s", "bash", "-e");
+        ConsoleSession.parse(document).check(shell, folder, LIMIT, UnaryOperator.identity());
     }
 
-    private void follow(List<String> shell, String document) throws IOException {
+    /** Puts the archive into the folder. */
+    static void provideArchive(Path folder) throws IOException {
         String given = System.getProperty("canvass.archive", "");
         if (given.isEmpty()) {
             Shell.Result built = Shell.run(Repository.root(), LIMIT, List.of(
@@ -88,6 +77,5 @@ class SecuredClusterIT {
         } else {
             Files.copy(Path.of(given), folder.resolve("canvass-given.tar.gz"));
         }
-        ConsoleSession.parse(document).check(shell, folder, LIMIT, UnaryOperator.identity());
     }
 }
