@@ -23,10 +23,14 @@ install_node() {
     made="" new=""
     [ -e /etc/canvass/application.yaml ] || new=yes
     trap 'rm -rf "$STAGE"; undo' EXIT
+    trap 'exit 1' HUP INT TERM
     if [ -n "$new" ]; then create_node; else update_node; fi
     if [ "$mode" = --restore ]; then
         shift 2
+        # Without its data, the node must not be started. A second attempt also needs the folder's corrected settings.
+        made=${new:+node}
         repair restore "$@"
+        made=""
         echo "When all voters are restored, run 'systemctl enable --now canvass' on each."
     elif [ -n "$new" ] && [ -z "$mode" ]; then
         systemctl enable --quiet canvass
@@ -48,10 +52,12 @@ create_node() {
     {
         memory_setting
         as_utf8 "$folder/application.yaml" | sed 's|^\( *data-dir:\) \./data[[:space:]]*$|\1 /var/lib/canvass/data|'
-    } >$STAGE/application.yaml
+    } >$STAGE/application.installed
+    sed "s|/etc/canvass/|$STAGE/|g" $STAGE/application.installed >$STAGE/application.yaml
     chown -R root:canvass $STAGE
     chmod -R u=rwX,g=rX,o= $STAGE
     require_valid $STAGE "$folder"
+    mv $STAGE/application.installed $STAGE/application.yaml
     activate_release
     mv -T $STAGE /etc/canvass
 }
@@ -107,6 +113,11 @@ prepare() {
 }
 
 undo() {
+    if [ "$made" = node ]; then
+        rm -rf /etc/canvass $UNIT
+        systemctl daemon-reload
+        echo "canvass: The restore failed, so the node is not installed. Correct the cause, and repeat this command." >&2
+    fi
     case $made in *release*) rm -rf "$release" ;; esac
     case $made in *home*) rmdir /var/lib/canvass ;; esac
     case $made in *user*) userdel canvass ;; esac
@@ -184,20 +195,23 @@ uninstall_node() {
     fi
     find /usr/local/bin /usr/local/share /usr/bin -maxdepth 3 -lname '/opt/canvass/*' -delete
     [ ! -L /opt/canvass ] || rm /opt/canvass
-    # Only the folders of copy_release.
+    # Only the folders of copy_release, whose names end with a hash.
     for release in /opt/canvass-*-????????; do
-        [ ! -e "$release/app/canvass.jar" ] || rm -rf "$release"
+        case ${release##*-} in *[!0-9a-f]*) ;; *) [ ! -e "$release/app/canvass.jar" ] || rm -rf --one-file-system "$release" ;; esac
     done
     rm -rf /var/cache/canvass
     if [ $# = 0 ]; then
         echo "Uninstalled the node. Its settings in /etc/canvass, its data and its user are kept."
     else
-        rm -rf /etc/canvass $UNIT.d
-        # It may be a mount point.
-        [ ! -d /var/lib/canvass ] || { find /var/lib/canvass/ -mindepth 1 -delete && { rmdir /var/lib/canvass 2>/dev/null || true; }; }
+        # Only the data and the runbooks' copies of it: the cluster's shared backups may be mounted beside them.
+        for data in /var/lib/canvass/data /var/lib/canvass/data.*; do
+            [ ! -d "$data" ] || { find "$data/" -xdev -mindepth 1 -delete && { rmdir "$data" 2>/dev/null || true; }; }
+        done
+        rmdir /var/lib/canvass 2>/dev/null || true
+        rm -rf --one-file-system /etc/canvass $UNIT.d
         ! id canvass >/dev/null 2>&1 || userdel canvass
         ! getent group canvass >/dev/null || groupdel canvass
-        echo "Uninstalled the node, and deleted /etc/canvass, /var/lib/canvass and its user. Data and backups in other folders are kept."
+        echo "Uninstalled the node, and deleted /etc/canvass, /var/lib/canvass/data and its user. Other folders are kept."
     fi
     systemctl daemon-reload
 }
