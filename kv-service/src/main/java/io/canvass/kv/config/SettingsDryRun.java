@@ -64,7 +64,7 @@ public final class SettingsDryRun implements AutoCloseable {
         // Spring Boot treats commas and semicolons as separators between locations.
         String url = home.toUri().toString().replace(",", "%2C").replace(";", "%3B");
         String locations = "classpath:/," + url + ",optional:" + url + "config/";
-        return of(List.of("--spring.config.location=" + locations, "--logging.level.root=warn"),
+        return of(List.of("--spring.config.location=" + locations, "--logging.level.io.canvass=warn"),
                 environment -> PathSettings.resolve(environment, home));
     }
 
