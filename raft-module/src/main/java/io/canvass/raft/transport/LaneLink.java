@@ -95,6 +95,9 @@ final class LaneLink implements DialledStream.Owner {
         void unreached(Lane lane, String why);
 
         boolean isControlUp();
+
+        /** Such a peer knows all lanes, and one that stays down counts as losing large packets. */
+        boolean acceptsProbes();
     }
 
     /** @param peer the expected peer, whose directory ID may be unassigned */
@@ -150,6 +153,11 @@ final class LaneLink implements DialledStream.Owner {
 
     boolean isUp() {
         return up.get() != null;
+    }
+
+    boolean acceptsProbes() {
+        DialledStream current = up.get();
+        return current != null && current.acceptsProbes();
     }
 
     /** The address at which the peer has answered, while the stream is up. May be called from any thread. */
@@ -267,7 +275,8 @@ final class LaneLink implements DialledStream.Owner {
     }
 
     private void retry(boolean refused) {
-        schedule(this::dial, refused && demand == Demand.WANTED ? REFUSED_NANOS : backoff.nextNanos());
+        boolean lacksLane = refused && demand == Demand.WANTED && !watcher.acceptsProbes();
+        schedule(this::dial, lacksLane ? REFUSED_NANOS : backoff.nextNanos());
     }
 
     private void schedule(Runnable next, long waitNanos) {

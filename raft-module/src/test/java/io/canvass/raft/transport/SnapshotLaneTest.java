@@ -1,5 +1,10 @@
 package io.canvass.raft.transport;
 
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import io.canvass.proto.raft.v1.Frame;
+import io.canvass.proto.raft.v1.HelloAck;
 import io.canvass.proto.raft.v1.Lane;
 import io.canvass.raft.core.Message;
 import io.canvass.raft.core.ReplicaKey;
@@ -86,6 +91,22 @@ class SnapshotLaneTest {
             assertThat(old.ofLane(Lane.CONTROL)).hasSize(1);
             assertThat(node.isConnectedTo("n2")).isTrue();
             assertThat(node.lost).isEmpty();
+        }
+    }
+
+    @Test
+    void aPeerThatAcceptsProbesIsDialledAgainSoonAfterARefusal() {
+        AtomicBoolean refuses = new AtomicBoolean(true);
+        try (FakePeer peer = new FakePeer("n2", (hello, ack) -> {
+            HelloAck.Builder answer = ack.getHelloAck().toBuilder().setAcceptsProbes(true);
+            if (hello.getHello().getLane() == Lane.SNAPSHOT && refuses.getAndSet(false)) {
+                answer.setRefusal(HelloAck.Refusal.INVALID_REQUEST);
+            }
+            return Frame.newBuilder().setHelloAck(answer).build();
+        })) {
+            join(peer);
+            await().atMost(Duration.ofNanos(LaneLink.REFUSED_NANOS * 2 / 3)).until(this::isReady);
+            assertThat(peer.ofLane(Lane.SNAPSHOT)).hasSize(2);
         }
     }
 
