@@ -44,7 +44,7 @@ final class FakePeer extends PeerGrpc.PeerImplBase implements AutoCloseable {
     }
 
     /** @param answer maps the handshake and its correct response to the response to send */
-    private FakePeer(String nodeId, BinaryOperator<Frame> answer) {
+    FakePeer(String nodeId, BinaryOperator<Frame> answer) {
         this.key = TestNode.key(nodeId);
         this.answer = answer;
         this.server = NettyServerBuilder.forAddress(new InetSocketAddress(TestNode.LOOPBACK, 0))
