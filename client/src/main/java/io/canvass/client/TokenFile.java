@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TokenFile implements Supplier<String> {
     private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** The former token is forgotten when the new one has not been rejected for so long. */
+    /** The former token is forgotten when the new one has been in use for so long without a rejection. */
     private static final long PROBATION_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int MAX_BYTES = 16 << 10;
     /** A token is ASCII, so UTF-16 and UTF-32 only add zero bytes. Any of them may begin with a byte order mark. */
@@ -31,7 +31,7 @@ final class TokenFile implements Supplier<String> {
     private String current;
     private @Nullable String former;
     private boolean currentWasRejected;
-    /** When the current token was first read, or last rejected. */
+    /** When the current token was first read, last rejected, or tried again. */
     private long doubtedNanos;
     private long checkNanos;
     private boolean warned;
@@ -59,10 +59,6 @@ final class TokenFile implements Supplier<String> {
     }
 
     private synchronized boolean isCheckDue(long now) {
-        if (now - doubtedNanos > PROBATION_NANOS) {
-            former = null;
-            currentWasRejected = false;
-        }
         return now - checkNanos >= 0;
     }
 
@@ -86,7 +82,16 @@ final class TokenFile implements Supplier<String> {
     }
 
     private synchronized String choose(long now) {
-        return former != null && currentWasRejected && now - doubtedNanos < CHECK_NANOS ? former : current;
+        if (currentWasRejected) {
+            if (former != null && now - doubtedNanos < CHECK_NANOS) {
+                return former;
+            }
+            currentWasRejected = false;
+            doubtedNanos = now;
+        } else if (now - doubtedNanos > PROBATION_NANOS) {
+            former = null;
+        }
+        return current;
     }
 
     /** Reports that a node has not accepted the token. Does not block. */

@@ -137,6 +137,7 @@ public final class Watch implements AutoCloseable, Open {
             long before = feed.revision();
             progressed = false;
             unaccepted++;
+            denials.clear();
             try {
                 // Each round waits longer, in case all nodes are slow.
                 follow(route, request(), calls.nodes().patience(calls.timeout()).multipliedBy(Math.min(MAX_ROUNDS, 1 + failures / calls.nodes().round())));
@@ -225,7 +226,6 @@ public final class Watch implements AutoCloseable, Open {
                 return;
             }
             reasons.answered(route);
-            denials.clear();
             BufferedReader lines = new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8));
             for (String line = lines.readLine(); line != null && !closed.isDone(); line = lines.readLine()) {
                 JsonObject event = parse(line);

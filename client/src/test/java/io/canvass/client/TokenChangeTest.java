@@ -92,9 +92,9 @@ class TokenChangeTest {
                         (has(exchange, known.get()) ? (FakeNode.Behaviour) TokenChangeTest::grant : DENIES)
                                 .answer(exchange));
                 CanvassClient client = client(node, new TokenFile(file, nanos::get))) {
-            for (String next : List.of("half", "b")) {
+            for (String next : List.of("half", "b", "b")) {
                 Files.writeString(file, next);
-                nanos.addAndGet(Duration.ofSeconds(1).toNanos());
+                nanos.addAndGet(LONG.toNanos());
                 client.watch("a", (revision, changes) -> {}).close();
             }
             known.set("b");
@@ -103,7 +103,7 @@ class TokenChangeTest {
             Files.writeString(file, "c");
             known.set("c");
             client.lease(LONG);
-            assertThat(tokensSentTo(node)).containsExactly("half", "a", "b", "a", "a", "b", "b", "c");
+            assertThat(tokensSentTo(node)).containsExactly("half", "a", "b", "a", "b", "a", "a", "b", "b", "c");
         }
     }
 
