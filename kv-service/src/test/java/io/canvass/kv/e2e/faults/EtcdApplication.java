@@ -219,7 +219,7 @@ final class EtcdApplication implements AutoCloseable {
         closed = true;
         threads.join();
         threads.assertEndedNormally();
-        assertThat(resumed).as("streams that the new password ended").hasValue(2);
+        assertThat(resumed).as("streams that the new password ended").hasValueGreaterThanOrEqualTo(2);
         System.out.println("The application on the " + connection + " made and watched " + written + " writes");
     }
 

@@ -208,10 +208,12 @@ final class PeerCertificates {
     /** Connects as node kv-9. */
     private static GrpcTransport dial(LocalNode node, PeerSecurity security) {
         UUID clusterId = UUID.fromString(node.http().get(node.url() + "/v1/cluster").json().path("clusterId").asString());
-        GrpcTransport transport = GrpcTransport.open(
-                TransportConfig.of(clusterId, new ReplicaKey("kv-9", UUID.randomUUID()), "127.0.0.1", Ports.next()),
-                List.of(),
-                security);
+        // A node refuses a peer below the cluster's agreed version, so this one announces the highest.
+        TransportConfig config = new TransportConfig(
+                clusterId, new ReplicaKey("kv-9", UUID.randomUUID()), "127.0.0.1", Ports.next(),
+                TransportConfig.DEFAULT_MESSAGE_BYTES, TransportConfig.DEFAULT_CONNECT_TIMEOUT,
+                TransportConfig.MIN_KEEP_ALIVE_INTERVAL, TransportConfig.DEFAULT_KEEP_ALIVE_TIMEOUT, Short.MAX_VALUE);
+        GrpcTransport transport = GrpcTransport.open(config, List.of(), security);
         transport.start(new Transport.Listener() {
             @Override
             public void received(Transport.Inbound inbound) {
