@@ -64,6 +64,11 @@ public final class FreeSpace implements AutoCloseable {
         public Disk(Path directory, long freeBytes, long totalBytes, long reserveBytes, boolean low) {
             this(directory, freeBytes, totalBytes, reserveBytes, Inodes.UNKNOWN, low);
         }
+
+        /** The free space above the reserve; 0 while the disk is low and has too few bytes to recover. */
+        public long spareBytes() {
+            return low && freeBytes < toRecover(reserveBytes) ? 0 : freeBytes - reserveBytes;
+        }
     }
 
     private record Reading(List<Disk> disks, Optional<String> failure, long atNanos) {}

@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import io.canvass.kv.backup.Copies;
 import io.canvass.kv.replica.AlarmTexts;
 import io.canvass.kv.disk.FreeSpace;
+import io.canvass.kv.disk.Inodes;
 import io.canvass.kv.replica.Disks;
 import io.canvass.kv.replica.FakeRaft;
 import io.canvass.kv.replica.LoopbackPeers;
@@ -279,6 +280,12 @@ class ReplicaChecksTest {
         raft.status(Statuses.leader().peers(Statuses.peer(2, 1, true)));
         checks.round();
         assertThat(checks.disks()).as("a removed member").containsOnlyKeys("kv-1");
+    }
+
+    @Test
+    void aDiskThatLacksOnlyInodesReportsItsSpareBytes() {
+        disks.put("kv-1", new FreeSpace.Disk(folder, 700, 1000, 100, new Inodes(3, 1000), true));
+        assertThat(checks(INTERVAL).disks()).containsEntry("kv-1", disk(1000, 600));
     }
 
     private static DiskSpace disk(long totalBytes, long spareBytes) {
