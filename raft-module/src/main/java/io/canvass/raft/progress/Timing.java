@@ -15,8 +15,13 @@ public record Timing(long timeoutNanos, long diskStallNanos) {
     }
 
     /** A follower whose calls are unanswered for this long is cut off: a leader at fault would have handed over. */
-    public long cutOffNanos() {
+    long cutOffNanos() {
         return 2 * stuckNanos();
+    }
+
+    /** Like {@link #cutOffNanos}, plus the time in which that follower confirms its fault and sheds its clients. */
+    public long shedNanos() {
+        return cutOffNanos() + stuckNanos();
     }
 
     /** An impaired leader hands over well within this time, unless the whole cluster is at fault. */

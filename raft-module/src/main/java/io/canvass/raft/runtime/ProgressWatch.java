@@ -259,6 +259,6 @@ final class ProgressWatch implements RaftListener {
     }
 
     long unreachedNanos() {
-        return voters.longestUnansweredNanos(impairment().isPresent() ? timing.handoverNanos() : timing.cutOffNanos());
+        return voters.longestUnansweredNanos(impairment().isPresent() ? timing.handoverNanos() : timing.shedNanos());
     }
 }
