@@ -172,7 +172,10 @@ final class MembershipController {
         return wanted;
     }
 
-    private static boolean isRolledBack(RaftStatus status, Member member) {
+    private boolean isRolledBack(RaftStatus status, Member member) {
+        if (member.key().matches(status.self())) {
+            return self.atLeast(AgreedVersion.of(status.configuration())).maxVersion() < member.maxVersion();
+        }
         return peer(status, member)
                 .filter(peer -> peer.connected() && peer.maxVersion() < member.maxVersion())
                 .isPresent();

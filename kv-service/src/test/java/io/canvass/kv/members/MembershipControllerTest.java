@@ -276,6 +276,17 @@ class MembershipControllerTest {
         assertThat(raft.changes()).containsExactly(new MemberChange.Update(described(replica(2))));
     }
 
+    @Test
+    void theLeadersOwnRollbackIsRecordedBeforeTheLastUpgrade() {
+        told.says(founder(replica(0)));
+        Member zero = AgreedVersion.withVersions(described(replica(0)), 0, 1);
+        members(List.of(zero, AgreedVersion.withVersions(described(replica(1)), 0, 3)), List.of());
+        peers(connected(zero, replica(0), -1));
+        var _ = raft.changesLater();
+        ticks(2);
+        assertThat(raft.changes()).containsExactly(new MemberChange.Update(described(replica(1))));
+    }
+
     private Statuses status = Statuses.leader();
 
     private void observer(Promotion promotion, long matchIndex) {
