@@ -185,7 +185,7 @@ public final class Replica implements RaftAccess, PeerAccess {
                 transportConfig(plan, maxMessageBytes, raft, properties.raft().protocolVersion()), services, security);
         transport.crashDetection(properties.raft().crashDetection());
         RequiredVersion required = new RequiredVersion(properties.raft().protocolVersion(), store::versionInUse);
-        transport.requireVersion(required);
+        transport.requireVersion(required::toSend, required::toReceive);
         try {
             RaftNodeConfig config = new RaftNodeConfig(
                     raft, properties.raft().diskStallLimit(), RaftNodeConfig.MAX_PENDING_PROPOSALS, addresses(plan),

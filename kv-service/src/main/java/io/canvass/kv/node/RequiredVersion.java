@@ -8,16 +8,14 @@ import io.canvass.raft.runtime.RaftListener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The lowest protocol version that this node accepts from a peer. It follows the configuration as soon as that is
- * appended, and so rises before any command that the configuration admits. Thread-safe.
- */
-final class RequiredVersion implements RaftListener, IntSupplier {
+/** The lowest protocol version that this node accepts from a peer. Thread-safe. */
+final class RequiredVersion implements RaftListener {
     private static final Logger LOG = LoggerFactory.getLogger(RequiredVersion.class);
 
     private final int ownVersion;
     private final IntSupplier versionInUse;
-    private volatile int configured;
+    private volatile int appended;
+    private volatile int committed;
 
     /** @param versionInUse the version that the state needs; a restored cluster has recorded no other yet */
     RequiredVersion(int ownVersion, IntSupplier versionInUse) {
@@ -27,16 +25,26 @@ final class RequiredVersion implements RaftListener, IntSupplier {
 
     @Override
     public void membersChanged(Configuration configuration) {
-        configured = AgreedVersion.requiredOfPeers(configuration);
-        if (getAsInt() > ownVersion) {
+        appended = AgreedVersion.requiredOfPeers(configuration);
+        if (toSend() > ownVersion) {
             LOG.warn("This node supports protocol versions up to {}, but its cluster has agreed on version {},"
                     + " so the other members refuse it. Upgrade this node, or remove its kv.raft.protocol-version",
-                    ownVersion, getAsInt());
+                    ownVersion, toSend());
         }
     }
 
     @Override
-    public int getAsInt() {
-        return Math.max(configured, versionInUse.getAsInt());
+    public void membersCommitted(Configuration configuration) {
+        committed = AgreedVersion.requiredOfPeers(configuration);
+    }
+
+    /** Rises as soon as a configuration is appended, and so before any command that it admits. */
+    int toSend() {
+        return Math.max(appended, versionInUse.getAsInt());
+    }
+
+    /** Rises only with the commit. Until then, an older peer may become the leader and truncate the configuration. */
+    int toReceive() {
+        return Math.max(committed, versionInUse.getAsInt());
     }
 }

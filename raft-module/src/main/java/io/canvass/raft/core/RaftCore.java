@@ -376,6 +376,11 @@ public final class RaftCore {
         return state.configuration();
     }
 
+    /** The latest configuration that this replica knows to be committed, or else its first. */
+    public Configuration committedConfiguration() {
+        return state.log.committedConfiguration();
+    }
+
     /** The configuration at the log base and all later ones, committed or not, oldest first. */
     public List<Configuration> configurations() {
         return state.log.configurations();

@@ -220,6 +220,12 @@ final class ReplicaLog {
         dropUpTo(baseAt(to));
     }
 
+    Configuration committedConfiguration() {
+        return configurationIndex() <= commitIndex()
+                ? configurations.latest()
+                : configurations.inForceAt(commitIndex());
+    }
+
     LogBase baseAt(long index) {
         return new LogBase(position(index), configurations.inForceAt(index));
     }

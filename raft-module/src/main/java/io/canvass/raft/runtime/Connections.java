@@ -24,6 +24,7 @@ final class Connections {
     private final RaftListener listener;
     private final Map<String, String> overriding;
     private @Nullable Configuration connected;
+    private @Nullable Configuration committed;
     private List<Member> leaving = List.of();
 
     /**
@@ -46,6 +47,11 @@ final class Connections {
 
     /** Updates the transport if the members changed. Cheap if they did not. */
     void review(RaftCore core) {
+        Configuration nowCommitted = core.committedConfiguration();
+        if (!nowCommitted.equals(committed)) {
+            committed = nowCommitted;
+            listener.membersCommitted(nowCommitted);
+        }
         Configuration now = core.configuration();
         List<Member> nowLeaving = core.leaving();
         if (now.equals(connected) && nowLeaving.equals(leaving)) {

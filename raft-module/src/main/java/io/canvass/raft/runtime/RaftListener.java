@@ -70,6 +70,9 @@ public interface RaftListener {
     /** The current configuration changed. Also called at startup. */
     default void membersChanged(Configuration configuration) {}
 
+    /** The latest configuration that this replica knows to be committed changed. Also called at startup. */
+    default void membersCommitted(Configuration configuration) {}
+
     /** A snapshot transfer to a peer ended. */
     default void snapshotSent(SnapshotEnding how) {}
 

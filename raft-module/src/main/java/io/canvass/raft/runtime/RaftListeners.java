@@ -86,6 +86,11 @@ final class RaftListeners implements RaftListener {
     }
 
     @Override
+    public void membersCommitted(Configuration configuration) {
+        all.forEach(each -> each.membersCommitted(configuration));
+    }
+
+    @Override
     public void snapshotSent(SnapshotEnding how) {
         all.forEach(each -> each.snapshotSent(how));
     }

@@ -146,7 +146,7 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
     }
 
     private boolean refuseIfTooOld() {
-        Optional<String> tooOld = context.handshake().tooOld(to, peerVersion);
+        Optional<String> tooOld = context.handshake().tooOldToSendTo(to, peerVersion);
         tooOld.ifPresent(reason -> refuse(RefusalReason.UNSUPPORTED_VERSION, reason));
         return tooOld.isPresent();
     }

@@ -56,7 +56,8 @@ public final class GrpcTransport implements Transport {
     private final AtomicBoolean closed = new AtomicBoolean();
 
     private volatile boolean crashDetection = true;
-    private volatile IntSupplier requiredVersion = () -> TransportConfig.OLDEST_PROTOCOL_VERSION;
+    private volatile IntSupplier requiredToSend = () -> TransportConfig.OLDEST_PROTOCOL_VERSION;
+    private volatile IntSupplier requiredToReceive = requiredToSend;
 
     /** The components that exist between start and close. */
     private record Running(
@@ -110,11 +111,14 @@ public final class GrpcTransport implements Transport {
     /**
      * Refuses peers whose highest protocol version is lower than the supplied one; by default none is. When the version
      * rises, an older peer's streams close before they carry another request. Call this before {@link #start}.
+     * The suppliers are called for each request, on any thread, and must not block.
      *
-     * @param version called for each request, on any thread; must not block
+     * @param toSend for the streams that carry this replica's requests
+     * @param toReceive for the streams that carry a peer's requests, and the responses to them
      */
-    public void requireVersion(IntSupplier version) {
-        requiredVersion = version;
+    public void requireVersion(IntSupplier toSend, IntSupplier toReceive) {
+        requiredToSend = toSend;
+        requiredToReceive = toReceive;
     }
 
     /**
@@ -159,7 +163,7 @@ public final class GrpcTransport implements Transport {
         StreamTable<PeerStream> table = new StreamTable<>(
                 config.clusterId(), config.self(), incarnation, config.protocolVersion(), random,
                 (peer, again) -> peerStarted(listener, peer, again));
-        Handshake handshake = new Handshake(config, table, requiredVersion);
+        Handshake handshake = new Handshake(config, table, requiredToSend, requiredToReceive);
         InboundTls tls = new InboundTls(security, refusals, config.connectTimeout().toNanos());
         InboundStreams inbound = new InboundStreams(
                 table, handshake, listener, tls, refusals, drops, duplicates, loop, config.connectTimeout().toNanos());

@@ -13,10 +13,12 @@ import io.canvass.raft.core.ReplicaKey;
 final class Handshake {
     private final TransportConfig config;
     private final StreamTable<?> table;
-    private final IntSupplier requiredVersion;
+    private final IntSupplier requiredToSend;
+    private final IntSupplier requiredToReceive;
 
-    Handshake(TransportConfig config, StreamTable<?> table, IntSupplier requiredVersion) {
-        this.requiredVersion = requiredVersion;
+    Handshake(TransportConfig config, StreamTable<?> table, IntSupplier requiredToSend, IntSupplier requiredToReceive) {
+        this.requiredToSend = requiredToSend;
+        this.requiredToReceive = requiredToReceive;
         this.config = config;
         this.table = table;
     }
@@ -87,9 +89,16 @@ final class Handshake {
                 .build();
     }
 
+    Optional<String> tooOldToSendTo(ReplicaKey peer, int maxVersion) {
+        return tooOld(peer, maxVersion, requiredToSend.getAsInt());
+    }
+
+    Optional<String> tooOldToReceiveFrom(ReplicaKey peer, int maxVersion) {
+        return tooOld(peer, maxVersion, requiredToReceive.getAsInt());
+    }
+
     /** Why a peer with this highest version is too old, in words for both ends; empty if it is not. */
-    Optional<String> tooOld(ReplicaKey peer, int maxVersion) {
-        int required = requiredVersion.getAsInt();
+    private static Optional<String> tooOld(ReplicaKey peer, int maxVersion, int required) {
         return maxVersion >= required
                 ? Optional.empty()
                 : Optional.of(peer.nodeId() + " supports protocol versions up to " + maxVersion

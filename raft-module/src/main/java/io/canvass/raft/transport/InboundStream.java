@@ -91,7 +91,7 @@ final class InboundStream extends ServerCall.Listener<Frame> implements PeerStre
 
     /** Sends no HelloAck, because an earlier release would report only its code, and not the reason in the status. */
     private boolean refuseIfTooOld(Greeting peer) {
-        Optional<String> tooOld = streams.handshake().tooOld(peer.from(), peer.maxVersion());
+        Optional<String> tooOld = streams.handshake().tooOldToReceiveFrom(peer.from(), peer.maxVersion());
         tooOld.ifPresent(why -> refuse(RefusalReason.UNSUPPORTED_VERSION, why));
         return tooOld.isPresent();
     }

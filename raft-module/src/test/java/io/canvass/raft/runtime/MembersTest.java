@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.Configuration.Member;
@@ -229,6 +230,20 @@ class MembersTest {
         await("that a restart is told again")
                 .atMost(LocalGroup.PATIENCE)
                 .untilAsserted(() -> assertThat(again.epochsByIndex).containsOnlyKeys(index));
+    }
+
+    @Test
+    void aListenerLearnsOfACommittedConfiguration() {
+        group = new LocalGroup(directory, 1);
+        AtomicInteger committedVoters = new AtomicInteger();
+        group.start("n1", new RaftListener() {
+            @Override
+            public void membersCommitted(Configuration configuration) {
+                committedVoters.set(configuration.voters().size());
+            }
+        });
+        joinAndPromote("n2");
+        await().atMost(LocalGroup.PATIENCE).until(() -> committedVoters.get() == 2);
     }
 
     @Test

@@ -16,7 +16,9 @@ class RequiredVersionTest {
             + ", but the cluster has agreed on version " + (OLD + 1) + ". Upgrade n2";
 
     private final AtomicInteger required = new AtomicInteger(OLD);
-    private final TestNode strict = TestNode.startRequiring("n1", required::get);
+    private final AtomicInteger appended = new AtomicInteger(OLD);
+    private final TestNode strict =
+            TestNode.startRequiring("n1", () -> Math.max(appended.get(), required.get()), required::get);
     private final TestNode old = TestNode.start("n2");
 
     @AfterEach
@@ -50,6 +52,21 @@ class RequiredVersionTest {
         awaitRefusals();
         assertThat(old.received).isEmpty();
         assertThat(strict.received).isEmpty();
+    }
+
+    @Test
+    void anOlderPeerIsHeardWhileItIsOnlyTooOldToSendTo() {
+        appended.incrementAndGet();
+        strict.dial(old.member());
+        old.dial(strict.member());
+        old.awaitConnectedTo(strict);
+        old.transport.send(strict.key, Lane.CONTROL, 1, Messages.heartbeat(strict.key));
+
+        await().untilAsserted(() -> {
+            assertThat(strict.received).isNotEmpty();
+            assertThat(strict.transport.peers().values()).anyMatch(peer -> peer.detail().contains(WHY));
+        });
+        assertThat(strict.isConnectedTo("n2")).isFalse();
     }
 
     private void awaitRefusals() {

@@ -105,10 +105,10 @@ final class TestNode implements Transport.Listener, AutoCloseable {
         return new TestNode(config, transport, true);
     }
 
-    static TestNode startRequiring(String nodeId, IntSupplier version) {
+    static TestNode startRequiring(String nodeId, IntSupplier toSend, IntSupplier toReceive) {
         TransportConfig config = config(nodeId, 0);
         GrpcTransport transport = GrpcTransport.open(config);
-        transport.requireVersion(version);
+        transport.requireVersion(toSend, toReceive);
         return new TestNode(config, transport, true);
     }
 
