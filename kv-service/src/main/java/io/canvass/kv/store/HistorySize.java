@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
+import io.canvass.kv.store.model.KeySpan;
 import org.rocksdb.ReadOptions;
 
 /**
@@ -99,7 +100,8 @@ public final class HistorySize {
         List<Change> changes = new ArrayList<>();
         long keyBytes = 0;
         try (Cursor rows = database.cursor(database.changes(), options, KeyLayout.changesBetween(first, last))) {
-            for (rows.first(); rows.isValid() && changes.size() < STEP_CHANGES && keyBytes < STEP_KEY_BYTES; rows.next()) {
+            rows.first();
+            for (; rows.isValid() && changes.size() < STEP_CHANGES && keyBytes < STEP_KEY_BYTES; rows.next()) {
                 long revision = KeyLayout.number(rows.key());
                 for (KeyLayout.Changed changed : KeyLayout.changed(rows.value())) {
                     changes.add(new Change(revision, changed));
@@ -110,7 +112,7 @@ public final class HistorySize {
         return changes;
     }
 
-    /** A number below {@code bound} that follows no period of the writes, such as a large value after each small one. */
+    /** A number below {@code bound} that follows no period of the writes, such as alternating sizes. */
     private static int scattered(long seed, int bound) {
         long mixed = seed * 0x9e3779b97f4a7c15L;
         mixed = (mixed ^ (mixed >>> 32)) * 0xbf58476d1ce4e5b9L;
@@ -124,7 +126,8 @@ public final class HistorySize {
         if (kind != KeyLayout.PUT && kind != KeyLayout.DELETE) {
             return key.length;
         }
-        try (Cursor older = database.cursor(database.versions(), options, KeyLayout.versionsUpTo(key, change.revision() - 1))) {
+        KeySpan before = KeyLayout.versionsUpTo(key, change.revision() - 1);
+        try (Cursor older = database.cursor(database.versions(), options, before)) {
             older.first();
             return older.isValid() ? (long) key.length + older.key().length + older.value(new byte[1]) : 0;
         }
