@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
@@ -74,7 +74,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
 
     private final List<StoreObserver> observers = new CopyOnWriteArrayList<>();
     /** See {@link PinnedView#keepHistory}. */
-    final Set<PinnedView> keepingHistory = ConcurrentHashMap.newKeySet();
+    final Set<PinnedView> keepingHistory = new CopyOnWriteArraySet<>();
     private final RefusedEntries refusedEntries = new RefusedEntries();
     private final Reclamation reclamation;
     private final KvQueries queries = new Queries(this);
