@@ -14,9 +14,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 import io.canvass.kv.backup.Copies;
-import io.canvass.kv.replica.AlarmTexts;
 import io.canvass.kv.disk.FreeSpace;
 import io.canvass.kv.disk.Inodes;
+import io.canvass.kv.replica.AlarmTexts;
 import io.canvass.kv.replica.Disks;
 import io.canvass.kv.replica.FakeRaft;
 import io.canvass.kv.replica.LoopbackPeers;

@@ -177,7 +177,7 @@ public final class PeerTls implements PeerSecurity {
         SSLEngine engine = current.prepared(current.context(identity, Optional.empty()).createSSLEngine());
         engine.setUseClientMode(false);
         engine.setNeedClientAuth(true);
-        connections.put(engine, unused -> close.run());
+        connections.put(engine, _ -> close.run());
         return engine;
     }
 

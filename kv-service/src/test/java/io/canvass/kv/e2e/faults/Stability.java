@@ -95,7 +95,7 @@ final class Stability {
         cluster.nodes().forEach(node -> cluster.links().slow(node, SLOW_ONE_WAY, SLOW_BYTES_PER_SECOND));
         Thread.sleep(length);
         assertThat(new Victim(cluster, cluster.nodes().getFirst()).roundTripMillis())
-                .isGreaterThan(2 * SLOW_ONE_WAY.toMillis());
+                .isGreaterThan(2.0 * SLOW_ONE_WAY.toMillis());
     }
 
     /** Each node in turn pauses, then each node's syncs stall, and then each node's links are slow. */
