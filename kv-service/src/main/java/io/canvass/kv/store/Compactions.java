@@ -28,9 +28,12 @@ final class Compactions implements AutoCloseable {
     private final RocksDB rocks;
     private final List<ColumnFamilyHandle> families;
     private final CompactionBudget budget;
-    /** A running compaction sees the flag only if it was set before. */
+    /**
+     * A running compaction sees the cancel flag only if it was set before. For the write stall, see
+     * {@link Database#flushAtOnce}.
+     */
     private final CompactRangeOptions options =
-            new CompactRangeOptions().setExclusiveManualCompaction(false).setCanceled(false);
+            new CompactRangeOptions().setExclusiveManualCompaction(false).setAllowWriteStall(true).setCanceled(false);
 
     private volatile boolean cancelled;
     /** The free space at which work that runs {@link #alone} is cancelled; 0 if there is none. */

@@ -369,6 +369,10 @@ final class Database implements AutoCloseable {
         return historySpace;
     }
 
+    CompactionBudget budget() {
+        return budget;
+    }
+
     FileUpkeep upkeep() {
         return upkeep;
     }
@@ -516,9 +520,21 @@ final class Database implements AutoCloseable {
      * numbers while it waits ({@code DBImpl::AtomicFlushMemTables}). So this method checks what the files hold.
      */
     void flush() throws RocksDBException {
+        flush(false);
+    }
+
+    /**
+     * Like {@link #flush()}, but does not wait for room in level 0. That wait cannot be cancelled, and on a low disk
+     * only {@link Compactions#tidy} makes room, so the thread that compacts would wait for itself.
+     */
+    void flushAtOnce() throws RocksDBException {
+        flush(true);
+    }
+
+    private void flush(boolean mayStallWrites) throws RocksDBException {
         long applied = appliedIndex(latest);
         long reclaimed = reclaimed(latest);
-        try (FlushOptions options = new FlushOptions().setWaitForFlush(true);
+        try (FlushOptions options = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(mayStallWrites);
                 ReadOptions files = new ReadOptions().setReadTier(ReadTier.PERSISTED_TIER)) {
             do {
                 rocks.flush(options, handles);

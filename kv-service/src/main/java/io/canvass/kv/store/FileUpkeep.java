@@ -36,9 +36,9 @@ final class FileUpkeep {
     // Guarded by this.
     private final List<CompletableFuture<Void>> threads = new ArrayList<>();
     private Optional<CompletableFuture<Void>> requested = Optional.empty();
-    // Only for the thread that compacts.
+    // Only the thread that compacts writes these.
     private boolean recounted;
-    private boolean failing;
+    private volatile boolean failing;
 
     private interface Work {
         void run() throws RocksDBException;
@@ -71,9 +71,11 @@ final class FileUpkeep {
         threads.add(CompletableFuture.runAsync(loop, Thread.ofPlatform().daemon().name(name)::start));
     }
 
-    /** Looks for work at once. Does not block. */
+    /** Looks for work at once, unless failed work waits for its retry. Does not block. */
     void wake() {
-        wakeups.release();
+        if (!failing) {
+            wakeups.release();
+        }
     }
 
     /** Completes after a rewrite of all files that began after this call, or fails with a {@link StoreException}. */
@@ -82,7 +84,7 @@ final class FileUpkeep {
             return CompletableFuture.failedFuture(new StoreException(CLOSED));
         }
         requested = requested.or(() -> Optional.of(new CompletableFuture<>()));
-        wake();
+        wakeups.release();
         return requested.orElseThrow().copy();
     }
 
@@ -132,7 +134,7 @@ final class FileUpkeep {
             database.historySpace().recount();
             recounted = true;
         }
-        database.historySpace().freeIfWorthwhile();
+        database.historySpace().freeIfWorthwhile(System::nanoTime);
     }
 
     /** @return why the work was not done, in whole sentences */
@@ -179,7 +181,7 @@ final class FileUpkeep {
             compactions.cancel();
             running = List.copyOf(threads);
         }
-        wake();
+        wakeups.release();
         running.forEach(thread -> thread.handle((_, _) -> true).join());
         takeRequest().ifPresent(done -> done.completeExceptionally(new StoreException(CLOSED)));
     }

@@ -2,7 +2,9 @@ package io.canvass.kv.store;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.StoreException;
@@ -23,6 +25,10 @@ import org.rocksdb.TableProperties;
 final class HistorySpace {
     static final long WORTHWHILE_BYTES = 8 << 20;
     private static final long WORTHWHILE_ON_LOW_DISK_BYTES = 256 << 10;
+    /** On a low disk, a rewrite is followed by a pause of this many times its duration. */
+    private static final int PAUSE_FACTOR = 3;
+    /** The pause ends early when the deleted bytes reach the history's files divided by this. */
+    private static final int URGENT_SHARE = 10;
     /** More than any store holds. */
     private static final long EVERYTHING_BYTES = 1L << 46;
     /** RocksDB's sizes include a sequence number for each row. */
@@ -36,6 +42,7 @@ final class HistorySpace {
     private final AtomicLong deletedBytes = new AtomicLong();
     /** The value of {@link #deletedBytes} that was last found too small for the files. */
     private long judgedBytes;
+    private OptionalLong pausedUntilNanos = OptionalLong.empty();
 
     /** The rows of a column family in memory and in files, including deleted ones. */
     private record Contents(long rows, long tombstones, long bytes) {}
@@ -74,10 +81,15 @@ final class HistorySpace {
     }
 
     /** Blocks until the space is free, or until {@link #cancel} is called. */
-    void freeIfWorthwhile() throws RocksDBException {
+    void freeIfWorthwhile(LongSupplier nanoTime) throws RocksDBException {
         long deleted = deletedBytes.get();
         if (budget.isLow() && deleted >= WORTHWHILE_ON_LOW_DISK_BYTES) {
-            rewrite(database.families(), BottommostLevelCompaction.kSkip);
+            long start = nanoTime.getAsLong();
+            if (start - pausedUntilNanos.orElse(start) >= 0 || deleted >= historyFileBytes() / URGENT_SHARE) {
+                rewrite(database.families(), BottommostLevelCompaction.kSkip);
+                long end = nanoTime.getAsLong();
+                pausedUntilNanos = OptionalLong.of(end + PAUSE_FACTOR * (end - start));
+            }
         } else if (deleted >= Math.max(WORTHWHILE_BYTES, budget.spareBytes() / 4) || isThirdOfHistory(deleted)) {
             rewrite(List.of(database.versions(), database.changes()), BottommostLevelCompaction.kSkip);
         }
@@ -99,7 +111,7 @@ final class HistorySpace {
         }
         long deleted = deletedBytes.get();
         database.scale();
-        database.flush();
+        database.flushAtOnce();
         try {
             rewriteEach(families, lastLevel);
             deletedBytes.addAndGet(-deleted);
@@ -124,15 +136,26 @@ final class HistorySpace {
                 }
                 failure = Optional.of(e);
             }
+            tidy();
         }
         if (failure.isPresent()) {
             throw failure.get();
         }
     }
 
+    /** Writes fill level 0 during a long rewrite. {@link FileUpkeep} tidies too, and reports a lasting failure. */
+    private void tidy() throws RocksDBException {
+        try {
+            compactions.tidy();
+        } catch (RocksDBException e) {
+            if (Database.isDamage(e)) {
+                throw e;
+            }
+        }
+    }
+
     private boolean isThirdOfHistory(long deleted) throws RocksDBException {
-        if (deleted == judgedBytes
-                || fileBytes(database.versions()) + fileBytes(database.changes()) < WORTHWHILE_BYTES) {
+        if (deleted == judgedBytes || historyFileBytes() < WORTHWHILE_BYTES) {
             return false;
         }
         Contents versions = contents(database.versions());
@@ -142,6 +165,10 @@ final class HistorySpace {
         }
         judgedBytes = deleted;
         return false;
+    }
+
+    private long historyFileBytes() throws RocksDBException {
+        return fileBytes(database.versions()) + fileBytes(database.changes());
     }
 
     private long fileBytes(ColumnFamilyHandle family) throws RocksDBException {
