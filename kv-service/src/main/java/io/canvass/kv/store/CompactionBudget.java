@@ -117,6 +117,14 @@ final class CompactionBudget implements AutoCloseable {
         return Math.max(0, Math.min(share, free - MARGIN_BYTES));
     }
 
+    /**
+     * The free space at which a compaction that starts now, without a budget, must stop. It lies within the reserve,
+     * where writes are refused. Otherwise they could cancel the work that makes space for them.
+     */
+    long floorBytes() {
+        return Math.max(MARGIN_BYTES, Math.min(freeBytes, reserveBytes) / 2);
+    }
+
     /** The size at which RocksDB should split its work. See {@link RocksDbOptions#scaled}. */
     long sliceBytes() {
         return sliceBytes;

@@ -59,22 +59,21 @@ final class Compactions implements AutoCloseable {
      */
     void tidy() throws RocksDBException {
         for (ColumnFamilyHandle family : families) {
-            orElse(() -> tidy(family), () -> alone(family, () -> tidy(family)));
+            orElse(() -> mergeSmallFiles(family), () -> alone(family, () -> mergeSmallFiles(family)));
+            Levels levels = new Levels(rocks, family);
+            List<SstFileMetaData> flushed = levels.at(0);
+            boolean due = flushed.size() >= Levels.MANY_FLUSHED_FILES || Levels.bytes(flushed) >= budget.sliceBytes();
+            if (due && isLevel0TooLarge(family, levels) && stepOutOfLevel0(levels).isPresent()
+                    && !sharesTooMuch(levels)) {
+                alone(family, () -> shrinkLevel0(family));
+            }
         }
     }
 
-    private void tidy(ColumnFamilyHandle family) throws RocksDBException {
-        Levels levels = new Levels(rocks, family);
-        for (Optional<Levels.Pick> pick = smallFiles(levels); pick.isPresent(); pick = smallFiles(levels)) {
-            if (!compact(family, pick.get())) {
-                break;
-            }
-            levels = new Levels(rocks, family);
-        }
-        List<SstFileMetaData> flushed = levels.at(0);
-        boolean due = flushed.size() >= Levels.MANY_FLUSHED_FILES || Levels.bytes(flushed) >= budget.sliceBytes();
-        if (due && !sharesTooMuch(levels)) {
-            shrinkLevel0(family);
+    private void mergeSmallFiles(ColumnFamilyHandle family) throws RocksDBException {
+        Optional<Levels.Pick> pick = smallFiles(new Levels(rocks, family));
+        while (pick.isPresent() && compact(family, pick.get())) {
+            pick = smallFiles(new Levels(rocks, family));
         }
     }
 
@@ -83,22 +82,46 @@ final class Compactions implements AutoCloseable {
         return levels.smallFiles(Math.min(maxBytes, budget.budgetBytes()), budget.sliceBytes());
     }
 
-    /** Moves files out of level 0 until RocksDB can compact the rest within the budget. */
+    private boolean isLevel0TooLarge(ColumnFamilyHandle family, Levels levels) throws RocksDBException {
+        int base = Math.max(1, (int) rocks.getLongProperty(family, "rocksdb.base-level"));
+        return Levels.bytes(levels.at(0)) + Levels.bytes(levels.at(base)) > budget.budgetBytes()
+                && levels.at(0).stream().noneMatch(SstFileMetaData::beingCompacted);
+    }
+
+    private Optional<Levels.Pick> stepOutOfLevel0(Levels levels) {
+        return levels.stepOutOfLevel0(budget.budgetBytes(), RocksDbOptions.fileBytes(budget.sliceBytes()));
+    }
+
+    /**
+     * Moves files out of level 0 until RocksDB can compact the rest within the budget. Run this {@link #alone}. While
+     * one of RocksDB's compactions runs, or pauses after a refusal, no newer file is deleted. The intermediate files
+     * of these steps would then fill the disk.
+     */
     private void shrinkLevel0(ColumnFamilyHandle family) throws RocksDBException {
         while (true) {
             budget.measure();
             Levels levels = new Levels(rocks, family);
-            int base = Math.max(1, (int) rocks.getLongProperty(family, "rocksdb.base-level"));
-            boolean fits = Levels.bytes(levels.at(0)) + Levels.bytes(levels.at(base)) <= budget.budgetBytes();
-            if (fits || levels.at(0).stream().anyMatch(SstFileMetaData::beingCompacted)) {
+            if (!isLevel0TooLarge(family, levels)) {
                 return;
             }
-            Optional<Levels.Pick> step =
-                    levels.stepOutOfLevel0(budget.budgetBytes(), RocksDbOptions.fileBytes(budget.sliceBytes()));
-            if (step.isEmpty() || !compact(family, step.get())) {
+            Optional<Levels.Pick> step = stepOutOfLevel0(levels);
+            if (!(step.isPresent() ? compact(family, step.get()) : splitWideFiles(family, budget.budgetBytes() / 2))) {
                 return;
             }
         }
+    }
+
+    /**
+     * @param maxCoveredBytes see {@link Levels#splitsOfWideFiles}
+     * @return whether any file was split
+     */
+    private boolean splitWideFiles(ColumnFamilyHandle family, long maxCoveredBytes) throws RocksDBException {
+        boolean split = false;
+        for (Levels.Pick pick : new Levels(rocks, family).splitsOfWideFiles(budget.budgetBytes(), maxCoveredBytes)) {
+            int before = new Levels(rocks, family).at(pick.level()).size();
+            split |= compact(family, pick) && new Levels(rocks, family).at(pick.level()).size() > before;
+        }
+        return split;
     }
 
     /** @return false if nothing was done, because RocksDB has taken one of the files or the work is cancelled */
@@ -131,25 +154,28 @@ final class Compactions implements AutoCloseable {
      * @throws StoreException if a copy of the state shares too many of the files
      */
     void rewrite(ColumnFamilyHandle family, BottommostLevelCompaction lastLevel) throws RocksDBException {
+        requireUnshared(family);
+        options.setBottommostLevelCompaction(lastLevel);
+        Work compactAll = () -> rocks.compactRange(family, null, null, options);
+        orElse(compactAll, () -> alone(family, () -> {
+            requireUnshared(family);
+            shrinkLevel0(family);
+            boolean _ = splitWideFiles(family, budget.budgetBytes() / 2);
+            orElse(compactAll, () -> {
+                budget.measure();
+                setFloor(floorBytes);
+                boolean _ = splitWideFiles(family, Long.MAX_VALUE);
+                compactAll.run();
+            });
+        }));
+    }
+
+    private void requireUnshared(ColumnFamilyHandle family) {
         budget.measure();
         if (sharesTooMuch(new Levels(rocks, family))) {
             throw new StoreException("A backup or snapshot in progress still needs the files, and the disk has no space"
                     + " for a second copy");
         }
-        options.setBottommostLevelCompaction(lastLevel);
-        Work compactAll = () -> rocks.compactRange(family, null, null, options);
-        orElse(compactAll, () -> alone(family, () -> {
-            shrinkLevel0(family);
-            // Split files only if that fails. Where a wide file deletes most rows, its parts need more space than it.
-            orElse(compactAll, () -> {
-                budget.measure();
-                setFloor(floorBytes);
-                for (Levels.Pick split : new Levels(rocks, family).splitsOfWideFiles(budget.budgetBytes())) {
-                    boolean _ = compact(family, split);
-                }
-                compactAll.run();
-            });
-        }));
     }
 
     /** A file that is linked into a checkpoint keeps its space after a compaction. */
@@ -181,8 +207,8 @@ final class Compactions implements AutoCloseable {
 
     /**
      * Runs work that RocksDB has refused. RocksDB counts a compaction's input, but deleted rows make the output far
-     * smaller. So the work runs without that check and without other compactions, and {@link #watch} cancels it if it
-     * does use up the budget.
+     * smaller. So the work runs without that check and without other compactions, and {@link #watch} cancels it if the
+     * free space falls to {@link CompactionBudget#floorBytes}.
      */
     private void alone(ColumnFamilyHandle family, Work work) throws RocksDBException {
         try {
@@ -195,7 +221,7 @@ final class Compactions implements AutoCloseable {
                     .setMaxCompactionBytes(Math.max(largest, budget.sliceBytes()))
                     .build());
             budget.suspend();
-            setFloor(Math.max(1, budget.freeBytes() - budget.budgetBytes()));
+            setFloor(budget.floorBytes());
             work.run();
         } finally {
             setFloor(0);
@@ -230,8 +256,8 @@ final class Compactions implements AutoCloseable {
     }
 
     /**
-     * Waits for less time than a compaction needs to use up its budget, or until {@link #cancel}. Then measures the
-     * disk, and cancels a compaction that has used up its budget.
+     * Waits for less time than a compaction needs to use up its space, or until {@link #cancel}. Then measures the
+     * disk, and cancels a compaction that has reached its floor.
      */
     @SuppressWarnings("WaitNotInLoop") // An early measurement does no harm.
     void watch() throws InterruptedException {

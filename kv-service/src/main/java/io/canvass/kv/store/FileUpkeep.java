@@ -26,7 +26,9 @@ import org.slf4j.LoggerFactory;
 final class FileUpkeep {
     private static final Logger LOG = LoggerFactory.getLogger(FileUpkeep.class);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
-    private static final Duration RETRY = Duration.ofSeconds(10);
+    /** Failed work is repeated after this many times its duration, so a wait for a backup ends soon after it. */
+    private static final int RETRY_FACTOR = 3;
+    private static final Duration MAX_RETRY = Duration.ofSeconds(10);
     private static final String CLOSED = "The state store was closed or replaced.";
 
     private final Database database;
@@ -110,12 +112,14 @@ final class FileUpkeep {
     }
 
     private void compact(StoreStatus status) {
+        long retryNanos = 0;
         while (!compactions.isCancelled()) {
             try {
-                boolean _ = wakeups.tryAcquire((failing ? RETRY : INTERVAL).toMillis(), TimeUnit.MILLISECONDS);
+                boolean _ = wakeups.tryAcquire(failing ? retryNanos : INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
             } catch (InterruptedException e) {
                 return;
             }
+            long start = System.nanoTime();
             wakeups.drainPermits();
             Optional<CompletableFuture<Void>> request = takeRequest();
             Optional<String> untidy = attempt(status, compactions::tidy);
@@ -126,6 +130,8 @@ final class FileUpkeep {
             if (status.isSound() && !compactions.isCancelled()) {
                 report(failure.or(() -> untidy));
             }
+            long tookNanos = System.nanoTime() - start;
+            retryNanos = Math.clamp(RETRY_FACTOR * tookNanos, INTERVAL.toNanos(), MAX_RETRY.toNanos());
         }
     }
 
@@ -167,7 +173,7 @@ final class FileUpkeep {
 
     private void report(Optional<String> failure) {
         if (failure.isPresent() && !failing) {
-            LOG.warn("{} The node tries again every {} s", failure.get(), RETRY.toSeconds());
+            LOG.warn("{} The node tries again within {} s", failure.get(), MAX_RETRY.toSeconds());
         } else if (failure.isEmpty() && failing) {
             LOG.info("The state's files are compacted again");
         }

@@ -96,13 +96,19 @@ final class Levels {
                 : Optional.of(new Pick(List.of(at(0).getLast()), 1, fileBytes));
     }
 
-    /** Splits each file that overlaps too much of the next level, because RocksDB compacts only whole files. */
-    List<Pick> splitsOfWideFiles(long budgetBytes) {
+    /**
+     * Splits each file that overlaps too much of the next level, because RocksDB compacts only whole files.
+     *
+     * @param maxCoveredBytes a file stays whole if it overlaps a larger one. It may delete all of that one, whereas
+     *     each of its parts would copy the rest
+     */
+    List<Pick> splitsOfWideFiles(long budgetBytes, long maxCoveredBytes) {
         List<Pick> splits = new ArrayList<>();
         for (int level = 1; level < levels.size() - 1; level++) {
             for (SstFileMetaData file : at(level)) {
                 long needed = file.size() + overlap(level, file, file);
-                if (needed > budgetBytes && file.size() <= budgetBytes) {
+                if (needed > budgetBytes && file.size() <= budgetBytes
+                        && overlapped(level, file, file).stream().allMatch(each -> each.size() <= maxCoveredBytes)) {
                     long parts = Math.min(MAX_PARTS, 4 * needed / budgetBytes);
                     splits.add(new Pick(List.of(file), level, Math.max(1, file.size() / parts)));
                 }
@@ -120,12 +126,15 @@ final class Levels {
         return next;
     }
 
-    /** The size of the files in the next level that overlap the keys from one file to another. */
     private long overlap(int level, SstFileMetaData first, SstFileMetaData last) {
-        return level == levels.size() - 1 ? 0 : at(below(level)).stream()
+        return bytes(overlapped(level, first, last));
+    }
+
+    /** The files in the next level that overlap the keys from one file to another. */
+    private List<SstFileMetaData> overlapped(int level, SstFileMetaData first, SstFileMetaData last) {
+        return level == levels.size() - 1 ? List.of() : at(below(level)).stream()
                 .filter(file -> Arrays.compareUnsigned(file.largestKey(), first.smallestKey()) >= 0
                         && Arrays.compareUnsigned(file.smallestKey(), last.largestKey()) <= 0)
-                .mapToLong(SstFileMetaData::size)
-                .sum();
+                .toList();
     }
 }

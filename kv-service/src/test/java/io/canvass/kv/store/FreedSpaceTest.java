@@ -40,6 +40,8 @@ class FreedSpaceTest {
 
     private final AtomicLong diskBytes = new AtomicLong(1L << 40);
     private final AtomicLong leastFreeBytes = new AtomicLong(Long.MAX_VALUE);
+    /** Runs before each measurement of the disk. */
+    private volatile Runnable otherWrites = () -> {};
     private KvStore store;
 
     @BeforeEach
@@ -134,6 +136,22 @@ class FreedSpaceTest {
         assertValues(i -> i % 2 != 0 && i != 1);
         leaveFree(100 * MIB);
         awaitFilesBelow(21 * MIB);
+    }
+
+    /** The file exceeds the budget of a third of the spare space, so only the free space limits its rewrite. */
+    @Test
+    void writesThatLeaveEnoughSpaceDoNotCancelARewrite() {
+        writeValues();
+        store.rewriteFiles().join();
+        long before = fileBytes();
+        leaveFree(150 * MIB);
+        otherWrites = () -> {
+            if (fileBytes() > before + MIB) {
+                diskBytes.set(before + 70 * MIB);
+            }
+        };
+        store.rewriteFiles().join();
+        assertValues(_ -> true);
     }
 
     @Test
@@ -236,6 +254,7 @@ class FreedSpaceTest {
     }
 
     private long freeBytes() {
+        otherWrites.run();
         long free = diskBytes.get() - fileBytes();
         leastFreeBytes.accumulateAndGet(free, Math::min);
         return Math.max(0, free);
