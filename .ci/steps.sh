@@ -5,7 +5,7 @@
 . .ci/report.sh
 
 # Tests that need what this script cannot install: a container engine, or the right to mount or to create namespaces.
-readonly MAY_SKIP='DockerIT|FullDiskIT|ReadOnlyDiskIT|PowerCutIT|NetworkFaultsIT|FaultTableIT|PreferredLeaderIT|TimedFaultTable|TimedStability'
+readonly MAY_SKIP='DockerIT|FullDiskIT|AgedClusterIT|LongAgedClusterIT|ReadOnlyDiskIT|PowerCutIT|NetworkFaultsIT|FaultTableIT|PreferredLeaderIT|TimedFaultTable|TimedStability'
 readonly TIER_BEGUN=target/tier-begun
 MAVEN=(mvn -B) TIMES="" RAM_DISK="" RUNNING=""
 
