@@ -59,7 +59,8 @@ public final class Systemd {
         MethodHandle sendTo = function(
                 "sendto", FunctionDescriptor.of(JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT, ADDRESS, JAVA_INT));
         int socket = (int) open.invokeExact(AF_UNIX, SOCK_DGRAM, 0);
-        long sent = (long) sendTo.invokeExact(socket, message, (long) READY.length(), 0, address, (int) address.byteSize());
+        long sent =
+                (long) sendTo.invokeExact(socket, message, (long) READY.length(), 0, address, (int) address.byteSize());
         int _ = (int) function("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT)).invokeExact(socket);
         if (sent < 0) {
             throw new IOException("the message was not sent");

@@ -43,8 +43,8 @@ final class DataOwner {
             return task.call();
         }
         if (!user.equals(ROOT)) {
-            throw new IOException("The data in " + directory + " belongs to " + owner.get().getName() + ", and this command"
-                    + " runs as " + user + ". Nothing was changed. Repeat it with sudo.");
+            throw new IOException("The data in " + directory + " belongs to " + owner.get().getName() + ", and this"
+                    + " command runs as " + user + ". Nothing was changed. Repeat it with sudo.");
         }
         DataOwner data = new DataOwner(directory, owner.get());
         Thread onSignal = new Thread(data::giveBackOrWarn);
@@ -92,7 +92,9 @@ final class DataOwner {
             return;
         }
         try (Stream<Path> entries = Files.list(directory)) {
-            List<Path> own = entries.filter(entry -> DataPermissions.holdsData(entry) || entry.endsWith(KvProperties.HEAL)).toList();
+            List<Path> own = entries
+                    .filter(entry -> DataPermissions.holdsData(entry) || entry.endsWith(KvProperties.HEAL))
+                    .toList();
             for (Path entry : own) {
                 try (Stream<Path> files = Files.walk(entry)) {
                     for (Path file : files.toList()) {

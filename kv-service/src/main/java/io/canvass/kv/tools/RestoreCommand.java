@@ -86,7 +86,8 @@ final class RestoreCommand implements Callable<Integer> {
     @Option(
             names = "--replace",
             description = "Replace the data of a stopped node. It is moved to DIR/before-restore-N after the snapshot is"
-                    + " verified and unpacked, so the disk needs space for both. Otherwise DIR must be empty or absent.")
+                    + " verified and unpacked, so the disk needs space for both. Otherwise DIR must be empty or"
+                    + " absent.")
     private boolean replace;
 
     @Mixin
@@ -114,14 +115,16 @@ final class RestoreCommand implements Callable<Integer> {
         }
         if (voters.isEmpty()) {
             if (!plan.isListed()) {
-                throw Offline.refused(nodeId + " is not in its kv.cluster.voters. Nothing was changed. Restore the nodes"
-                        + " that are. Then start this node with an empty data directory, and it joins them.");
+                throw Offline.refused(nodeId + " is not in its kv.cluster.voters. Nothing was changed. Restore the"
+                        + " nodes that are. Then start this node with an empty data directory, and it joins them.");
             }
-            voters = plan.bootstrap().voters().stream().map(voter -> voter.key().nodeId() + "@" + voter.address()).toList();
+            voters = plan.bootstrap().voters().stream().map(voter -> voter.key().nodeId() + "@" + voter.address())
+                    .toList();
         }
         source = source.isEmpty() ? settings.properties().backup().destination() : source;
         if (source.isEmpty()) {
-            throw new ToolException(ExitStatus.USAGE, "The node has no kv.backup.destination. Name a snapshot or a destination.");
+            throw new ToolException(
+                    ExitStatus.USAGE, "The node has no kv.backup.destination. Name a snapshot or a destination.");
         }
         takeStore(settings.binder());
     }
@@ -131,7 +134,8 @@ final class RestoreCommand implements Callable<Integer> {
         CommandLine command = Objects.requireNonNull(spec).commandLine();
         for (OptionSpec option : command.getCommandSpec().options()) {
             if (option.longestName().startsWith("--s3-") && !command.getParseResult().hasMatchedOption(option)) {
-                settings.bind(option.longestName().replace("--s3-", "kv.backup.s3."), option.type()).ifBound(option::setValue);
+                settings.bind(option.longestName().replace("--s3-", "kv.backup.s3."), option.type())
+                        .ifBound(option::setValue);
             }
         }
     }
@@ -154,7 +158,8 @@ final class RestoreCommand implements Callable<Integer> {
         }
         if (installed.plan().nodeId().equals(nodeId) && !real(installed.dataDir()).equals(real(node.dataDir()))) {
             throw Offline.refused("The installed node " + nodeId + " reads " + installed.dataDir() + ", and not "
-                    + node.dataDir() + ". Nothing was changed. Use 'sudo canvass restore', or another --node-id to practise.");
+                    + node.dataDir() + ". Nothing was changed. Use 'sudo canvass restore', or another --node-id to"
+                    + " practise.");
         }
     }
 

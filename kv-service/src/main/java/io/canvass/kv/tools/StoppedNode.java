@@ -20,8 +20,8 @@ final class StoppedNode {
     @Option(names = "--data-dir", paramLabel = "DIR", description = "The node's kv.data-dir.")
     private Optional<Path> dataDir = Optional.empty();
 
-    @Option(names = "--node", paramLabel = "FOLDER", description = "Read the node's settings from FOLDER/application.yaml"
-            + " and the environment, in place of --data-dir.")
+    @Option(names = "--node", paramLabel = "FOLDER", description = "Read the node's settings from"
+            + " FOLDER/application.yaml and the environment, in place of --data-dir.")
     private Optional<Path> folder = Optional.empty();
 
     @Option(names = "--owner", paramLabel = "USER", description = "The node's user, who gets the files that root"
@@ -55,7 +55,8 @@ final class StoppedNode {
         if (folder.isPresent() == dataDir.isPresent()) {
             throw new ToolException(ExitStatus.USAGE, folder.isPresent()
                     ? "The node's settings name its data directory. Leave out --data-dir."
-                    : "Name the node with --data-dir or --node. For an installed node, run 'sudo canvass' in place of kvctl.");
+                    : "Name the node with --data-dir or --node. For an installed node, run 'sudo canvass' in place of"
+                            + " kvctl.");
         }
         if (settings == null && folder.isPresent()) {
             settings = Settings.in(folder.get());
@@ -70,8 +71,8 @@ final class StoppedNode {
     /** A command that forms a new cluster must not leave a node that refuses its own data. */
     void requireNoClusterId() {
         if (settings().filter(node -> node.plan().clusterIdIsExplicit()).isPresent()) {
-            throw Offline.refused("The node's settings have kv.cluster.id, but the new cluster gets another ID. Nothing was"
-                    + " changed. Remove that setting on every node.");
+            throw Offline.refused("The node's settings have kv.cluster.id, but the new cluster gets another ID."
+                    + " Nothing was changed. Remove that setting on every node.");
         }
     }
 

@@ -104,24 +104,32 @@ final class ClusterFolder {
         return Files.isRegularFile(token) && !TextFile.read(token).startsWith(Tokens.PREFIX);
     }
 
-    /** Each certificate keeps its key and names, so a node has only one file to replace. It gains the node's current host. */
+    /**
+     * Each certificate keeps its key and names, so a node has only one file to replace. It gains the node's
+     * current host.
+     */
     void renew(List<Node> nodes) throws IOException, GeneralSecurityException {
         Authority authority = authority();
         Map<Path, String> renewed = new LinkedHashMap<>();
         for (Node node : nodes) {
             X509CertificateHolder old = certificate(node);
-            renewed.put(inTls(node, CERTIFICATE), issue(authority, node, old.getSubjectPublicKeyInfo(), Pem.names(old)));
+            renewed.put(
+                    inTls(node, CERTIFICATE), issue(authority, node, old.getSubjectPublicKeyInfo(), Pem.names(old)));
         }
         replace(renewed);
     }
 
-    /** A key is written before its certificate, so an interrupted call leaves the old certificate and can be repeated. */
+    /**
+     * A key is written before its certificate, so an interrupted call leaves the old certificate and can be
+     * repeated.
+     */
     void renewWithNewKeys(List<Node> nodes, Authority authority) throws IOException, GeneralSecurityException {
         Map<Path, String> renewed = new LinkedHashMap<>();
         for (Node node : nodes) {
             KeyPair pair = Authority.newKey();
             renewed.put(inTls(node, KEY), Pem.of(pair.getPrivate()));
-            renewed.put(inTls(node, CERTIFICATE), issue(authority, node, Authority.publicKey(pair), Pem.names(certificate(node))));
+            renewed.put(inTls(node, CERTIFICATE),
+                    issue(authority, node, Authority.publicKey(pair), Pem.names(certificate(node))));
         }
         replace(renewed);
     }
@@ -129,7 +137,8 @@ final class ClusterFolder {
     private X509CertificateHolder certificate(Node node) throws IOException, GeneralSecurityException {
         Path file = inTls(node, CERTIFICATE);
         X509CertificateHolder found = Pem.certificate(file);
-        if (!Authority.hasIssued(Pem.certificate(admin.resolve(CA)), found) || !Pem.names(found).contains(node.identity())) {
+        if (!Authority.hasIssued(Pem.certificate(admin.resolve(CA)), found)
+                || !Pem.names(found).contains(node.identity())) {
             throw new GeneralSecurityException(file + " was not issued for " + node.id() + " by " + admin.resolve(CA));
         }
         return found;

@@ -39,7 +39,8 @@ import picocli.CommandLine.Spec;
                 + " the admin. Only --new-ca contacts the nodes. Only it and --new-key replace a key.")
 public final class InitCommand implements Callable<Integer> {
     private static final int MAX_NAMES = 32;
-    private static final String INSTALL = "Copy each folder to its host, and run there: sudo /opt/canvass/bin/canvass install FOLDER"
+    private static final String INSTALL = "Copy each folder to its host, and run there: sudo /opt/canvass/bin/canvass"
+            + " install FOLDER"
             + "\nWithout systemd, replace the files in the node's folder tls.";
 
     @Spec
@@ -66,15 +67,16 @@ public final class InitCommand implements Callable<Integer> {
     @Option(names = "--new-key", description = "With --renew, replace the keys too. If a key has leaked, use --new-ca.")
     private boolean newKey;
 
-    @Option(names = "--new-ca", paramLabel = "STEP", description = "Replace the CA and all keys, in the steps trust, switch,"
-            + " retire and check. Each first checks that the running nodes have the files of the step before.")
+    @Option(names = "--new-ca", paramLabel = "STEP", description = "Replace the CA and all keys, in the steps trust,"
+            + " switch, retire and check. Each first checks that the running nodes have the files of the step before.")
     private String newCa = "";
 
     @Option(names = "--wait", paramLabel = "TIME", converter = TimeSpan.class,
             description = "How long --new-ca waits for the nodes to load their files, up to 1h. Default: 30s.")
     private Duration patience = Duration.ofSeconds(30);
 
-    @Option(names = "--unchecked", description = "Take a step of --new-ca without asking the nodes, as after the CA has expired.")
+    @Option(names = "--unchecked",
+            description = "Take a step of --new-ca without asking the nodes, as after the CA has expired.")
     private boolean unchecked;
 
     @Option(names = "--port", paramLabel = "N", description = "The HTTPS port. Default: 8443, or with --add that of the first node.")
@@ -104,7 +106,8 @@ public final class InitCommand implements Callable<Integer> {
             List<Node> members = add || changesCertificates() ? folder.nodes() : List.of();
             List<Node> nodes = changesCertificates() ? named(members) : newNodes(members);
             if (!newCa.isEmpty()) {
-                RunningNodes running = unchecked ? RunningNodes.UNCHECKED : new AskedNodes(folder.inAdmin(Context.FILE), patience);
+                RunningNodes running =
+                        unchecked ? RunningNodes.UNCHECKED : new AskedNodes(folder.inAdmin(Context.FILE), patience);
                 new CaChange(folder, nodes, running).take(step(), Instant.now());
             } else if (newKey) {
                 folder.renewWithNewKeys(nodes, folder.authority());
@@ -132,15 +135,18 @@ public final class InitCommand implements Callable<Integer> {
 
     private CaChange.Step step() {
         return Stream.of(CaChange.Step.values()).filter(step -> step.name().equalsIgnoreCase(newCa)).findAny()
-                .orElseThrow(() -> new IllegalArgumentException("--new-ca takes one of the steps trust, switch, retire and check"));
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "--new-ca takes one of the steps trust, switch, retire and check"));
     }
 
     private void requireValidOptions() {
         if (!newCa.isEmpty() && (add || renew || port != null || peerPort != null || !hosts.isEmpty())) {
-            throw new IllegalArgumentException("--new-ca changes all nodes. Leave out the hosts, --add, --renew and the ports");
+            throw new IllegalArgumentException(
+                    "--new-ca changes all nodes. Leave out the hosts, --add, --renew and the ports");
         }
         if ((newKey && !renew) || (unchecked && (newCa.isEmpty() || step() == CaChange.Step.CHECK))) {
-            throw new IllegalArgumentException("--new-key needs --renew, and --unchecked a step of --new-ca other than check");
+            throw new IllegalArgumentException(
+                    "--new-key needs --renew, and --unchecked a step of --new-ca other than check");
         }
         if (patience.compareTo(Duration.ofHours(1)) > 0) {
             throw new IllegalArgumentException("--wait must be at most 1h");
@@ -203,7 +209,8 @@ public final class InitCommand implements Callable<Integer> {
         return switch (step()) {
             case TRUST -> INSTALL + "\nGive every client " + Printable.text(folder.inAdmin(ClusterFolder.CA).toString())
                     + ", which has both CAs. Then run: kvctl init --new-ca switch";
-            case SWITCH -> INSTALL + "\nReplace any client certificate of the old CA. Then run: kvctl init --new-ca retire";
+            case SWITCH -> INSTALL + "\nReplace any client certificate of the old CA. Then run: kvctl init --new-ca"
+                    + " retire";
             case RETIRE -> INSTALL + "\nThen run: kvctl init --new-ca check";
             case CHECK -> "No node trusts the old CA. Give every client the new ca.crt, so that none trusts it either.";
         };

@@ -33,7 +33,8 @@ public final class InstallCertificates {
         List<X509CertificateHolder> chain = Pem.certificates(from.resolve(ClusterFolder.CERTIFICATE));
         Set<X509CertificateHolder> trusted = new LinkedHashSet<>(Pem.certificates(into.resolve(ClusterFolder.CA)));
         if (!Pem.key(from.resolve(ClusterFolder.KEY)).equals(Pem.key(into.resolve(ClusterFolder.KEY)))) {
-            if (!identity(chain.getFirst()).equals(identity(Pem.certificate(into.resolve(ClusterFolder.CERTIFICATE))))) {
+            if (!identity(chain.getFirst())
+                    .equals(identity(Pem.certificate(into.resolve(ClusterFolder.CERTIFICATE))))) {
                 throw new IOException(from.resolveSibling("") + " belongs to another node: its certificate names "
                         + chain.getFirst().getSubject());
             }

@@ -54,7 +54,8 @@ class InstalledCluster {
         assertThat(root.exitValue()).as("%s", root).isZero();
         SecuredClusterIT.provideArchive(folder);
         List<String> shell =
-                Namespaces.unshare(SecuredClusterIT.HOSTS.resolve("enter").toString(), root.out().strip(), "bash", "-e");
+                Namespaces.unshare(
+                        SecuredClusterIT.HOSTS.resolve("enter").toString(), root.out().strip(), "bash", "-e");
         ConsoleSession.parse(document.toString()).check(shell, folder, LIMIT, UnaryOperator.identity());
     }
 
@@ -63,7 +64,8 @@ class InstalledCluster {
         Matcher found = Pattern.compile("(?ms)^" + Pattern.quote(heading) + "\n(.*?)(?=^#+ |\\z)")
                 .matcher(read(Repository.root().resolve("docs").resolve(page)));
         assertThat(found.find()).as("%s has the heading %s", page, heading).isTrue();
-        assertThat(ConsoleSession.parse(found.group(1)).steps()).as("the commands of %s in %s", heading, page).isNotEmpty();
+        assertThat(ConsoleSession.parse(found.group(1)).steps()).as("the commands of %s in %s", heading, page)
+                .isNotEmpty();
         return "<!-- /session -->\n" + found.group(1) + "<!-- session -->";
     }
 

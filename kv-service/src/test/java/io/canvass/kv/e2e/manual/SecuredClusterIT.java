@@ -62,8 +62,10 @@ class SecuredClusterIT {
     private void followOnLoopback(String document) throws IOException {
         Path cleanup = Files.writeString(folder.resolve("cleanup"), "trap 'kill -KILL $(jobs -p) 2>/dev/null || true; wait' EXIT");
         provideArchive(folder);
-        List<String> shell = List.of("env", "-i", "PATH=/usr/bin:/bin", "LANG=C.UTF-8", "HOME=" + folder, "BASH_ENV=" + cleanup,
-                "PORT=" + Ports.next(), "PEER_PORT=" + Ports.next(), "timeout", LIMIT.minusMinutes(1).toSeconds() + "s", "bash", "-e");
+        List<String> shell = List.of(
+                "env", "-i", "PATH=/usr/bin:/bin", "LANG=C.UTF-8", "HOME=" + folder, "BASH_ENV=" + cleanup,
+                "PORT=" + Ports.next(), "PEER_PORT=" + Ports.next(),
+                "timeout", LIMIT.minusMinutes(1).toSeconds() + "s", "bash", "-e");
         ConsoleSession.parse(document).check(shell, folder, LIMIT, UnaryOperator.identity());
     }
 

@@ -49,7 +49,8 @@ class CaChangeTest {
         return Pem.certificates(host(node).resolve("ca.crt"));
     }
 
-    private void require(List<Node> all, Predicate<RunningNodes.Bundle> condition, String otherwise) throws IOException {
+    private void require(
+            List<Node> all, Predicate<RunningNodes.Bundle> condition, String otherwise) throws IOException {
         for (Node node : all) {
             String issuer = Pem.certificate(host(node).resolve("node.crt")).getIssuer().toString();
             if (!condition.test(new RunningNodes.Bundle(issuer, trustedBy(node).stream().map(Pem::sha256).toList()))) {
