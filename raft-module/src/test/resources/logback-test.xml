@@ -1,5 +1,4 @@
 <configuration>
-  <turboFilter class="io.canvass.raft.simulation.SilentNodes"/>
   <appender name="CONSOLE" class="ch.qos.logback.core.ConsoleAppender">
     <encoder>
       <pattern>%d{HH:mm:ss.SSS} %-5level [%thread] %logger{1} - %msg%n</pattern>

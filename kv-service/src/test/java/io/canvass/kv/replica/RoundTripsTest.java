@@ -10,8 +10,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
 import com.google.protobuf.ByteString;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.lease.QueueWatch;
@@ -34,14 +32,11 @@ import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.simulation.CountedCluster;
 import io.canvass.raft.simulation.CountedCluster.Cost;
 import io.grpc.BindableService;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 
@@ -56,7 +51,6 @@ class RoundTripsTest {
     private static final int CALLS = 40;
 
     private static final ByteString NAME = ByteString.copyFromUtf8("name");
-    private static final Logger RAFT_LOG = (Logger) LoggerFactory.getLogger("io.canvass.raft");
 
     private final KvProperties defaults = new Binder(new MapConfigurationPropertySource()).bindOrCreate(KvProperties.PREFIX, KvProperties.class);
     private final CountedCluster cluster;
@@ -71,17 +65,6 @@ class RoundTripsTest {
             hubs.add(new WatchHub(node.store.queries(), defaults.watch()));
             node.store.observe(hubs.getLast());
         }
-    }
-
-    /** A simulated thread that logs can wait for a real thread's lock on the output, while virtual time goes on. */
-    @BeforeAll
-    static void silenceReplicas() {
-        RAFT_LOG.setLevel(Level.OFF);
-    }
-
-    @AfterAll
-    static void restoreLog() {
-        RAFT_LOG.setLevel(null);
     }
 
     @AfterEach

@@ -2,13 +2,26 @@ package io.canvass.raft.simulation;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 
-/** Suppresses the logs of simulated nodes, because traces are more informative. */
-public final class SilentNodes extends TurboFilter {
+/**
+ * Suppresses the logs of simulated nodes. A simulated thread that logs can wait for a real thread's lock on the output
+ * while virtual time goes on, and a seed then gives another run.
+ */
+final class SilentNodes extends TurboFilter {
+    /** Each run calls this, because a test that starts Spring Boot resets the filters. */
+    static synchronized void install() {
+        if (LoggerFactory.getILoggerFactory() instanceof LoggerContext logs
+                && logs.getTurboFilterList().stream().noneMatch(SilentNodes.class::isInstance)) {
+            logs.addTurboFilter(new SilentNodes());
+        }
+    }
+
     @Override
     public FilterReply decide(
             @Nullable Marker marker,

@@ -57,6 +57,7 @@ final class SimulatedProcess extends VirtualHost {
         this.clock = clock;
         this.random = random;
         this.steps = steps;
+        SilentNodes.install();
     }
 
     <R> RaftNode<R> start(
