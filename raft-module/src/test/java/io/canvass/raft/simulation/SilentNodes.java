@@ -14,11 +14,16 @@ import org.slf4j.Marker;
  * while virtual time goes on, and a seed then gives another run.
  */
 final class SilentNodes extends TurboFilter {
+    /** An injected fault loads this class again, so its type does not identify the filter. */
+    private static final String NAME = "simulation";
+
     /** Each run calls this, because a test that starts Spring Boot resets the filters. */
     static synchronized void install() {
         if (LoggerFactory.getILoggerFactory() instanceof LoggerContext logs
-                && logs.getTurboFilterList().stream().noneMatch(SilentNodes.class::isInstance)) {
-            logs.addTurboFilter(new SilentNodes());
+                && logs.getTurboFilterList().stream().map(TurboFilter::getName).noneMatch(NAME::equals)) {
+            SilentNodes filter = new SilentNodes();
+            filter.setName(NAME);
+            logs.addTurboFilter(filter);
         }
     }
 
