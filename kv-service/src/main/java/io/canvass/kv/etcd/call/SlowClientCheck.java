@@ -14,6 +14,9 @@ import io.grpc.Status;
  */
 final class SlowClientCheck {
     private static final long SECOND_LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final Duration PING_AFTER = Duration.ofSeconds(1);
+    /** Longer than other waits, because a busy client answers only after what it has already sent. */
+    private static final Duration PING_TIMEOUT = Duration.ofSeconds(5);
     private static final Status TOO_SLOW = Status.DEADLINE_EXCEEDED.withDescription(
             "canvass: The request did not arrive within kv.request.body-timeout. Nothing was done.");
     private static final String BODIES = "capacity.body_bytes";
@@ -60,7 +63,7 @@ final class SlowClientCheck {
     }
 
     private boolean ignoresPing() {
-        return call.isQueued() && call.link().ignoresPing(Backlog.PATIENCE, Backlog.PATIENCE);
+        return call.isQueued() && call.link().ignoresPing(PING_AFTER, PING_TIMEOUT);
     }
 
     private long stallNanos(Duration silence, long now) {
