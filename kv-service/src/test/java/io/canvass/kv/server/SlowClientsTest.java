@@ -3,6 +3,8 @@ package io.canvass.kv.server;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.OutputStream;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
@@ -101,6 +103,27 @@ class SlowClientsTest {
             await().until(() -> server.bean(MeterRegistry.class).get("kv.http.connections").gauge().value() == 0);
         } else {
             server.stop();
+        }
+    }
+
+    /** The sleeps are the client's pauses. Tomcat looks for timeouts once a second. */
+    @Test
+    void theIdleTimeOfAConnectionDoesNotCountAgainstItsNextBody() throws IOException, InterruptedException {
+        use(TestServer.start(TestServer.SMALL, "--server.tomcat.connection-timeout=10s"));
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
+            socket.setSoTimeout(PATIENCE_MILLIS);
+            BufferedReader in =
+                    new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.US_ASCII));
+            OutputStream out = socket.getOutputStream();
+            out.write("HEAD /v1/kv/k HTTP/1.1\r\nHost: t\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            assertThat(in.lines().takeWhile(line -> !line.isEmpty()).toList()).first().asString().contains("404");
+            Thread.sleep(11_000);
+            out.write("PUT /v1/kv/k HTTP/1.1\r\nHost: t\r\nContent-Length: 1\r\n\r\n"
+                    .getBytes(StandardCharsets.US_ASCII));
+            Thread.sleep(2500);
+            out.write('v');
+
+            assertThat(in.readLine()).contains("201");
         }
     }
 

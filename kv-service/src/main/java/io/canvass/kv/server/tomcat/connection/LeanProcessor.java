@@ -24,6 +24,7 @@ import org.apache.coyote.http11.filters.ChunkedInputFilter;
 import org.apache.tomcat.util.buf.MessageBytes;
 import org.apache.tomcat.util.http.MimeHeaders;
 import org.apache.tomcat.util.net.AbstractEndpoint.Handler.SocketState;
+import org.apache.tomcat.util.net.NioEndpoint;
 import org.apache.tomcat.util.net.SocketWrapperBase;
 
 /**
@@ -239,6 +240,10 @@ public final class LeanProcessor extends Http11Processor {
     public SocketState service(SocketWrapperBase<?> wrapper) throws IOException {
         Optional<Connection> connection = Connection.of(wrapper);
         connection.ifPresent(Connection::unpark);
+        // The fast path may have read the headers. Tomcat would then count the idle time before them against the body.
+        if (wrapper instanceof NioEndpoint.NioSocketWrapper socket) {
+            socket.updateLastRead();
+        }
         reservedBytes = 0;
         request.setNote(SocketClient.SOCKET_NOTE, wrapper);
         if (shrunk) {
