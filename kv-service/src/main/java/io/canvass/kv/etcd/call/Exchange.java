@@ -255,16 +255,16 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
         // A stream's unsent output keeps other requests waiting only in the middle of a large message.
         if (stream == null || outbox.blocksSender() || inbox.awaitedNanos(System.nanoTime()) > 0) {
             // Not the given time, which also counts how long the call has waited for this node.
-            cutIfStalled();
+            cutIfStalled(Backlog.PATIENCE);
         }
     }
 
     /** Call it while the call holds, or waits for, something that others need. See {@link SlowClientCheck}. */
-    void cutIfStalled() {
+    void cutIfStalled(Duration patience) {
         Admitted admitted = request;
         // A client may pause a list while it decodes another, and only other lists wait for it. A watcher can resume.
         boolean isList = stream == null && admitted != null && admitted.holdsOnlyResponse();
-        slowClient.cutIfStalled(isList && !node.backlog.isOverrun() ? Backlog.SLOWEST : node.backlog.patience());
+        slowClient.cutIfStalled(isList && !node.backlog.isOverrun() ? Backlog.SLOWEST : patience);
     }
 
     /** Whether the call, or its next message, waits for a budget. */
@@ -300,7 +300,7 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
         }
         slowClient.cutIfOverdue(now, node.bodyNanos);
         if (isQueued()) {
-            cutIfStalled();
+            cutIfStalled(Backlog.PATIENCE);
         }
         if (stream != null && !hasEnded()) {
             guarded(this::requireKnown);

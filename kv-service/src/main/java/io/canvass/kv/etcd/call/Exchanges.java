@@ -218,7 +218,7 @@ public final class Exchanges implements AutoCloseable {
             }
             exchange.check(now);
             if (shortage) {
-                exchange.cutIfStalled();
+                exchange.cutIfStalled(backlog.patience());
             }
             if (fewPlaces) {
                 exchange.endIfAnonymousStream(EtcdError.TOO_MANY_REQUESTS.ofLimit(LIMIT));
