@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 import io.canvass.kv.store.model.DamagedStateException;
@@ -56,8 +57,9 @@ final class FileUpkeep {
      * Starts the threads. If the database has nearly too many files for a snapshot, it merges them first.
      *
      * @param reserve see {@link CompactionBudget#keepFree}
+     * @param nanoTime measures the work, from which its pauses follow
      */
-    void start(StoreStatus status, Supplier<DiskReserve> reserve) {
+    void start(StoreStatus status, Supplier<DiskReserve> reserve, LongSupplier nanoTime) {
         budget.keepFree(reserve);
         budget.measure();
         spawn("state-space", this::watch);
@@ -66,7 +68,7 @@ final class FileUpkeep {
             LOG.info("The state has {} files. Merging the small ones", files);
             attempt(status, compactions::tidy).ifPresent(LOG::warn);
         }
-        spawn("state-compactor", () -> compact(status));
+        spawn("state-compactor", () -> compact(status, nanoTime));
     }
 
     private synchronized void spawn(String name, Runnable loop) {
@@ -111,7 +113,7 @@ final class FileUpkeep {
         }
     }
 
-    private void compact(StoreStatus status) {
+    private void compact(StoreStatus status, LongSupplier nanoTime) {
         long retryNanos = 0;
         while (!compactions.isCancelled()) {
             try {
@@ -119,28 +121,28 @@ final class FileUpkeep {
             } catch (InterruptedException e) {
                 return;
             }
-            long start = System.nanoTime();
+            long start = nanoTime.getAsLong();
             wakeups.drainPermits();
             Optional<CompletableFuture<Void>> request = takeRequest();
             Optional<String> untidy = attempt(status, compactions::tidy);
-            Optional<String> failure =
-                    attempt(status, request.isPresent() ? database.historySpace()::freeAll : this::freeSpace);
+            Optional<String> failure = attempt(
+                    status, request.isPresent() ? database.historySpace()::freeAll : () -> freeSpace(nanoTime));
             request.ifPresent(done -> failure.ifPresentOrElse(
                     why -> done.completeExceptionally(new StoreException(why)), () -> done.complete(null)));
             if (status.isSound() && !compactions.isCancelled()) {
                 report(failure.or(() -> untidy));
             }
-            long tookNanos = System.nanoTime() - start;
+            long tookNanos = nanoTime.getAsLong() - start;
             retryNanos = Math.clamp(RETRY_FACTOR * tookNanos, INTERVAL.toNanos(), MAX_RETRY.toNanos());
         }
     }
 
-    private void freeSpace() throws RocksDBException {
+    private void freeSpace(LongSupplier nanoTime) throws RocksDBException {
         if (!recounted) {
             database.historySpace().recount();
             recounted = true;
         }
-        database.historySpace().freeIfWorthwhile(System::nanoTime);
+        database.historySpace().freeIfWorthwhile(nanoTime);
     }
 
     /** @return why the work was not done, in whole sentences */

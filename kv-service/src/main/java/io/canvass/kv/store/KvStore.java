@@ -13,6 +13,7 @@ import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
@@ -69,6 +70,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
     private volatile int versionInUse;
     private volatile long durableIndex;
     private volatile Supplier<DiskReserve> reserve = () -> DiskReserve.NONE;
+    private volatile LongSupplier upkeepClock = () -> 0;
 
     private long unflushedBytes;
 
@@ -139,7 +141,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
     }
 
     private void startUpkeep(Database database) {
-        database.upkeep().start(status, () -> reserve.get());
+        database.upkeep().start(status, () -> reserve.get(), () -> upkeepClock.getAsLong());
     }
 
     private static AuthState loadAuth(Database from) {
@@ -367,6 +369,11 @@ public final class KvStore implements StateMachine<Result>, KvReader {
      */
     public void keepFree(Supplier<DiskReserve> latest) {
         reserve = latest;
+    }
+
+    /** Lets the work on files pause in proportion to its duration. The store itself reads no clock. */
+    public void timeUpkeepWith(LongSupplier nanoTime) {
+        upkeepClock = nanoTime;
     }
 
     /**

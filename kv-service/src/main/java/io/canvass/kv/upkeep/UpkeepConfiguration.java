@@ -112,6 +112,8 @@ class UpkeepConfiguration {
         return new StartupHook() {
             @Override
             public void beforeApply(KvStore store) {
+                // First, because a low disk starts the work that is timed.
+                store.timeUpkeepWith(System::nanoTime);
                 store.keepFree(() -> free.disk(properties.stateDirectory())
                         .map(disk -> new DiskReserve(disk.reserveBytes(), disk.inodes().free()))
                         .orElse(DiskReserve.NONE));
