@@ -292,7 +292,7 @@ public record KvProperties(
             @Min(value = 0, message = "must be from 0 to 100") @Max(value = 100, message = "must be from 0 to 100") @DefaultValue("0")
                     int priority,
             @DefaultValue("true") boolean handOverWhenSlow,
-            @Min(value = 0, message = "must be from 0 to 12") @Max(value = 12, message = "must be from 0 to 12") @DefaultValue("12")
+            @Min(value = 0, message = "must be from 0 to 13") @Max(value = 13, message = "must be from 0 to 13") @DefaultValue("13")
                     int protocolVersion,
             @DataSizeBetween(min = "1KB", max = "64MB") @DefaultValue("1MB") DataSize maxAppendSize,
             @Min(value = 1, message = "must be from 1 to 65536") @Max(value = 65_536, message = "must be from 1 to 65536")

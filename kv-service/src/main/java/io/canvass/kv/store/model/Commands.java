@@ -57,6 +57,9 @@ public final class Commands {
     /** The protocol version in which several grants cover a range together. */
     public static final int JOINED_GRANTS_VERSION = 12;
 
+    /** The newest protocol version, and the default of {@code kv.raft.protocol-version}. */
+    public static final int NEWEST_VERSION = 13;
+
     /**
      * Small enough that the revision can be raised thousands of times and stay below 2^53. JSON parsers may round larger
      * integers.
