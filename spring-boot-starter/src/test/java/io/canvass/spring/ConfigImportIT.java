@@ -103,7 +103,7 @@ class ConfigImportIT {
     @Test
     void beansAndRecordsFollowChangesAndDeletions() throws Exception {
         client.put(prefix + "shop/color", "green");
-        try (var app = Applications.start(App.class, imported)) {
+        try (var app = Applications.start(App.class, "spring.config.import=optional:canvass:" + prefix)) {
             MutableShop bean = app.getBean(MutableShop.class);
             MutableShop snapshot = app.getBean(LiveProperties.class).get(MutableShop.class);
             assertThat(bean.getColor()).isEqualTo("green");

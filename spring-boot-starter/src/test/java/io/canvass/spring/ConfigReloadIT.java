@@ -435,7 +435,8 @@ class ConfigReloadIT {
         Path logback = Files.writeString(
                 folder.resolve("logback.xml"), "<configuration><logger name='shop.a' level='ERROR'/></configuration>");
         client.transaction().put(prefix + "logging/level/shop.a", "debug").put(prefix + "logging/level/sql", "trace").commit();
-        try (var app = Applications.start(Events.class, imported, "logging.config=" + logback, "logging.group.both=shop.b,shop.c")) {
+        try (var app = Applications.start(Events.class, "spring.config.import=optional:canvass:" + prefix,
+                "logging.config=" + logback, "logging.group.both=shop.b,shop.c")) {
             assertThat(levels(app)).containsExactly(LogLevel.DEBUG, null, LogLevel.TRACE);
             change(app, "logging.level.both", "info");
             assertThat(levels(app)).containsExactly(LogLevel.DEBUG, LogLevel.INFO, LogLevel.TRACE);

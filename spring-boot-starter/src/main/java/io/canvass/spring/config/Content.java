@@ -109,6 +109,11 @@ final class Content {
         return active.stream().flatMap(document -> Stream.of(document.names())).distinct().count();
     }
 
+    /** Whether no active document has more than its conditions. */
+    boolean isEmpty() {
+        return active.stream().allMatch(document -> document.names().length == document.conditions().size());
+    }
+
     /** The value that a placeholder with exactly this name finds. */
     @Nullable Object value(String name) {
         return active.stream().flatMap(document -> Stream.ofNullable(document.value(name))).reduce((earlier, later) -> later).orElse(null);

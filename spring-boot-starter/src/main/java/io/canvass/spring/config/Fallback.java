@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.Binder;
 
-/** Saves each location's last valid keys to a file, so that the application can start while the store is down. */
+/** Saves each location's last valid keys to a file, so that the application can start without a usable store. */
 final class Fallback {
     static final String SETTING = "canvass.config.fallback-dir";
     static final String EMPTY_CLUSTER = "The store has none of the imported keys, and the fallback copy may be from another cluster."

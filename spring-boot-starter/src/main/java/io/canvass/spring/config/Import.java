@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -66,6 +67,10 @@ record Import(ConfigDataLocation entry, List<Location> locations) {
     /** Whether the import fails if none of its locations has a key. A single prefix may be empty, and filled later. */
     boolean needsKeys() {
         return !entry.isOptional() && (locations.size() > 1 || locations.get(0).format() != Format.KEYS);
+    }
+
+    boolean isEmptyIn(Map<Location, Content> contents) {
+        return locations.stream().map(contents::get).filter(Objects::nonNull).allMatch(Content::isEmpty);
     }
 
     @Override

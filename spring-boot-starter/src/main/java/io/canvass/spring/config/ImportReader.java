@@ -4,10 +4,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 
 import io.canvass.client.CanvassClient;
 import io.canvass.client.CanvassException;
-import io.canvass.client.Entry;
+import io.canvass.client.KeyRange;
+import io.canvass.client.ReadOption;
+import io.canvass.client.RevisionCompactedException;
 import io.canvass.client.UnavailableException;
 import io.canvass.spring.CanvassProperties;
 import io.canvass.spring.config.Imports.Provenance;
@@ -17,7 +20,7 @@ import org.springframework.boot.context.properties.bind.Binder;
 
 /** Reads the imports at startup, from the store or from the fallback copy. */
 final class ImportReader {
-    private static final int MAX_ROUNDS = 10;
+    private static final int MAX_ATTEMPTS = 10;
 
     private final Binder binder;
     private final Activation activation;
@@ -59,27 +62,59 @@ final class ImportReader {
             log.warn("Starting with the fallback copy of the configuration " + imports + ". " + Fallback.EMPTY_CLUSTER);
             return create(imports, Provenance.Kind.FALLBACK_COPY, copy.get());
         }
+        Optional<Imports> saved = completeCopy(imports, snapshot.cluster());
+        if (saved.isPresent()) {
+            try {
+                // What an instance that runs with the copy would refuse.
+                var unused = saved.get().parse(snapshot);
+            } catch (InvalidConfigException e) {
+                log.warn("Starting with the fallback copy of the configuration " + imports + ". " + e.getMessage());
+                return warnOfIgnored(saved.get());
+            }
+        }
         Imports read = create(imports, Provenance.Kind.STORE, snapshot);
         imports.forEach(entry -> report(entry, read, snapshot));
         return read;
     }
 
-    /** Locations that did not change between two rounds were all in that state at one revision. */
+    /** @param cluster the cluster that has answered, which the client must use too */
+    private Optional<Imports> completeCopy(List<Import> imports, Optional<String> cluster) {
+        Snapshot copy = new Snapshot(cluster, fallback.read(imports).texts());
+        try {
+            return copy.texts().keySet().containsAll(Imports.locations(imports))
+                    ? Optional.of(parse(imports, Provenance.Kind.FALLBACK_COPY, copy)) : Optional.empty();
+        } catch (InvalidConfigException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Reads all locations at one revision, because a bean may keep its first values permanently. */
     private static Snapshot readStore(CanvassClient client, List<Location> locations) {
-        Map<Location, Map<String, String>> texts = new HashMap<>();
-        Map<Location, Map<String, Long>> revisions = new HashMap<>();
-        boolean changed = true;
-        // After the last round, the watch corrects what is left.
-        for (int round = 0; changed && round < (locations.size() == 1 ? 1 : MAX_ROUNDS); round++) {
-            changed = false;
-            for (Location location : locations) {
-                List<Entry> entries = location.read(client);
-                Map<String, Long> seen = Location.revisions(entries);
-                changed |= !seen.equals(revisions.put(location, seen));
-                texts.put(location, location.texts(entries));
+        for (int attempt = 1; ; attempt++) {
+            long revision = currentRevision(client, locations.get(0).key());
+            Map<Location, Map<String, String>> texts = new HashMap<>();
+            try {
+                for (Location location : locations) {
+                    texts.put(location, revision == 0
+                            ? Map.of() : location.texts(location.read(client, ReadOption.atRevision(revision))));
+                }
+                return new Snapshot(client.clusterId(), texts);
+            } catch (RevisionCompactedException e) {
+                if (attempt == MAX_ATTEMPTS) {
+                    throw e;
+                }
             }
         }
-        return new Snapshot(client.clusterId(), texts);
+    }
+
+    /** @param key a key that the token may read */
+    private static long currentRevision(CanvassClient client, String key) {
+        try {
+            return client.async().page(KeyRange.between(key, key + '\0'), Optional.empty(), ReadOption.keysOnly())
+                    .join().revision();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof CanvassException reason ? reason : e;
+        }
     }
 
     private Imports withoutStore(List<Import> imports, CanvassException failure) {
@@ -98,8 +133,16 @@ final class ImportReader {
     }
 
     private Imports create(List<Import> entries, Provenance.Kind kind, Snapshot snapshot) {
+        return warnOfIgnored(parse(entries, kind, snapshot));
+    }
+
+    private Imports parse(List<Import> entries, Provenance.Kind kind, Snapshot snapshot) {
         Imports imports = new Imports(entries, activation, new Provenance(kind, settings.nodes(), snapshot.cluster()));
         imports.publish(imports.parse(snapshot));
+        return imports;
+    }
+
+    private Imports warnOfIgnored(Imports imports) {
         imports.locations().forEach(location -> imports.content(location).warning(location).ifPresent(log::warn));
         return imports;
     }
@@ -109,7 +152,9 @@ final class ImportReader {
                 .filter(location -> !snapshot.of(location).isEmpty())
                 .map(location -> location + " (" + imports.content(location).propertyCount() + " properties)")
                 .toList();
-        if (!found.isEmpty()) {
+        if (!found.isEmpty() && !entry.entry().isOptional() && entry.isEmptyIn(imports.visible())) {
+            log.warn("The configuration " + entry + " has no properties in " + settings.nodes());
+        } else if (!found.isEmpty()) {
             log.info("Imported " + String.join(", ", found) + " from " + settings.nodes());
         } else if (entry.entry().isOptional()) {
             log.info("The configuration " + entry + " has no keys in " + settings.nodes());

@@ -76,7 +76,7 @@ final class Imports {
         return reads;
     }
 
-    /** @throws InvalidConfigException if a file cannot be read, or a required import has no keys */
+    /** @throws InvalidConfigException if a file cannot be read, or a required import is missing or has been emptied */
     Map<Location, Content> parse(Snapshot snapshot) {
         for (Import entry : imports) {
             if (entry.needsKeys() && entry.locations().stream().map(snapshot::of).allMatch(Map::isEmpty)) {
@@ -90,7 +90,14 @@ final class Imports {
             Map<String, String> texts = snapshot.of(location);
             contents.put(location, known != null && known.isOf(texts) ? known : Content.parse(location, texts));
         }
-        return activation.apply(imports, contents);
+        Map<Location, Content> next = activation.apply(imports, contents);
+        for (Import entry : imports) {
+            if (!entry.entry().isOptional() && entry.isEmptyIn(next) && !entry.isEmptyIn(current)) {
+                throw new InvalidConfigException(
+                        entry, "has no properties left. Restore them, or import optional:" + entry);
+            }
+        }
+        return next;
     }
 
     /** The values that the calling thread sees. */

@@ -11,6 +11,8 @@ import java.util.stream.Collectors;
 
 import io.canvass.client.CanvassClient;
 import io.canvass.client.Entry;
+import io.canvass.client.KeyRange;
+import io.canvass.client.ReadOption;
 
 /**
  * The keys of one property source.
@@ -32,8 +34,9 @@ record Location(String key, Format format) {
         return format == Format.KEYS ? candidate.startsWith(key) : candidate.equals(key);
     }
 
-    List<Entry> read(CanvassClient client) {
-        return format == Format.KEYS ? client.list(key).toList() : client.get(key).stream().toList();
+    List<Entry> read(CanvassClient client, ReadOption... options) {
+        return format == Format.KEYS
+                ? client.list(KeyRange.prefix(key), options).toList() : client.get(key, options).stream().toList();
     }
 
     /** The values as text, by key. */

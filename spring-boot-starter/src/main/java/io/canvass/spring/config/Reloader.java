@@ -35,6 +35,8 @@ final class Reloader implements ConfigStatus {
     private volatile @Nullable Feed feed;
     /** What was last logged as a problem. Used only by the reloader's thread. */
     private String logged = "";
+    /** Whether the values are still those of the fallback copy. Used only by the reloader's thread. */
+    private boolean fromCopy;
 
     Reloader(CanvassClient client, Imports imports, Updater updater, Fallback fallback, ApplicationEventPublisher events) {
         this.client = client;
@@ -42,6 +44,7 @@ final class Reloader implements ConfigStatus {
         this.updater = updater;
         this.fallback = fallback;
         this.events = events;
+        this.fromCopy = imports.provenance().kind() == Imports.Provenance.Kind.FALLBACK_COPY;
         if (imports.provenance().kind() == Imports.Provenance.Kind.STORE) {
             firstAttempt.countDown();
         } else {
@@ -122,10 +125,12 @@ final class Reloader implements ConfigStatus {
             changes = updater.apply(revision);
         } catch (RuntimeException | Error e) {
             String text = "Revision " + revision.number() + " of " + imports.entries()
-                    + " is not valid. Keeping the last valid configuration. ";
+                    + " is not valid. Keeping the last valid configuration"
+                    + (fromCopy ? ", from the fallback copy. " : ". ");
             report(text + summary(e), text, () -> LOG.error(text + Messages.describe(e)));
             return e instanceof InitializationException;
         }
+        fromCopy = false;
         try {
             fallback.write(revision.snapshot());
         } catch (IOException e) {

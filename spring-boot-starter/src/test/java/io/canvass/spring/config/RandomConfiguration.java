@@ -106,7 +106,7 @@ final class RandomConfiguration {
                     case 4 -> file.add(random.nextInt(file.size() + 1), properties());
                     default -> pick(file).put("host", "h" + values++);
                 }
-                stored.put(name, text(name, file));
+                store(name, file);
             }
         }
     }
@@ -116,7 +116,16 @@ final class RandomConfiguration {
         List<Map<String, Object>> file = documents(conditions, random.nextInt(1, IMPORTED.contains(name) ? 4 : 3));
         sometimes(3, () -> addStage(file));
         documents.put(name, file);
-        stored.put(name, text(name, file));
+        store(name, file);
+    }
+
+    /** A required file always has a property, because the starter refuses to empty it. */
+    private void store(String name, List<Map<String, Object>> file) {
+        List<Map<String, Object>> all = new ArrayList<>(file);
+        if (required.contains(name)) {
+            all.add(Map.of("required", name));
+        }
+        stored.put(name, text(name, all));
     }
 
     /** The document has no condition, because Boot refuses a placeholder whose value is in a document that is not active yet. */
