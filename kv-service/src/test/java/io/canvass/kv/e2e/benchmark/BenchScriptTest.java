@@ -23,6 +23,7 @@ class BenchScriptTest {
             --rows tool-put          | needs --tool
             --tool /missing          | --tool: '/missing' is not a program
             --etcd /missing          | --etcd: '/missing' is not a program
+            --baseline /missing      | --baseline: '/missing' is not a readable file
             --quick                  | unknown option '--quick'
             --pairs 99 --seconds 60 --warmup 600 | is not an etcd server
             """)

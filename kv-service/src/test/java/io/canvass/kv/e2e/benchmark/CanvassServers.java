@@ -14,16 +14,11 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Canvass with an application's token. Its REST API is {@code /v1}. */
-record CanvassServers(ZonedCluster cluster) implements Servers {
+record CanvassServers(String name, ZonedCluster cluster) implements Servers {
     CanvassServers {
         Http.Reply tool = cluster.nodes().getFirst()
                 .send("PUT", "/v1/auth/certificates/tool", "{\"certificate\":\"subject:" + EtcdTool.SUBJECT + "\",\"roles\":[\"app\"]}");
         assertThat(tool.isSuccess()).as("%s", tool).isTrue();
-    }
-
-    @Override
-    public String name() {
-        return "Canvass";
     }
 
     @Override

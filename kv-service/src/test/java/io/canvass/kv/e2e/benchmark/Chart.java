@@ -19,7 +19,7 @@ final class Chart {
     /** On each side of the middle. */
     private final int doublings;
 
-    private Chart(List<Result> results) {
+    private Chart(List<Result> results, String other) {
         doublings = 1 + (int) results.stream()
                 .flatMapToDouble(result -> DoubleStream.of(result.lowestRatio(), result.highestRatio()))
                 .map(ratio -> Math.abs(log2(ratio)))
@@ -29,7 +29,7 @@ final class Chart {
         add("<svg xmlns='http://www.w3.org/2000/svg' width='%1$d' height='%2$d' viewBox='0 0 %1$d %2$d' font-family='sans-serif' font-size='13'>",
                 WIDTH, bottom + 12);
         add("<rect width='100%%' height='100%%' fill='white'/>");
-        text(MIDDLE - 12, 20, "end", "etcd is ahead");
+        text(MIDDLE - 12, 20, "end", other + " is ahead");
         text(MIDDLE + 12, 20, "start", "Canvass is ahead");
         for (int step = -doublings; step <= doublings; step++) {
             int x = position(Math.pow(2, step));
@@ -42,8 +42,8 @@ final class Chart {
         add("</svg>");
     }
 
-    static String svg(List<Result> results) {
-        return new Chart(results).svg.toString();
+    static String svg(List<Result> results, String other) {
+        return new Chart(results, other).svg.toString();
     }
 
     private void bar(Result result, int y) {

@@ -8,8 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 import io.canvass.kv.e2e.harness.Tempo;
@@ -21,10 +23,14 @@ import io.grpc.netty.shaded.io.netty.util.ResourceLeakDetector;
 
 import static io.canvass.kv.e2e.harness.Namespaces.shell;
 import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Starts both stores, and measures each row in alternating pairs of runs. */
 public final class Comparison {
+    /** The property with the JVM arguments of a baseline's node, one on each line. */
+    static final String BASELINE_ARGUMENTS = "canvass.bench.baseline-arguments";
+
     private static final Duration ROW_WARM_UP = Duration.ofSeconds(2);
     /** The general warm-up has neither the tool's client nor its certificate. */
     private static final Duration TOOL_WARM_UP = Duration.ofSeconds(10);
@@ -35,12 +41,22 @@ public final class Comparison {
 
     private final Options options;
     private final Store canvass;
-    private final Store etcd;
+    private final Store other;
+    private final Map<Row.Run, Runs> measured = new HashMap<>();
 
-    private Comparison(Options options, Store canvass, Store etcd) {
+    /** The samples of each run, for both stores. */
+    private record Runs(List<List<Sample>> ours, List<List<Sample>> theirs) {
+        Result resultOf(Row row) {
+            return new Result(row,
+                    ours.stream().map(run -> run.get(row.sample())).toList(),
+                    theirs.stream().map(run -> run.get(row.sample())).toList());
+        }
+    }
+
+    private Comparison(Options options, Store canvass, Store other) {
         this.options = options;
         this.canvass = canvass;
-        this.etcd = etcd;
+        this.other = other;
     }
 
     /** @param args the JVM arguments of a node */
@@ -56,12 +72,20 @@ public final class Comparison {
             try {
                 Files.writeString(Store.AUTHORITY, cluster.secured().authority.pem());
                 EtcdTool.writeCertificate(cluster.secured().authority);
-                Store etcd = new Store(new EtcdServers(launcher, options.etcd(), cluster.secured()), loop);
-                new Comparison(options, new Store(new CanvassServers(cluster), loop), etcd).run(launcher);
+                Store other = new Store(startOther(options, launcher, cluster), loop);
+                new Comparison(options, new Store(new CanvassServers("Canvass", cluster), loop), other).run(launcher);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
         });
+    }
+
+    private static Servers startOther(Options options, List<String> launcher, ZonedCluster cluster) throws IOException {
+        if (options.baseline().isEmpty()) {
+            return new EtcdServers(launcher, options.etcd(), cluster.secured());
+        }
+        List<String> application = requireNonNull(System.getProperty(BASELINE_ARGUMENTS)).lines().toList();
+        return new CanvassServers("baseline", cluster.formSecond(application));
     }
 
     private static List<String> compileLauncher() throws IOException {
@@ -76,13 +100,13 @@ public final class Comparison {
     private void run(List<String> launcher) throws IOException, InterruptedException {
         awaitQuiet();
         Floor floor = Floor.measure(launcher, canvass.nodes());
-        Report report = new Report(describe(floor));
+        Report report = new Report(describe(floor), other.toString());
         System.out.println(describe(floor));
         List<Row> rows = Rows.all(floor, options.tool());
         // etcd compiles nothing at run time. It goes first, and warms the generator.
-        warmUp(etcd, options.warmUp().dividedBy(6));
+        warmUp(other, options.warmUp().dividedBy(other.servers() instanceof EtcdServers ? 6 : 1));
         warmUp(canvass, options.warmUp());
-        System.out.print(Report.HEADER);
+        System.out.print(report.header());
         for (Row row : rows.stream().filter(row -> options.rows().contains(row.name())).toList()) {
             try {
                 System.out.print(report.add(measure(row)));
@@ -91,7 +115,7 @@ public final class Comparison {
                 System.out.print(report.addFailure(row));
             }
             Files.writeString(options.out().resolve("report.md"), report.markdown());
-            Files.writeString(options.out().resolve("ratios.svg"), Chart.svg(report.results()));
+            Files.writeString(options.out().resolve("ratios.svg"), Chart.svg(report.results(), other.toString()));
         }
         progress("The tables and the chart are in " + options.out());
         assertThat(report.failedRows()).as("the rows that failed").isEmpty();
@@ -118,9 +142,15 @@ public final class Comparison {
     }
 
     private Result measure(Row row) throws InterruptedException {
-        List<Store> stores = List.of(canvass, etcd);
-        List<Sample> ours = new ArrayList<>();
-        List<Sample> theirs = new ArrayList<>();
+        Runs runs = measured.containsKey(row.run()) ? measured.get(row.run()) : runPairs(row);
+        measured.put(row.run(), runs);
+        return runs.resultOf(row);
+    }
+
+    private Runs runPairs(Row row) throws InterruptedException {
+        List<Store> stores = List.of(canvass, other);
+        List<List<Sample>> ours = new ArrayList<>();
+        List<List<Sample>> theirs = new ArrayList<>();
         for (int pair = 0; pair < options.pairs(); pair++) {
             for (Store store : pair % 2 == 0 ? stores : stores.reversed()) {
                 if (row.run() instanceof Failover) {
@@ -131,26 +161,28 @@ public final class Comparison {
                 (store == canvass ? ours : theirs).add(runOnce(row, store));
             }
         }
-        return new Result(row, ours, theirs);
+        return new Runs(ours, theirs);
     }
 
-    private Sample runOnce(Row row, Store store) throws InterruptedException {
+    private List<Sample> runOnce(Row row, Store store) throws InterruptedException {
         awaitQuiet();
         Duration servers = store.cpuTime();
         Duration generator = Store.cpuTime(ProcessHandle.current().pid());
-        Sample sample = row.run().on(store, options.run());
+        List<Sample> samples = row.run().on(store, options.run());
         String cpu = row.run() instanceof Failover || row.run() instanceof EtcdTool ? "" : "; CPU time: nodes %d ms, generator %d ms".formatted(
                 store.cpuTime().minus(servers).toMillis(), Store.cpuTime(ProcessHandle.current().pid()).minus(generator).toMillis());
-        progress("%s, %s: %s, %d failed%s".formatted(row.name(), store, row.unit().format(sample.value()), sample.failed(), cpu));
-        return sample;
+        String values = samples.stream().map(sample -> row.unit().format(sample.value())).collect(joining(", "));
+        int failed = samples.stream().mapToInt(Sample::failed).sum();
+        progress("%s, %s: %s, %d failed%s".formatted(row.name(), store, values, failed, cpu));
+        return samples;
     }
 
     /** A store that still compacts or compiles would slow the other's run. */
     private void awaitQuiet() throws InterruptedException {
         for (int i = 0; i < MAX_QUIET_WINDOWS; i++) {
-            Duration before = canvass.cpuTime().plus(etcd.cpuTime());
+            Duration before = canvass.cpuTime().plus(other.cpuTime());
             Thread.sleep(QUIET_WINDOW);
-            if (canvass.cpuTime().plus(etcd.cpuTime()).minus(before).compareTo(QUIET_CPU) <= 0) {
+            if (canvass.cpuTime().plus(other.cpuTime()).minus(before).compareTo(QUIET_CPU) <= 0) {
                 return;
             }
         }

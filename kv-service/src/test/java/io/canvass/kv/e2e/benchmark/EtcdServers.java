@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.e2e.harness.Access;
 import io.canvass.kv.e2e.harness.DelayedLinks;
 import io.canvass.kv.e2e.harness.NamespacedNode;
 import io.canvass.kv.e2e.harness.Secured;
@@ -41,7 +42,7 @@ final class EtcdServers implements Servers {
     private static final String OWN_HTTP_PORT = "--listen-client-http-urls";
     private static final String VALUE_FIELD = "\"value\":\"";
 
-    private final List<NamespacedNode> nodes = NamespacedNode.createSecondCluster();
+    private final List<NamespacedNode> nodes = NamespacedNode.createSecondCluster(Access.OPEN);
     private final DelayedLinks links = new DelayedLinks(nodes);
     private final List<String> program;
     private final int restPort;

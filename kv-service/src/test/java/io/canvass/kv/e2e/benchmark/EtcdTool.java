@@ -46,7 +46,7 @@ final class EtcdTool implements Row.Run {
     }
 
     @Override
-    public Sample on(Store store, Duration length) {
+    public List<Sample> on(Store store, Duration length) {
         List<String> command = new ArrayList<>(program);
         command.addAll(List.of(
                 "--endpoints=" + store.nodes().stream().map(node -> "https://" + node + ":" + ZonedCluster.ETCD_PORT).collect(Collectors.joining(",")),
@@ -57,7 +57,7 @@ final class EtcdTool implements Row.Run {
         Leases.revokeAll(store);
         Sample sample = parse(result.out());
         rates.put(store, sample.value());
-        return sample;
+        return List.of(sample);
     }
 
     static Sample parse(String output) {

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
 import io.canvass.proto.etcd.Event;
@@ -16,28 +17,37 @@ import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 
-/** Watches all keys on both followers. */
+/** Watches all keys on every node. */
 final class Events implements AutoCloseable {
     private final KeyCalls calls;
+    /** The leader's comes first. */
     private final List<Watcher> watchers;
+
+    /** Each future completes when the write's event has arrived from those nodes. */
+    record Arrivals(CompletableFuture<?> fromLeader, CompletableFuture<?> fromFollowers) {}
 
     Events(Store store) {
         calls = store.calls();
-        watchers = store.channelsExcept(store.leader()).stream().map(Watcher::new).toList();
+        int leader = store.nodes().indexOf(store.leader());
+        watchers = IntStream.range(0, store.nodes().size())
+                .mapToObj(i -> new Watcher(store.channel(leader + i)))
+                .toList();
         Answer.awaitAll(watchers.stream().map(watcher -> watcher.created));
     }
 
-    /** Completes when both followers have delivered the write's event. */
-    CompletableFuture<?> put(int turn) {
+    Arrivals put(int turn) {
         int key = Keys.any();
         ByteString value = Keys.newValue(key);
-        CompletableFuture<?> delivered = CompletableFuture.allOf(watchers.getFirst().expect(value), watchers.getLast().expect(value));
+        Arrivals arrivals = new Arrivals(
+                watchers.getFirst().expect(value),
+                CompletableFuture.allOf(watchers.get(1).expect(value), watchers.get(2).expect(value)));
         var _ = calls.put(calls.stub(turn), key, value).whenComplete((_, error) -> {
             if (error != null) {
-                delivered.completeExceptionally(error);
+                arrivals.fromLeader().completeExceptionally(error);
+                arrivals.fromFollowers().completeExceptionally(error);
             }
         });
-        return delivered;
+        return arrivals;
     }
 
     @Override

@@ -36,7 +36,7 @@ enum Failover implements Row.Run {
 
     /** The run lasts until the store has recovered, whatever the given length. */
     @Override
-    public Sample on(Store store, Duration length) throws InterruptedException {
+    public List<Sample> on(Store store, Duration length) throws InterruptedException {
         NamespacedNode leader = store.leader();
         List<Channel> survivors = store.channelsExcept(leader);
         AtomicBoolean ended = new AtomicBoolean();
@@ -51,7 +51,7 @@ enum Failover implements Row.Run {
             end(leader, store.servers().links());
             ended.set(true);
             assertThat(recovered.await(RECOVERY_LIMIT.toSeconds(), TimeUnit.SECONDS)).as("%s accepts writes again", store).isTrue();
-            return load.endAfter(MARGIN).longestPause();
+            return List.of(load.endAfter(MARGIN).longestPause());
         }
     }
 

@@ -17,6 +17,7 @@ import java.util.List;
 import io.canvass.kv.e2e.harness.NamespacedNode;
 import io.canvass.kv.e2e.harness.Repository;
 import io.canvass.kv.e2e.harness.Shell;
+import io.canvass.kv.e2e.harness.ZonedCluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -37,6 +38,12 @@ public record Floor(double roundTripMillis, double syncMillis) {
         assertThat(result.exitValue()).as("%s", result).isZero();
         List<Double> millis = result.out().lines().map(Double::valueOf).toList();
         return new Floor(millis.getFirst(), millis.getLast());
+    }
+
+    /** The same links with a longer delay. */
+    Floor inRegions() {
+        Duration longer = Workloads.BETWEEN_REGIONS.minus(ZonedCluster.ONE_WAY);
+        return new Floor(roundTripMillis + 2 * longer.toNanos() / 1e6, syncMillis);
     }
 
     double millis(double roundTrips, int syncs) {

@@ -34,7 +34,11 @@ final class KeyCalls {
     }
 
     CompletableFuture<?> get(int turn) {
-        return get(stub(turn), Keys.any());
+        return get(stub(turn));
+    }
+
+    CompletableFuture<?> get(KVGrpc.KVStub node) {
+        return get(node, Keys.any());
     }
 
     CompletableFuture<?> get(KVGrpc.KVStub node, int key) {

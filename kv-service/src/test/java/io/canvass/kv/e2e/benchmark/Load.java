@@ -31,6 +31,8 @@ final class Load implements AutoCloseable {
     /** The calls in flight, and one more while the load runs. */
     private int open = 1;
     private boolean ending;
+    /** When the latest call was due. */
+    private long latestDueNanos;
 
     Load(ScheduledExecutorService loop) {
         this.loop = loop;
@@ -54,6 +56,11 @@ final class Load implements AutoCloseable {
     Load evenly(int perSecond, Call call) {
         schedule(System.nanoTime(), () -> TimeUnit.SECONDS.toNanos(1) / perSecond, call);
         return this;
+    }
+
+    /** Times a second outcome of the call that is being sent. Only {@link Call#send} may call this. */
+    void timeAlso(CompletableFuture<?> outcome, Tally other) {
+        time(outcome, latestDueNanos, other, () -> {});
     }
 
     /** Also waits for the calls in flight. */
@@ -97,12 +104,17 @@ final class Load implements AutoCloseable {
     }
 
     private void send(Call call, long dueNanos, Runnable then) {
+        latestDueNanos = dueNanos;
+        time(call.send(turn++), dueNanos, tally, then);
+    }
+
+    private void time(CompletableFuture<?> outcome, long dueNanos, Tally into, Runnable then) {
         open++;
-        var _ = call.send(turn++).whenComplete((_, error) -> {
+        var _ = outcome.whenComplete((_, error) -> {
             if (error == null) {
-                tally.answered(dueNanos, System.nanoTime());
+                into.answered(dueNanos, System.nanoTime());
             } else {
-                tally.failed(error instanceof CompletionException ? requireNonNull(error.getCause()) : error);
+                into.failed(error instanceof CompletionException ? requireNonNull(error.getCause()) : error);
             }
             release();
             then.run();

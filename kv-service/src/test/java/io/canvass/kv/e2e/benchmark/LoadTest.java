@@ -35,6 +35,25 @@ class LoadTest {
     }
 
     @Test
+    void theLoadWaitsForASecondOutcomeAndTimesItSeparately() throws InterruptedException {
+        Tally second = new Tally(System.nanoTime());
+        CountDownLatch sent = new CountDownLatch(1);
+        try (ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor(); Load load = new Load(loop)) {
+            load.evenly(1, _ -> {
+                CompletableFuture<String> late = new CompletableFuture<>();
+                load.timeAlso(late, second);
+                var _ = loop.schedule(() -> late.complete(""), 200, TimeUnit.MILLISECONDS);
+                sent.countDown();
+                return CompletableFuture.completedFuture("");
+            });
+            sent.await();
+            load.endAfter(Duration.ZERO);
+
+            assertThat(second.latency().value()).isGreaterThanOrEqualTo(200);
+        }
+    }
+
+    @Test
     void oneWrongAnswerFailsTheRun() throws InterruptedException {
         CountDownLatch sent = new CountDownLatch(3);
         Load.Call call = turn -> {

@@ -1,6 +1,7 @@
 package io.canvass.kv.e2e.benchmark;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 
 import io.canvass.kv.e2e.harness.Namespaces;
@@ -21,7 +22,12 @@ public final class Main {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
         System.out.println("Preparing the AOT cache, once for each build ...");
         try {
-            Namespaces.run(COMPILER, Comparison.class, Options.ofProperties().limit(), List.of(), Repository.imageApplication());
+            Options options = Options.ofProperties();
+            if (!options.baseline().isEmpty()) {
+                List<String> baseline = Repository.imageApplication(Path.of(options.baseline()));
+                System.setProperty(Comparison.BASELINE_ARGUMENTS, String.join("\n", baseline));
+            }
+            Namespaces.run(COMPILER, Comparison.class, options.limit(), List.of(), Repository.imageApplication());
         } catch (AssertionError e) {
             System.err.println("The comparison failed: " + e.getMessage());
             System.exit(1);

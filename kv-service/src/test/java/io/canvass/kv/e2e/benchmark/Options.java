@@ -6,16 +6,30 @@ import java.util.List;
 
 import static java.util.Objects.requireNonNull;
 
-/** The options of {@code bin/bench}, which has checked them. */
-record Options(String etcd, String tool, List<String> rows, int pairs, Duration run, Duration warmUp, Path out, String versions) {
+/**
+ * The options of {@code bin/bench}, which has checked them.
+ *
+ * @param baseline the jar that replaces etcd; empty for none
+ */
+record Options(
+        String etcd,
+        String baseline,
+        String tool,
+        List<String> rows,
+        int pairs,
+        Duration run,
+        Duration warmUp,
+        Path out,
+        String versions) {
     static Options ofProperties() {
-        return new Options(get("etcd"), get("tool"), List.of(get("rows").split(",", -1)), Integer.parseInt(get("pairs")),
-                seconds("seconds"), seconds("warmup"), Path.of(get("out")), get("versions"));
+        return new Options(get("etcd"), get("baseline"), get("tool"), List.of(get("rows").split(",", -1)),
+                Integer.parseInt(get("pairs")), seconds("seconds"), seconds("warmup"), Path.of(get("out")),
+                get("versions"));
     }
 
     /** Far longer than a comparison takes. */
     Duration limit() {
-        return run.plusMinutes(1).multipliedBy(2L * pairs * rows.size()).plus(warmUp).plusMinutes(10);
+        return run.plusMinutes(1).multipliedBy(2L * pairs * rows.size()).plus(warmUp.multipliedBy(2)).plusMinutes(10);
     }
 
     private static Duration seconds(String name) {

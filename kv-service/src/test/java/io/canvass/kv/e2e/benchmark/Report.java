@@ -8,29 +8,36 @@ import java.util.stream.Collectors;
 
 /** The results as Markdown: the sections of the benchmark page, and the README's table. */
 final class Report {
-    static final String HEADER = """
-            | Row | Floor | Canvass | etcd | Ratio (range) | p99: Canvass, etcd | Failed: Canvass, etcd |
-            |---|--:|--:|--:|--:|--:|--:|
-            """;
-
-    private static final Set<String> IN_README = Set.of("read", "write", "event", "renew", "lock", "reads", "writes", "memory", "stop", "kill", "lost");
+    private static final Set<String> IN_README = Set.of(
+            "read", "write", "event", "renew", "lock", "region-read", "region-write", "region-event", "region-lock",
+            "reads", "writes", "memory", "stop", "kill", "lost");
 
     private final String conditions;
-    private final StringBuilder table = new StringBuilder(HEADER);
+    private final String other;
+    private final StringBuilder table = new StringBuilder();
     private final List<Result> results = new ArrayList<>();
     private final List<String> failedRows = new ArrayList<>();
 
-    Report(String conditions) {
+    /** @param other the name of the store that Canvass is compared with */
+    Report(String conditions, String other) {
         this.conditions = conditions;
+        this.other = other;
+    }
+
+    String header() {
+        return """
+                | Row | Floor | Canvass | %1$s | Ratio (range) | p99: Canvass, %1$s | Failed: Canvass, %1$s |
+                |---|--:|--:|--:|--:|--:|--:|
+                """.formatted(other);
     }
 
     /** Returns the table's new line. */
     String add(Result result) {
         Row row = result.row();
-        String p99 = Double.isNaN(p99(result.canvass())) ? "-" : millis(p99(result.canvass())) + ", " + millis(p99(result.etcd()));
-        String line = line(row.title(), row.unit().format(row.floor()), value(row, result.canvass()), value(row, result.etcd()),
+        String p99 = Double.isNaN(p99(result.canvass())) ? "-" : millis(p99(result.canvass())) + ", " + millis(p99(result.other()));
+        String line = line(row.title(), row.unit().format(row.floor()), value(row, result.canvass()), value(row, result.other()),
                 String.format(Locale.ROOT, "%.2f (%.2f to %.2f)", result.ratio(), result.lowestRatio(), result.highestRatio()),
-                p99, failed(result.canvass()) + ", " + failed(result.etcd()));
+                p99, failed(result.canvass()) + ", " + failed(result.other()));
         results.add(result);
         table.append(line);
         return line;
@@ -56,7 +63,7 @@ final class Report {
         String behind = results.stream().map(Report::whereBehind).collect(Collectors.joining());
         String summary = results.stream()
                 .filter(result -> IN_README.contains(result.row().name()))
-                .map(result -> line(result.row().title(), withFailures(result.row(), result.canvass()), withFailures(result.row(), result.etcd())))
+                .map(result -> line(result.row().title(), withFailures(result.row(), result.canvass()), withFailures(result.row(), result.other())))
                 .collect(Collectors.joining());
         return """
                 ## Results
@@ -69,22 +76,23 @@ final class Report {
                 %s
                 ## For the README
 
-                | | Canvass | etcd |
+                | | Canvass | %s |
                 |---|--:|--:|
-                %s""".formatted(conditions, table, behind.isEmpty() ? "In none of these rows.\n" : behind, summary);
+                %s""".formatted(
+                conditions, header() + table, behind.isEmpty() ? "In none of these rows.\n" : behind, other, summary);
     }
 
     private static String whereBehind(Result result) {
         Row row = result.row();
         List<String> points = new ArrayList<>();
         if (result.isBehind()) {
-            points.add(value(row, result.canvass()) + " against " + value(row, result.etcd()) + (result.isLevel() ? ", within the spread" : ""));
+            points.add(value(row, result.canvass()) + " against " + value(row, result.other()) + (result.isLevel() ? ", within the spread" : ""));
         }
-        if (p99(result.canvass()) > p99(result.etcd())) {
-            points.add("a p99 of " + millis(p99(result.canvass())) + " against " + millis(p99(result.etcd())));
+        if (p99(result.canvass()) > p99(result.other())) {
+            points.add("a p99 of " + millis(p99(result.canvass())) + " against " + millis(p99(result.other())));
         }
-        if (failed(result.canvass()) > failed(result.etcd())) {
-            points.add(failed(result.canvass()) + " failed calls against " + failed(result.etcd()));
+        if (failed(result.canvass()) > failed(result.other())) {
+            points.add(failed(result.canvass()) + " failed calls against " + failed(result.other()));
         }
         return points.isEmpty() ? "" : "- " + row.title() + ": " + String.join("; ", points) + ".\n";
     }

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class ReportTest {
     private static final List<Row> ROWS = Rows.all(new Floor(1, 2), "");
 
-    private final Report report = new Report("");
+    private final Report report = new Report("", "etcd");
 
     @Test
     void theRatioIsTheMedianOfThePairsAndFailuresAddUp() {
@@ -17,7 +17,7 @@ class ReportTest {
                 List.of(new Sample(4, 20, 0), new Sample(9, 10, 0), new Sample(6, 30, 0)),
                 List.of(new Sample(8, 40, 2), new Sample(10, 40, 0), new Sample(4, 40, 1))));
 
-        assertThat(line).isEqualTo("| One caller's write | 4.0 ms | 6.0 ms | 8.0 ms | 0.90 (0.50 to 1.50) | 20 ms, 40 ms | 0, 3 |\n");
+        assertThat(line).isEqualTo("| One caller's write | 3.0 ms | 6.0 ms | 8.0 ms | 0.90 (0.50 to 1.50) | 20 ms, 40 ms | 0, 3 |\n");
     }
 
     @Test

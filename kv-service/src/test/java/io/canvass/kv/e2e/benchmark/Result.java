@@ -5,8 +5,8 @@ import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
 /** The runs of one row. Samples with the same index are a pair. */
-record Result(Row row, List<Sample> canvass, List<Sample> etcd) {
-    /** Canvass's value divided by etcd's: the median of the pairs. */
+record Result(Row row, List<Sample> canvass, List<Sample> other) {
+    /** Canvass's value divided by the other store's: the median of the pairs. */
     double ratio() {
         return Sample.median(ratios());
     }
@@ -29,6 +29,6 @@ record Result(Row row, List<Sample> canvass, List<Sample> etcd) {
     }
 
     private DoubleStream ratios() {
-        return IntStream.range(0, canvass.size()).mapToDouble(pair -> canvass.get(pair).value() / etcd.get(pair).value());
+        return IntStream.range(0, canvass.size()).mapToDouble(pair -> canvass.get(pair).value() / other.get(pair).value());
     }
 }

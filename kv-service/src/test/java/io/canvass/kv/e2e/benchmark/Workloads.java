@@ -1,12 +1,22 @@
 package io.canvass.kv.e2e.benchmark;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.IntFunction;
+
+import io.canvass.kv.e2e.harness.NamespacedNode;
+import io.canvass.kv.e2e.harness.ZonedCluster;
+import io.canvass.proto.etcd.KVGrpc;
+import io.grpc.Channel;
 
 /** The runs on a healthy cluster. */
 final class Workloads {
     static final int CALLERS = 64;
+    /** One way. */
+    static final Duration BETWEEN_REGIONS = Duration.ofMillis(10);
 
     private static final int LEASES = 100;
     private static final int LOCK_CALLERS = 6;
@@ -15,60 +25,124 @@ final class Workloads {
     private Workloads() {}
 
     static Row.Run oneCaller(Function<Store, Load.Call> call) {
-        return (store, length) -> store.load().closed(1, call.apply(store)).endAfter(length).latency();
+        return (store, length) -> List.of(store.load().closed(1, call.apply(store)).endAfter(length).latency());
     }
 
     static Row.Run fullLoad(Function<Store, Load.Call> call) {
-        return (store, length) -> store.load().closed(CALLERS, call.apply(store)).endAfter(length).rate();
+        return (store, length) -> List.of(store.load().closed(CALLERS, call.apply(store)).endAfter(length).rate());
     }
 
-    static Sample mixed(Store store, Duration length) throws InterruptedException {
-        try (Load writes = store.load().atRandom(100, store.calls()::put)) {
-            Sample reads = store.load().atRandom(400, store.calls()::get).endAfter(length).latency();
-            return new Sample(reads.value(), reads.p99Millis(), reads.failed() + writes.endAfter(Duration.ZERO).latency().failed());
-        }
+    /** The samples are of the reads and of the writes. */
+    static List<Sample> mixed(Store store, Duration length) throws InterruptedException {
+        return latencies(length,
+                store.load().atRandom(400, store.calls()::get), store.load().atRandom(100, store.calls()::put));
     }
 
-    static Sample events(Store store, Duration length) throws InterruptedException {
-        try (Events events = new Events(store)) {
-            return store.load().atRandom(200, events::put).endAfter(length).latency();
-        }
+    /** The samples are of the reads and of the writes. */
+    static List<Sample> mixedOnFollowers(Store store, Duration length) throws InterruptedException {
+        IntFunction<KVGrpc.KVStub> followers = inTurn(store.channelsExcept(store.leader()));
+        return latencies(length,
+                store.load().atRandom(160, turn -> store.calls().get(followers.apply(turn))),
+                store.load().atRandom(40, turn -> store.calls().put(followers.apply(turn))));
     }
 
-    static Sample renewals(Store store, Duration length) throws InterruptedException {
+    /** The samples are of the reads on the two near nodes, the reads on the far one, and the writes to all three. */
+    static List<Sample> mixedWithFarFollower(Store store, Duration length) throws InterruptedException {
+        // Canvass's leader relies on the node after it.
+        int far = (store.nodes().indexOf(store.leader()) + 1) % store.nodes().size();
+        IntFunction<KVGrpc.KVStub> near = inTurn(store.channelsExcept(store.nodes().get(far)));
+        Row.Run run = (_, _) -> latencies(length,
+                store.load().atRandom(270, turn -> store.calls().get(near.apply(turn))),
+                store.load().atRandom(130, _ -> store.calls().get(far)),
+                store.load().atRandom(100, store.calls()::put));
+        return inOwnRegions(List.of(store.nodes().get(far)), run, store, length);
+    }
+
+    /** The samples are of the slower follower and of the leader. */
+    static Row.Run events(int perSecond) {
+        return (store, length) -> {
+            try (Events events = new Events(store)) {
+                Tally onLeader = new Tally(System.nanoTime());
+                Load load = store.load();
+                Tally onFollowers = load.atRandom(perSecond, turn -> {
+                    Events.Arrivals arrivals = events.put(turn);
+                    load.timeAlso(arrivals.fromLeader(), onLeader);
+                    return arrivals.fromFollowers();
+                }).endAfter(length);
+                return List.of(onFollowers.latency(), onLeader.latency());
+            }
+        };
+    }
+
+    static List<Sample> renewals(Store store, Duration length) throws InterruptedException {
         try (Leases leases = new Leases(store, LEASES)) {
-            return store.load().atRandom(300, leases::renew).endAfter(length).latency();
+            return latencies(length, store.load().atRandom(300, leases::renew));
         }
     }
 
-    static Sample lock(Store store, Duration length) throws InterruptedException {
+    static List<Sample> lock(Store store, Duration length) throws InterruptedException {
         try (Leases leases = new Leases(store, LOCK_CALLERS)) {
-            return store.load().closed(LOCK_CALLERS, leases::lockAndUnlock).endAfter(length).rate();
+            return List.of(store.load().closed(LOCK_CALLERS, leases::lockAndUnlock).endAfter(length).rate());
         }
     }
 
-    static Sample memory(Store store) throws InterruptedException {
-        int failed = mixed(store, Duration.ofMillis(500)).failed();
-        return new Sample(store.meanResidentBytes() / 1e6, Double.NaN, failed);
+    static List<Sample> memory(Store store) throws InterruptedException {
+        int failed = mixed(store, Duration.ofMillis(500)).stream().mapToInt(Sample::failed).sum();
+        return List.of(new Sample(store.meanResidentBytes() / 1e6, Double.NaN, failed));
+    }
+
+    static Row.Run inRegions(Row.Run run) {
+        return (store, length) -> inOwnRegions(store.nodes(), run, store, length);
+    }
+
+    private static List<Sample> inOwnRegions(List<NamespacedNode> moved, Row.Run run, Store store, Duration length)
+            throws InterruptedException {
+        moved.forEach(node -> store.servers().links().delay(node, BETWEEN_REGIONS));
+        try {
+            return run.on(store, length);
+        } finally {
+            moved.forEach(node -> store.servers().links().delay(node, ZonedCluster.ONE_WAY));
+        }
+    }
+
+    /** Ends all loads before it takes a sample, which may throw. */
+    private static List<Sample> latencies(Duration length, Load... loads) throws InterruptedException {
+        try {
+            Thread.sleep(length);
+        } finally {
+            Arrays.stream(loads).forEach(Load::close);
+        }
+        List<Tally> tallies = new ArrayList<>();
+        for (Load load : loads) {
+            tallies.add(load.endAfter(Duration.ZERO));
+        }
+        return tallies.stream().map(Tally::latency).toList();
+    }
+
+    private static IntFunction<KVGrpc.KVStub> inTurn(List<Channel> nodes) {
+        return turn -> KVGrpc.newStub(nodes.get(turn % nodes.size()));
     }
 
     /** Every kind of call. With few callers the batches are small, so the code that runs once for a batch is compiled too. */
     static List<Row.Run> forWarmUp() {
         Row.Run watched = (store, length) -> {
             try (Events events = new Events(store)) {
-                return inTurn(store, length, events::put, store.calls()::get);
+                return alternating(store, length, turn -> events.put(turn).fromFollowers(), store.calls()::get);
             }
         };
         Row.Run leased = (store, length) -> {
             try (Leases leases = new Leases(store, WARM_UP_CALLERS)) {
-                return store.load().closed(WARM_UP_CALLERS, leases::renew).endAfter(length).rate();
+                return List.of(store.load().closed(WARM_UP_CALLERS, leases::renew).endAfter(length).rate());
             }
         };
-        return List.of(watched, leased, Workloads::lock, (store, length) -> inTurn(store, length, store.rest()::get, store.rest()::put),
+        return List.of(watched, leased, Workloads::lock,
+                (store, length) -> alternating(store, length, store.rest()::get, store.rest()::put),
                 fullLoad(store -> store.calls()::put), fullLoad(store -> store.calls()::get));
     }
 
-    private static Sample inTurn(Store store, Duration length, Load.Call one, Load.Call other) throws InterruptedException {
-        return store.load().closed(WARM_UP_CALLERS, turn -> (turn % 2 == 0 ? one : other).send(turn)).endAfter(length).rate();
+    private static List<Sample> alternating(Store store, Duration length, Load.Call one, Load.Call other)
+            throws InterruptedException {
+        Load.Call call = turn -> (turn % 2 == 0 ? one : other).send(turn);
+        return List.of(store.load().closed(WARM_UP_CALLERS, call).endAfter(length).rate());
     }
 }

@@ -54,8 +54,8 @@ public final class NamespacedNode {
     }
 
     /** Adds three hosts for another store to the network. */
-    public static List<NamespacedNode> createSecondCluster() {
-        return IntStream.rangeClosed(SIZE + 1, 2 * SIZE).mapToObj(number -> new NamespacedNode(number, Access.OPEN)).toList();
+    public static List<NamespacedNode> createSecondCluster(Access admin) {
+        return IntStream.rangeClosed(SIZE + 1, 2 * SIZE).mapToObj(number -> new NamespacedNode(number, admin)).toList();
     }
 
     /** Creates the network and starts three nodes without TLS and tokens. */
@@ -73,6 +73,7 @@ public final class NamespacedNode {
 
     /** Does not wait for readiness. */
     void start(List<String> launcher, List<String> application, List<String> settings, Map<String, String> environment) {
+        int first = number <= SIZE ? 1 : SIZE + 1;
         List<String> command = new ArrayList<>(launcher);
         command.add(Repository.java());
         command.addAll(application);
@@ -83,7 +84,7 @@ public final class NamespacedNode {
                 "--kv.node.id=" + id,
                 "--kv.data-dir=" + data(),
                 "--kv.cluster.form-delay=0s",
-                "--kv.cluster.voters=" + IntStream.rangeClosed(1, SIZE)
+                "--kv.cluster.voters=" + IntStream.range(first, first + SIZE)
                         .mapToObj(n -> "kv-" + n + "@" + SUBNET + n + ":" + PEER_PORT)
                         .collect(Collectors.joining(","))));
         startProgram(command, environment);

@@ -78,7 +78,15 @@ public final class Repository {
 
     /** The flags of the image, with the jar and the startup cache of {@link #application()}. */
     public static List<String> imageApplication() {
-        Path jar = Path.of(application().getLast());
+        return withImageFlags(application());
+    }
+
+    public static List<String> imageApplication(Path jar) {
+        return withImageFlags(application(jar));
+    }
+
+    private static List<String> withImageFlags(List<String> application) {
+        Path jar = Path.of(application.getLast());
         return List.of(sharedFlags(), "-Djava.library.path=" + jar.resolveSibling("native"),
                 "-XX:AOTCache=" + jar.resolveSibling("canvass.aot"), "-jar", jar.toString());
     }

@@ -36,14 +36,24 @@ public final class ZonedCluster {
     private final Tempo tempo;
     private final List<String> application;
     private final List<String> settings;
-    private final Secured secured = new Secured();
-    private final List<NamespacedNode> nodes = NamespacedNode.create(secured.access());
-    private final List<FaultyDisk> disks = nodes.stream().map(FaultyDisk::new).toList();
-    private final DelayedLinks links = new DelayedLinks(nodes);
+    private final Secured secured;
+    private final List<NamespacedNode> nodes;
+    private final List<FaultyDisk> disks;
+    private final DelayedLinks links;
     private Access clients = Access.OPEN;
     private List<Api> apis = List.of();
 
-    private ZonedCluster(List<String> launcher, Tempo tempo, List<String> application, List<String> settings) throws IOException {
+    private ZonedCluster(
+            Secured secured,
+            List<NamespacedNode> nodes,
+            List<String> launcher,
+            Tempo tempo,
+            List<String> application,
+            List<String> settings) throws IOException {
+        this.secured = secured;
+        this.nodes = nodes;
+        this.disks = nodes.stream().map(FaultyDisk::new).toList();
+        this.links = new DelayedLinks(nodes);
         this.launcher = List.copyOf(launcher);
         this.tempo = tempo;
         this.application = Stream.concat(Stream.of("-XX:MaxRAM=" + MEMORY_MEGABYTES + "m"), application.stream()).toList();
@@ -65,7 +75,9 @@ public final class ZonedCluster {
         // Otherwise the JDK's client repeats a GET whose connection was closed.
         System.setProperty("jdk.httpclient.redirects.retrylimit", "1");
         try {
-            ZonedCluster cluster = new ZonedCluster(launcher, tempo, application, settings);
+            Secured secured = new Secured();
+            List<NamespacedNode> nodes = NamespacedNode.create(secured.access());
+            ZonedCluster cluster = new ZonedCluster(secured, nodes, launcher, tempo, application, settings);
             cluster.form();
             scenario.run(cluster);
         } catch (AssertionError | RuntimeException | IOException | InterruptedException e) {
@@ -73,6 +85,14 @@ public final class ZonedCluster {
             System.exit(1);
         }
         System.exit(0);
+    }
+
+    /** Starts a cluster on three more hosts, which differs from this one only in the JVM arguments. */
+    public ZonedCluster formSecond(List<String> itsApplication) throws IOException {
+        List<NamespacedNode> hosts = NamespacedNode.createSecondCluster(secured.access());
+        ZonedCluster second = new ZonedCluster(secured, hosts, launcher, tempo, itsApplication, settings);
+        second.form();
+        return second;
     }
 
     /** Starts a new, empty cluster in place of the current one. */
@@ -182,7 +202,7 @@ public final class ZonedCluster {
     }
 
     public FaultyDisk disk(NamespacedNode node) {
-        return disks.get(node.number() - 1);
+        return disks.get(nodes.indexOf(node));
     }
 
     /** Both APIs of each node. The connections stay open, so that a load does not begin with a burst of TLS handshakes. */
