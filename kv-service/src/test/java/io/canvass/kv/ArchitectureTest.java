@@ -7,6 +7,7 @@ import java.util.Timer;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
@@ -22,6 +23,7 @@ import io.canvass.kv.store.KvReader;
 import io.canvass.kv.store.KvStore;
 import io.canvass.kv.watch.WatchHub;
 import io.canvass.raft.core.Bytes;
+import io.canvass.raft.runtime.Host;
 import org.rocksdb.AbstractRocksIterator;
 import org.slf4j.Logger;
 import org.springframework.core.io.ClassPathResource;
@@ -69,7 +71,8 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule HTTP_USES_NO_RAFT_GRPC_OR_HEALTH = noClasses()
             .that().resideInAnyPackage(SERVER, HTTP, SERVICE, "io.canvass.kv.watch..")
-            .should().dependOnClassesThat(resideInAPackage("io.canvass.raft..").and(not(equivalentTo(Bytes.class))))
+            .should().dependOnClassesThat(resideInAPackage("io.canvass.raft..")
+                    .and(not(equivalentTo(Bytes.class))).and(not(equivalentTo(Host.class))))
             .orShould().dependOnClassesThat().resideInAnyPackage("io.canvass.kv.health..", "io.grpc..");
 
     @ArchTest
@@ -158,6 +161,18 @@ class ArchitectureTest {
             .should().dependOnClassesThat().areAssignableTo(AbstractRocksIterator.class)
             .orShould().callMethodWhere(describe("it opens an iterator", call -> call.getName().startsWith("newIterator")));
 
+    /**
+     * The simulator runs these packages on its own {@link Host}. The exceptions run before the node exists or after its
+     * replica has halted, use real sockets, make secrets, or work on RocksDB's files beside its native threads.
+     */
+    @ArchTest
+    static final ArchRule THE_NODE_GETS_TIME_THREADS_AND_CHANCE_FROM_ITS_HOST = noClasses()
+            .that().haveNameMatching("io\\.canvass\\.kv\\.(health\\.Node(Health|Status)|"
+                    + "(admin|assembly|disk|lease|members|replica|service|store|upkeep|watch)\\.).*")
+            .and().haveNameNotMatching(".*\\.(NodeConfiguration|NodeBootstrapper|Discovery|MembershipNotes|StateHealing|"
+                    + "HaltedPort|Users|PasswordHashes|FileUpkeep|Compactions|Scrub|RequestLock)(\\$.*)?")
+            .should().accessTargetWhere(describe("it bypasses the host", ArchitectureTest::bypassesHost));
+
     /** The libraries cannot depend on the service, so the client, the Raft runtime and its transport each have a guard of their own. */
     @ArchTest
     static final ArchRule ONLY_GUARDS_CREATE_SCHEDULERS = noClasses()
@@ -197,6 +212,25 @@ class ArchitectureTest {
         public boolean includes(Location location) {
             return !location.contains("/io/canvass/proto/") && !location.contains("-tests.jar");
         }
+    }
+
+    private static boolean bypassesHost(JavaAccess<?> access) {
+        String owner = access.getTargetOwner().getName();
+        String member = owner.substring(owner.lastIndexOf('.') + 1) + "." + access.getName();
+        String signature = access.getTarget().getFullName();
+        if (member.equals("Host.SYSTEM")) {
+            // Tools and tests open a store without a node.
+            return !access.getOriginOwner().isEquivalentTo(KvStore.class);
+        }
+        boolean timedWait = owner.startsWith("java.util.concurrent") && signature.contains("TimeUnit)")
+                && !member.matches("TimeUnit\\..*|.*\\.(schedule.*|awaitTermination)");
+        boolean foreignPool = member.matches("Executors\\..*|CompletableFuture\\..*Async")
+                && !signature.matches(".*(ThreadFactory|Executor)\\)");
+        return timedWait || foreignPool || signature.endsWith("GuardedScheduler.<init>(java.lang.String)")
+                || (owner.startsWith("java.") && member.matches(
+                        "System\\.(nanoTime|currentTimeMillis)|\\w+\\.now|(Clock|InstantSource)\\.system.*|\\w+\\.sleep"
+                                + "|Thread\\.(<init>|of.*|startVirtualThread)|\\w+\\.(wait|awaitNanos|parkNanos)"
+                                + "|\\w*Random\\.(<init>|current)|Math\\.random|UUID\\.randomUUID"));
     }
 
     private static boolean createsScheduler(JavaCall<?> call) {

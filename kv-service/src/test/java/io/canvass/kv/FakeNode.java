@@ -1,26 +1,34 @@
 package io.canvass.kv;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.config.ConfigConfiguration;
+import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.disk.FreeSpace;
 import io.canvass.kv.health.HealthConfiguration;
+import io.canvass.kv.health.NodeHealth;
 import io.canvass.kv.health.StorageSizes;
 import io.canvass.kv.lease.LeaseTimes;
 import io.canvass.kv.lease.QueueWatch;
 import io.canvass.kv.members.MemberState;
-import io.canvass.kv.members.Members;
-import io.canvass.kv.replica.ClusterConfiguration;
 import io.canvass.kv.replica.FakeRaft;
+import io.canvass.kv.replica.LeadershipHandover;
+import io.canvass.kv.replica.NodeGate;
 import io.canvass.kv.replica.PeerAccess;
 import io.canvass.kv.replica.Statuses;
+import io.canvass.kv.replica.WriteOutcomes;
 import io.canvass.kv.security.AdminFile;
 import io.canvass.kv.security.AuditLog;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.store.KvReader;
 import io.canvass.kv.store.model.AuthState;
+import io.canvass.kv.tasks.GuardedScheduler;
 import io.canvass.raft.core.Bytes;
+import io.canvass.raft.runtime.Host;
 import io.grpc.Channel;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -32,11 +40,39 @@ import org.springframework.context.annotation.Import;
 @TestConfiguration(proxyBeanMethods = false)
 @EnableAutoConfiguration
 @AutoConfigurationPackage(basePackages = "io.canvass.launch")
-@Import({ConfigConfiguration.class, ClusterConfiguration.class, HealthConfiguration.class, StartLine.class})
+@Import({ConfigConfiguration.class, HealthConfiguration.class, StartLine.class})
 class FakeNode {
     @Bean
     FakeRaft raft() {
         return new FakeRaft(Statuses.follower().get());
+    }
+
+    @Bean
+    NodeGate gate() {
+        return new NodeGate();
+    }
+
+    @Bean
+    WriteOutcomes outcomes() {
+        return new WriteOutcomes();
+    }
+
+    @Bean
+    FreeSpace space(KvProperties settings) {
+        return FreeSpace.watch(
+                Host.SYSTEM, FreeSpace::measureDisk, List.of(settings.raftDirectory(), settings.stateDirectory()),
+                settings.disk().minFree().toBytes(), settings.disk().interval());
+    }
+
+    @Bean(initMethod = "start")
+    NodeHealth health(FakeRaft raft, NodeGate gate, KvReader store, ClusterPlan plan, KvProperties settings) {
+        return new NodeHealth(
+                Host.SYSTEM, raft, gate, MemberState.Member::new, store, plan.httpUrls(), settings, List.of());
+    }
+
+    @Bean
+    LeadershipHandover handover(FakeRaft raft, KvProperties settings) {
+        return new LeadershipHandover(raft, settings.raft().electionTimeout(), new GuardedScheduler("handover"));
     }
 
     @Bean
@@ -57,11 +93,6 @@ class FakeNode {
     @Bean
     Security security() {
         return Security.off(() -> AuthState.EMPTY, AdminFile.none(), new AuditLog(1, false, () -> 0));
-    }
-
-    @Bean
-    Members members() {
-        return MemberState.Member::new;
     }
 
     @Bean

@@ -11,6 +11,7 @@ import io.canvass.proto.kv.v1.AdminGrpc;
 import io.canvass.proto.kv.v1.AdminReply;
 import io.canvass.proto.kv.v1.AdminReply.Refusal;
 import io.canvass.proto.kv.v1.AdminRequest;
+import io.canvass.raft.runtime.Host;
 import io.grpc.stub.StreamObserver;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,10 +27,13 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     private static final Duration MAX_TIMEOUT = Duration.ofMinutes(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(AdminService.class);
+    private final Host host;
     private final Semaphore inFlight = new Semaphore(MAX_IN_FLIGHT);
     private final ServiceGate<LeaderAdmin> gate = new ServiceGate<>();
 
-    AdminService() {}
+    public AdminService(Host host) {
+        this.host = host;
+    }
 
     /** Called once, when the replica is open. Requests that arrive earlier are refused. */
     void attach(LeaderAdmin leader, UUID clusterId) {
@@ -48,7 +52,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
         if (!inFlight.tryAcquire()) {
             answer(responses, refused(Refusal.OVERLOADED, MAX_IN_FLIGHT + " admin requests are in progress"));
         } else {
-            Thread.ofVirtual().name("kv-admin").start(() -> {
+            host.execute(() -> {
                 try (RequestScope _ = RequestScope.openIfSound(request.getRequestId())) {
                     answer(responses, answered(leader.get(), request));
                 } finally {

@@ -2,7 +2,6 @@ package io.canvass.kv.admin;
 
 import java.util.List;
 import java.util.UUID;
-import java.util.function.Function;
 
 import io.canvass.kv.replica.NodeAlarms;
 import io.canvass.kv.replica.Reporter;
@@ -11,6 +10,7 @@ import io.canvass.proto.kv.v1.Alarm;
 import io.canvass.proto.kv.v1.AlarmsGrpc;
 import io.canvass.proto.kv.v1.AlarmsRequest;
 import io.canvass.proto.kv.v1.AlarmsResponse;
+import io.canvass.raft.runtime.Host;
 import io.grpc.stub.StreamObserver;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,29 +18,40 @@ import org.slf4j.LoggerFactory;
 /** Sends this node's alarms to other nodes, with the reports that they ask for. */
 public final class AlarmService extends AlarmsGrpc.AlarmsImplBase {
     private static final Logger LOG = LoggerFactory.getLogger(AlarmService.class);
-    private final ServiceGate<Function<AlarmsRequest, AlarmsResponse>> gate = new ServiceGate<>();
+    private final Host host;
+    private final ServiceGate<NodeAlarms> gate = new ServiceGate<>();
+    /** Opens later, because a report needs the metrics. */
+    private final ServiceGate<Reporter> reports = new ServiceGate<>();
 
-    AlarmService() {}
+    public AlarmService(Host host) {
+        this.host = host;
+    }
 
     /** Called once, when the replica is open. Requests that arrive earlier are refused. */
-    void attach(NodeAlarms alarms, Reporter reporter, UUID clusterId) {
-        gate.open(clusterId, request -> answer(alarms, reporter, request));
+    void attach(NodeAlarms alarms, UUID clusterId) {
+        gate.open(clusterId, alarms);
+    }
+
+    void attach(Reporter reporter, UUID clusterId) {
+        reports.open(clusterId, reporter);
     }
 
     @Override
     public void tell(AlarmsRequest request, StreamObserver<AlarmsResponse> responses) {
-        gate.admit(request.getClusterId(), responses).ifPresent(answer -> {
-            Runnable respond = () -> {
-                responses.onNext(answer.apply(request));
-                responses.onCompleted();
-            };
+        gate.admit(request.getClusterId(), responses).ifPresent(alarms -> {
             if (request.getStatus() || request.getElections()) {
                 // This thread also carries Raft's messages, and the first report has many classes to load.
-                Thread.ofVirtual().name("kv-report").start(respond);
+                reports.admit(request.getClusterId(), responses).ifPresent(
+                        reporter -> host.execute(() -> respond(responses, answer(alarms, reporter, request))));
             } else {
-                respond.run();
+                respond(responses, answer(alarms, request.getDisarm()));
             }
         });
+    }
+
+    private static void respond(StreamObserver<AlarmsResponse> responses, AlarmsResponse response) {
+        responses.onNext(response);
+        responses.onCompleted();
     }
 
     static AlarmsResponse answer(NodeAlarms alarms, Reporter reporter, AlarmsRequest request) {

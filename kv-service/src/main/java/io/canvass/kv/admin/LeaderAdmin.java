@@ -11,7 +11,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
@@ -27,6 +26,7 @@ import io.canvass.proto.kv.v1.TransferLeadership;
 import io.canvass.raft.core.Configuration.Member;
 import io.canvass.raft.core.MemberChange;
 import io.canvass.raft.core.ReplicaKey;
+import io.canvass.raft.runtime.Host;
 import io.canvass.raft.runtime.RaftException;
 import io.canvass.raft.runtime.RaftStatus;
 import org.slf4j.Logger;
@@ -39,6 +39,7 @@ final class LeaderAdmin {
     private static final long AGAIN_MILLIS = 50;
     private static final Duration BACKUP_WAIT = Duration.ofSeconds(1);
 
+    private final Host host;
     private final RaftAccess raft;
     private final Map<String, String> urls;
     private final VoterHealth health;
@@ -49,8 +50,9 @@ final class LeaderAdmin {
      * @param urls fallback base URLs by node ID, for members whose configuration has none
      * @param backups begins or finds the backup for a request's ID
      */
-    LeaderAdmin(RaftAccess raft, Map<String, String> urls, VoterHealth health, VoterFaults faults,
+    LeaderAdmin(Host host, RaftAccess raft, Map<String, String> urls, VoterHealth health, VoterFaults faults,
             Function<String, CompletableFuture<StatusReport.Backup.Stored>> backups) {
+        this.host = host;
         this.backups = backups;
         this.faults = faults;
         this.raft = raft;
@@ -60,7 +62,7 @@ final class LeaderAdmin {
 
     /** Runs a request, taking about {@code timeout} at most. Refuses it if this node is not the leader. */
     AdminReply answer(AdminRequest request, Duration timeout) throws InterruptedException {
-        Deadline deadline = new Deadline(System.nanoTime() + timeout.toNanos());
+        Deadline deadline = new Deadline(host, host.nanoTime() + timeout.toNanos());
         try {
             if (!raft.leadership().here()) {
                 throw new RefusedException(Refusal.NOT_LEADER, raft.status().self().nodeId() + " is not the leader");
@@ -103,7 +105,7 @@ final class LeaderAdmin {
         AdminReply.Builder reply = AdminReply.newBuilder();
         try {
             long waitNanos = Math.min(deadline.leftNanos() / 2, BACKUP_WAIT.toNanos());
-            return reply.setBackup(backups.apply(id).get(waitNanos, TimeUnit.NANOSECONDS)).build();
+            return reply.setBackup(host.get(backups.apply(id), waitNanos)).build();
         } catch (TimeoutException _) {
             return reply.setBackupPending(true).build();
         } catch (CancellationException _) {
@@ -170,7 +172,7 @@ final class LeaderAdmin {
      * @throws RefusedException if the change was refused or its outcome is unknown
      */
     private long begin(MemberChange change, Try what, AdminRequest request, Deadline deadline) throws InterruptedException {
-        Deadline patience = new Deadline(System.nanoTime() + deadline.atMost(health.electionTimeout()).toNanos());
+        Deadline patience = new Deadline(host, host.nanoTime() + deadline.atMost(health.electionTimeout()).toNanos());
         while (true) {
             try {
                 requireMajority(change, request);
@@ -185,7 +187,7 @@ final class LeaderAdmin {
                             AdminRefusals.of(e.refusal()), new ChangePlanner(raft.status()).explain(e.refusal(), change, health));
                 }
             }
-            TimeUnit.MILLISECONDS.sleep(AGAIN_MILLIS);
+            host.sleep(Duration.ofMillis(AGAIN_MILLIS));
         }
     }
 
@@ -301,7 +303,7 @@ final class LeaderAdmin {
      */
     private static <T> T await(CompletableFuture<T> future, Deadline deadline, Refusal late) throws InterruptedException {
         try {
-            return future.get(deadline.leftNanos(), TimeUnit.NANOSECONDS);
+            return deadline.host().get(future, deadline.leftNanos());
         } catch (TimeoutException e) {
             throw new RefusedException(late, "The request timed out on the leader");
         } catch (ExecutionException e) {
@@ -315,14 +317,14 @@ final class LeaderAdmin {
         }
     }
 
-    /** A deadline on the {@code System.nanoTime} clock. */
-    private record Deadline(long atNanos) {
+    /** A deadline on the host's monotonic clock. */
+    private record Deadline(Host host, long atNanos) {
         long leftNanos() {
-            return Math.max(1, atNanos - System.nanoTime());
+            return Math.max(1, atNanos - host.nanoTime());
         }
 
         boolean isOver() {
-            return atNanos - System.nanoTime() <= 0;
+            return atNanos - host.nanoTime() <= 0;
         }
 
         Duration atMost(Duration limit) {

@@ -21,6 +21,7 @@ import io.canvass.proto.kv.v1.AdminReply.Refusal;
 import io.canvass.proto.kv.v1.AdminRequest;
 import io.canvass.proto.kv.v1.ClusterDescription;
 import io.canvass.proto.kv.v1.DescribeCluster;
+import io.canvass.raft.runtime.Host;
 import io.canvass.raft.runtime.Leadership;
 import io.grpc.Status;
 
@@ -37,13 +38,15 @@ final class RoutedAdmin implements ClusterAdmin {
     /** Give up connecting after this time, because the peer may no longer be the leader. */
     private static final Duration MAX_CONNECT = Duration.ofSeconds(1);
 
+    private final Host host;
     private final RaftAccess raft;
     private final NodeGate gate;
     private final LeaderAdmin here;
     private final PeerAccess peers;
     private final Semaphore inFlight = new Semaphore(MAX_IN_FLIGHT);
 
-    RoutedAdmin(RaftAccess raft, NodeGate gate, LeaderAdmin here, PeerAccess peers) {
+    RoutedAdmin(Host host, RaftAccess raft, NodeGate gate, LeaderAdmin here, PeerAccess peers) {
+        this.host = host;
         this.raft = raft;
         this.gate = gate;
         this.here = here;
@@ -82,12 +85,12 @@ final class RoutedAdmin implements ClusterAdmin {
     }
 
     private AdminReply untilAnswered(AdminRequest request, long timeoutNanos) throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + timeoutNanos;
+        long deadlineNanos = host.nanoTime() + timeoutNanos;
         long enough = Math.min(LAST_TRY_NANOS, timeoutNanos / 4);
         Optional<AdminReply> last = Optional.empty();
         String why = "no leader is known";
         long pauseMillis = FIRST_PAUSE_MILLIS;
-        for (long left = timeoutNanos; left > enough; left = deadlineNanos - System.nanoTime()) {
+        for (long left = timeoutNanos; left > enough; left = deadlineNanos - host.nanoTime()) {
             switch (tried(request, left)) {
                 case PeerReply.Answered<AdminReply>(AdminReply reply) -> {
                     if (!AdminRefusals.isTemporary(reply.getRefusal())) {
@@ -103,7 +106,7 @@ final class RoutedAdmin implements ClusterAdmin {
                 }
             }
             requireOpen();
-            TimeUnit.NANOSECONDS.sleep(Math.min(TimeUnit.MILLISECONDS.toNanos(pauseMillis), left));
+            host.sleep(Duration.ofNanos(Math.min(TimeUnit.MILLISECONDS.toNanos(pauseMillis), left)));
             pauseMillis = Math.min(2 * pauseMillis, LAST_PAUSE_MILLIS);
         }
         if (last.isPresent() && last.get().getRefusal() == Refusal.NOT_READY) {
@@ -127,7 +130,7 @@ final class RoutedAdmin implements ClusterAdmin {
                 .build();
         String leader = leadership.leader().nodeId();
         PeerCall<AdminReply> call = peers.ask(leader, AdminGrpc.getAskMethod(), addressed, Duration.ofNanos(leftNanos));
-        return switch (call.awaitIfConnectedWithin(MAX_CONNECT)) {
+        return switch (call.awaitIfConnectedWithin(host, MAX_CONNECT)) {
             case PeerReply.Answered<AdminReply> answered -> answered;
             case PeerReply.Failed<AdminReply> old when old.status().getCode() == Status.Code.UNIMPLEMENTED ->
                 new PeerReply.Answered<>(AdminReply.newBuilder()

@@ -10,7 +10,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
@@ -26,6 +25,7 @@ import io.canvass.proto.kv.v1.AlarmsResponse;
 import io.canvass.proto.kv.v1.StatusReport;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.ReplicaKey;
+import io.canvass.raft.runtime.Host;
 import io.canvass.raft.runtime.RaftStatus;
 
 /**
@@ -33,6 +33,7 @@ import io.canvass.raft.runtime.RaftStatus;
  * is slow, a caller gets that member's previous answer instead of waiting.
  */
 final class SharedSurveys implements Surveys {
+    private final Host host;
     private final RaftAccess raft;
     private final PeerAccess peers;
     private final Function<AlarmsRequest, AlarmsResponse> here;
@@ -55,7 +56,8 @@ final class SharedSurveys implements Surveys {
     private record Query(long startNanos, CompletableFuture<Survey.Answer> answer, Optional<Survey.Answer> previous) {}
 
     /** @param urls fallback base URLs by node ID, for members whose configuration has none */
-    SharedSurveys(RaftAccess raft, PeerAccess peers, Function<AlarmsRequest, AlarmsResponse> here, Map<String, String> urls, Times times) {
+    SharedSurveys(Host host, RaftAccess raft, PeerAccess peers, Function<AlarmsRequest, AlarmsResponse> here, Map<String, String> urls, Times times) {
+        this.host = host;
         this.raft = raft;
         this.peers = peers;
         this.here = here;
@@ -77,7 +79,7 @@ final class SharedSurveys implements Surveys {
             members.add(outsider(status, members));
         }
         members.sort(Comparator.comparing(Survey.Member::id));
-        return new Survey(status.clusterId().toString(), status.self().nodeId(), System.currentTimeMillis(), members);
+        return new Survey(status.clusterId().toString(), status.self().nodeId(), host.currentTimeMillis(), members);
     }
 
     private static Survey.Standing standing(RaftStatus status, ReplicaKey member) {
@@ -107,7 +109,7 @@ final class SharedSurveys implements Surveys {
                 .build();
         Map<String, Query> earlier = queries.getOrDefault(topic, Map.of());
         Map<String, Query> current = new HashMap<>();
-        long now = System.nanoTime();
+        long now = host.nanoTime();
         for (Configuration.Member member : status.configuration().members()) {
             String id = member.key().nodeId();
             Query last = earlier.get(id);
@@ -125,15 +127,15 @@ final class SharedSurveys implements Surveys {
     }
 
     private CompletableFuture<Survey.Answer> send(String id, RaftStatus status, AlarmsRequest request) {
-        long askedMillis = System.currentTimeMillis();
+        long askedMillis = host.currentTimeMillis();
         CompletableFuture<PeerReply<AlarmsResponse>> reply = id.equals(status.self().nodeId())
                 ? CompletableFuture.completedFuture(new PeerReply.Answered<>(here.apply(request)))
                 : peers.ask(id, AlarmsGrpc.getTellMethod(), request, times.timeout()).reply();
         return reply.thenApply(ended -> switch (ended) {
             case PeerReply.Answered<AlarmsResponse> answered ->
-                new Survey.Answer(answered.response(), "", askedMillis, System.currentTimeMillis());
+                new Survey.Answer(answered.response(), "", askedMillis, host.currentTimeMillis());
             case PeerReply.Failed<AlarmsResponse> failed ->
-                new Survey.Answer(AlarmsResponse.getDefaultInstance(), failure(id, status, failed), askedMillis, System.currentTimeMillis());
+                new Survey.Answer(AlarmsResponse.getDefaultInstance(), failure(id, status, failed), askedMillis, host.currentTimeMillis());
         });
     }
 
@@ -156,7 +158,7 @@ final class SharedSurveys implements Surveys {
         try {
             return query.previous().isEmpty()
                     ? query.answer().get()
-                    : query.answer().get(query.startNanos() + times.patience().toNanos() - System.nanoTime(), TimeUnit.NANOSECONDS);
+                    : host.get(query.answer(), query.startNanos() + times.patience().toNanos() - host.nanoTime());
         } catch (TimeoutException _) {
             return query.previous().orElseThrow();
         } catch (ExecutionException e) {

@@ -1,5 +1,7 @@
 package io.canvass.kv.config;
 
+import org.springframework.util.unit.DataSize;
+
 /**
  * The limits that this node enforces. They are the settings, lowered where the heap or the limit on open files could not
  * serve them all at once. docs/operate/sizing.md explains the shares.
@@ -117,6 +119,12 @@ public record Capacity(
         long activeBytes() {
             return 96 * KIB + (tls ? BUFFER_BYTES : 0);
         }
+    }
+
+    /** The settings of watches, lowered to this capacity. */
+    public KvProperties.Watch fit(KvProperties.Watch asked) {
+        return new KvProperties.Watch(watches, asked.bufferSize(), asked.bufferRevisions(),
+                DataSize.ofBytes(watchBufferBytes), asked.progressInterval(), asked.maxWait());
     }
 
     /** The capacity of this process, with a plain HTTP port of the default size. */

@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 
 import io.canvass.kv.tasks.GuardedScheduler;
 import io.canvass.proto.kv.v1.Alarm;
+import io.canvass.raft.runtime.Host;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,18 +40,18 @@ public final class FreeSpace implements AutoCloseable {
     private final Duration interval;
     private final Meter meter;
     private final LongSupplier clock;
-    private final GuardedScheduler thread = new GuardedScheduler("kv-free-space");
+    private Optional<GuardedScheduler> thread = Optional.empty();
     private volatile Reading reading;
 
     /** Asks the operating system; may block. */
     @FunctionalInterface
-    interface Meter {
+    public interface Meter {
         Capacity measure(Path directory) throws IOException;
     }
 
     /** @param usableBytes the space available to this process */
-    record Capacity(long usableBytes, long totalBytes, Inodes inodes) {
-        Capacity(long usableBytes, long totalBytes) {
+    public record Capacity(long usableBytes, long totalBytes, Inodes inodes) {
+        public Capacity(long usableBytes, long totalBytes) {
             this(usableBytes, totalBytes, Inodes.UNKNOWN);
         }
     }
@@ -89,10 +90,12 @@ public final class FreeSpace implements AutoCloseable {
      *     measured
      * @param reserveBytes the space to keep free on each disk, limited to a tenth of the disk
      */
-    public static FreeSpace watch(List<Path> directories, long reserveBytes, Duration interval) {
-        FreeSpace space = new FreeSpace(directories, reserveBytes, interval, FreeSpace::measureDisk, System::nanoTime);
+    public static FreeSpace watch(Host host, Meter meter, List<Path> directories, long reserveBytes, Duration interval) {
+        FreeSpace space = new FreeSpace(directories, reserveBytes, interval, meter, host::nanoTime);
         space.measure();
-        var _ = space.thread.scheduleWithFixedDelay(space::measure, interval.toNanos(), interval.toNanos(), TimeUnit.NANOSECONDS);
+        GuardedScheduler thread = new GuardedScheduler(host, "kv-free-space");
+        var _ = thread.scheduleWithFixedDelay(space::measure, interval.toNanos(), interval.toNanos(), TimeUnit.NANOSECONDS);
+        space.thread = Optional.of(thread);
         return space;
     }
 
@@ -192,11 +195,11 @@ public final class FreeSpace implements AutoCloseable {
     /** Does not wait for a measurement that hangs. */
     @Override
     public void close() {
-        thread.shutdown();
+        thread.ifPresent(GuardedScheduler::shutdown);
     }
 
     /** Measures the nearest existing parent if the directory does not exist yet. */
-    static Capacity measureDisk(Path directory) throws IOException {
+    public static Capacity measureDisk(Path directory) throws IOException {
         Path existing = directory.toAbsolutePath().normalize();
         while (Files.notExists(existing) && existing.getParent() != null) {
             existing = existing.getParent();

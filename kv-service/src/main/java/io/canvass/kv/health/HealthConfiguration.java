@@ -12,9 +12,6 @@ import io.canvass.kv.disk.FreeSpace;
 import io.canvass.kv.lease.ExpiryListener;
 import io.canvass.kv.lease.LeaseTimes;
 import io.canvass.kv.lease.QueueWatch;
-import io.canvass.kv.members.Members;
-import io.canvass.kv.replica.Alarms;
-import io.canvass.kv.replica.NodeGate;
 import io.canvass.kv.replica.PeerAccess;
 import io.canvass.kv.replica.RaftAccess;
 import io.canvass.kv.replica.Reporter;
@@ -40,19 +37,6 @@ import org.springframework.context.annotation.Configuration;
  */
 @Configuration(proxyBeanMethods = false)
 public class HealthConfiguration {
-    @Bean(initMethod = "start", destroyMethod = "close")
-    NodeHealth nodeHealth(
-            RaftAccess raft,
-            NodeGate gate,
-            Members members,
-            KvReader store,
-            ClusterPlan plan,
-            KvProperties properties,
-            ObjectProvider<Alarms> alarms) {
-        return new NodeHealth(
-                raft, gate, members, store, plan.httpUrls(), properties, alarms.orderedStream().toList());
-    }
-
     @Bean(initMethod = "start", destroyMethod = "close")
     UsedSpace usedSpace(StorageSizes sizes) {
         return new UsedSpace(sizes);

@@ -22,17 +22,19 @@ import io.canvass.kv.tasks.GuardedScheduler;
 import io.canvass.proto.kv.v1.Alarm;
 import io.canvass.raft.progress.Impairment;
 import io.canvass.raft.runtime.Election;
+import io.canvass.raft.runtime.Host;
 import io.canvass.raft.runtime.RaftStatus;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.Status;
 
 /** Computes liveness, readiness, cluster health and alarms from in-memory state. */
-final class NodeHealth implements NodeAlarms, Outages, AutoCloseable {
+public final class NodeHealth implements NodeAlarms, Outages, AutoCloseable {
 
     private static final long OBSERVE_MILLIS = 250;
     /** A node that has started keeps its waiting clients if it catches up within this many election timeouts. */
     private static final int CATCH_UP_TIMEOUTS = 5;
 
+    private final Host host;
     private final RaftAccess raft;
     private final NodeGate gate;
     private final Members members;
@@ -42,13 +44,14 @@ final class NodeHealth implements NodeAlarms, Outages, AutoCloseable {
     private final List<Alarms> others;
     private final VoterHealth voters;
     private final LastingFault lasting;
-    private final GuardedScheduler thread = new GuardedScheduler("kv-health");
+    private final GuardedScheduler thread;
     /** The number of rejected messages that an operator has acknowledged. */
     private final AtomicLong seenMessages = new AtomicLong();
     /** How long the node has been catching up after its start, while its cluster had a leader. */
     private final AtomicLong catchingUpMillis = new AtomicLong();
 
-    NodeHealth(
+    public NodeHealth(
+            Host host,
             RaftAccess raft,
             NodeGate gate,
             Members members,
@@ -56,6 +59,8 @@ final class NodeHealth implements NodeAlarms, Outages, AutoCloseable {
             Map<String, String> urls,
             KvProperties properties,
             List<Alarms> others) {
+        this.host = host;
+        this.thread = new GuardedScheduler(host, "kv-health");
         this.raft = raft;
         this.gate = gate;
         this.members = members;
@@ -67,8 +72,8 @@ final class NodeHealth implements NodeAlarms, Outages, AutoCloseable {
         lasting = new LastingFault(properties.raft().electionTimeout());
     }
 
-    void start() {
-        var _ = thread.scheduleWithFixedDelay(() -> observe(System.nanoTime()), OBSERVE_MILLIS, OBSERVE_MILLIS, TimeUnit.MILLISECONDS);
+    public void start() {
+        var _ = thread.scheduleWithFixedDelay(() -> observe(host.nanoTime()), OBSERVE_MILLIS, OBSERVE_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     void observe(long nowNanos) {

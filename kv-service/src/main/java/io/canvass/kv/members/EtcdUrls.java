@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -22,6 +21,7 @@ import io.canvass.kv.tasks.GuardedScheduler;
 import io.canvass.proto.kv.v1.EtcdUrlsGrpc;
 import io.canvass.proto.kv.v1.EtcdUrlsRequest;
 import io.canvass.proto.kv.v1.EtcdUrlsResponse;
+import io.canvass.raft.runtime.Host;
 import io.canvass.raft.runtime.RaftStatus;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,7 +44,7 @@ public final class EtcdUrls implements AutoCloseable {
     private final MembershipNotes notes;
     private final EtcdUrlService service;
     private final Timing timing;
-    private final ScheduledExecutorService thread = new GuardedScheduler("kv-etcd-urls");
+    private final GuardedScheduler thread;
     private final Map<String, String> urls = new ConcurrentHashMap<>();
     /** The latest query of each peer. Guarded by this. */
     private final Map<String, Query> queries = new HashMap<>();
@@ -61,7 +61,8 @@ public final class EtcdUrls implements AutoCloseable {
         }
     }
 
-    EtcdUrls(Supplier<RaftStatus> status, PeerAccess peers, MembershipNotes notes, EtcdUrlService service, Timing timing) {
+    EtcdUrls(Host host, Supplier<RaftStatus> status, PeerAccess peers, MembershipNotes notes, EtcdUrlService service, Timing timing) {
+        this.thread = new GuardedScheduler(host, "kv-etcd-urls");
         this.status = status;
         this.peers = peers;
         this.notes = notes;

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.canvass.kv.replica.PeerCall;
@@ -14,6 +15,7 @@ import io.canvass.proto.kv.v1.DiscoverRequest;
 import io.canvass.proto.kv.v1.JoinReply;
 import io.canvass.proto.kv.v1.JoinRequest;
 import io.canvass.proto.kv.v1.MembersGrpc;
+import io.canvass.raft.runtime.Host;
 import io.canvass.raft.transport.NodeChannels;
 import io.canvass.raft.transport.PeerSecurity;
 import io.grpc.Attributes;
@@ -43,13 +45,21 @@ final class MemberCalls implements AutoCloseable {
     private static final Duration IDLE = Duration.ofSeconds(30);
 
     private final ConcurrentHashMap<String, Dialled> channels = new ConcurrentHashMap<>();
+    private final Host host;
     private final PeerSecurity security;
+    private final Function<String, ManagedChannel> dialer;
     private volatile boolean closed;
 
     private record Dialled(ManagedChannel channel, long sinceNanos) {}
 
-    MemberCalls(PeerSecurity security) {
+    MemberCalls(Host host, PeerSecurity security) {
+        this(host, security, address -> dial(address, security));
+    }
+
+    MemberCalls(Host host, PeerSecurity security, Function<String, ManagedChannel> dialer) {
+        this.host = host;
         this.security = security;
+        this.dialer = dialer;
     }
 
     /** Returns the description of the node at this address. A failure has a message for operators. */
@@ -127,7 +137,7 @@ final class MemberCalls implements AutoCloseable {
             case PeerReply.Failed<T> failed -> {
                 // gRPC would wait without a limit on a connection that the other end no longer has.
                 Dialled dialled = channels.get(address);
-                if (dialled != null && System.nanoTime() - dialled.sinceNanos() > CONNECT_LIMIT.toNanos()) {
+                if (dialled != null && host.nanoTime() - dialled.sinceNanos() > CONNECT_LIMIT.toNanos()) {
                     drop(address, dialled);
                 }
                 RuntimeException cause = failed.status().asRuntimeException();
@@ -137,7 +147,7 @@ final class MemberCalls implements AutoCloseable {
     }
 
     private Channel channelTo(String address) {
-        ManagedChannel channel = channels.computeIfAbsent(address, _ -> new Dialled(dial(address), System.nanoTime()))
+        ManagedChannel channel = channels.computeIfAbsent(address, _ -> new Dialled(dialer.apply(address), host.nanoTime()))
                 .channel();
         if (closed) {
             channel.shutdownNow();
@@ -147,7 +157,7 @@ final class MemberCalls implements AutoCloseable {
         return channel;
     }
 
-    private ManagedChannel dial(String address) {
+    static ManagedChannel dial(String address, PeerSecurity security) {
         return NodeChannels.direct(address, security.towardsAnyNode(), TIMEOUT)
                 .maxInboundMessageSize(MAX_ANSWER_BYTES)
                 .idleTimeout(IDLE.toSeconds(), TimeUnit.SECONDS)

@@ -8,20 +8,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.replica.Alarms;
 import io.canvass.kv.replica.NodeGate;
 import io.canvass.kv.replica.RaftAccess;
+import io.canvass.kv.replica.Uuids;
 import io.canvass.kv.tasks.GuardedScheduler;
 import io.canvass.proto.kv.v1.Alarm;
 import io.canvass.proto.kv.v1.JoinReply;
 import io.canvass.proto.kv.v1.JoinRequest;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.ReplicaKey;
+import io.canvass.raft.runtime.Host;
 import io.canvass.raft.runtime.RaftStatus;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,11 +39,12 @@ final class MembersNode implements MembersService.Node, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(MembersNode.class);
 
+    private final Host host;
     private final Parts parts;
     private final Configuration bootstrap;
     private final Optional<Long> formedAtMillis;
-    private final ScheduledExecutorService thread = new GuardedScheduler("kv-members");
-    private final UUID processId = UUID.randomUUID();
+    private final GuardedScheduler thread;
+    private final UUID processId;
     private boolean markerFailed;
 
     /**
@@ -67,7 +68,10 @@ final class MembersNode implements MembersService.Node, AutoCloseable {
             ForeignClusters foreign) {}
 
     /** @param bootstrap the configuration that the data directory was formatted with */
-    MembersNode(Parts parts, Configuration bootstrap) {
+    MembersNode(Host host, Parts parts, Configuration bootstrap) {
+        this.host = host;
+        this.thread = new GuardedScheduler(host, "kv-members");
+        this.processId = Uuids.random(host);
         this.parts = parts;
         this.bootstrap = bootstrap;
         this.formedAtMillis = parts.notes().formedAtMillis();
@@ -81,7 +85,7 @@ final class MembersNode implements MembersService.Node, AutoCloseable {
     }
 
     private void schedule() {
-        long millis = TICK_MILLIS + ThreadLocalRandom.current().nextLong(-JITTER_MILLIS, JITTER_MILLIS);
+        long millis = TICK_MILLIS + host.random().nextLong(-JITTER_MILLIS, JITTER_MILLIS);
         var _ = thread.schedule(this::run, millis, TimeUnit.MILLISECONDS);
     }
 
@@ -98,7 +102,7 @@ final class MembersNode implements MembersService.Node, AutoCloseable {
     void tick() {
         RaftStatus status = parts.raft().status();
         if (status.removed()) {
-            removed(new Removal(Instant.now(), status.epoch(), status.configurationIndex()));
+            removed(new Removal(Instant.ofEpochMilli(host.currentTimeMillis()), status.epoch(), status.configurationIndex()));
         } else {
             parts.inquiry().tick().ifPresent(this::removed);
         }

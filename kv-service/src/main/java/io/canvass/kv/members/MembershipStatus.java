@@ -17,11 +17,6 @@ final class MembershipStatus implements Members {
                 .orElseGet(state);
     }
 
-    /** @param waitsFor supplies the current reason for waiting for each node */
-    void forming(Supplier<Map<String, String>> waitsFor) {
-        state = () -> new MemberState.Forming(waitsFor.get());
-    }
-
     /** @param now supplies the current status */
     void begun(Supplier<MemberState> now) {
         state = now;

@@ -19,6 +19,7 @@ import io.canvass.raft.bootstrap.Bootstrap;
 import io.canvass.raft.bootstrap.BootstrapDecision;
 import io.canvass.raft.bootstrap.BootstrapSettings;
 import io.canvass.raft.core.ReplicaKey;
+import io.canvass.raft.runtime.Host;
 import io.canvass.raft.storage.Formation;
 import io.canvass.raft.storage.RocksRaftStore;
 import io.canvass.raft.transport.PeerSecurity;
@@ -35,7 +36,6 @@ final class NodeBootstrapper implements Bootstrapper {
 
     private final ClusterPlan plan;
     private final KvProperties properties;
-    private final MembershipStatus membership;
     private final MembershipNotes notes;
     private final CopiedMarker copied;
     private final PeerSecurity security;
@@ -43,14 +43,12 @@ final class NodeBootstrapper implements Bootstrapper {
     NodeBootstrapper(
             ClusterPlan plan,
             KvProperties properties,
-            MembershipStatus membership,
             MembershipNotes notes,
             CopiedMarker copied,
             PeerSecurity security) {
         this.security = security;
         this.plan = plan;
         this.properties = properties;
-        this.membership = membership;
         this.notes = notes;
         this.copied = copied;
     }
@@ -104,12 +102,11 @@ final class NodeBootstrapper implements Bootstrapper {
         EarlyHandshakes greetings = new EarlyHandshakes(greeting -> {
             CompletableFuture<?> _ = opened.thenAccept(one -> one.greeted(greeting));
         });
-        try (MemberCalls calls = new MemberCalls(security);
+        try (MemberCalls calls = new MemberCalls(Host.SYSTEM, security);
                 ServicePort _ = listen(service, greetings);
                 Discovery discovery = new Discovery(settings, self(directoryId), calls)) {
             service.attach(discovery);
             opened.complete(discovery);
-            membership.forming(discovery::waitsFor);
             discovery.start();
             return await(discovery);
         } catch (InterruptedException e) {

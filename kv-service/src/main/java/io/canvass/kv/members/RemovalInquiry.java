@@ -1,7 +1,7 @@
 package io.canvass.kv.members;
 
 import java.time.Duration;
-import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -30,6 +30,7 @@ final class RemovalInquiry {
     private final RaftAccess raft;
     private final Function<String, CompletableFuture<NodeInfo>> ask;
     private final LongSupplier nanoTime;
+    private final InstantSource clock;
     private final boolean founder;
     private final AtomicReference<Optional<Removal>> found = new AtomicReference<>(Optional.empty());
     private Optional<Long> silentSince = Optional.empty();
@@ -39,7 +40,9 @@ final class RemovalInquiry {
      * @param founder whether this replica is an initial member
      */
     RemovalInquiry(
-            RaftAccess raft, Function<String, CompletableFuture<NodeInfo>> ask, LongSupplier nanoTime, boolean founder) {
+            RaftAccess raft, Function<String, CompletableFuture<NodeInfo>> ask, LongSupplier nanoTime,
+            InstantSource clock, boolean founder) {
+        this.clock = clock;
         this.raft = raft;
         this.ask = ask;
         this.nanoTime = nanoTime;
@@ -83,7 +86,7 @@ final class RemovalInquiry {
                 return;
             }
             if (formed.leads() && formed.committed()) {
-                found.set(Optional.of(new Removal(Instant.now(), status.epoch(), formed.index())));
+                found.set(Optional.of(new Removal(clock.instant(), status.epoch(), formed.index())));
                 return;
             }
             for (Configuration.Member member : formed.configuration().members()) {

@@ -3,7 +3,6 @@ package io.canvass.kv.node;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -11,6 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 import io.canvass.kv.config.Capacity;
 import io.canvass.kv.config.ClusterPlan;
@@ -39,6 +40,7 @@ import io.canvass.raft.progress.HandoverSettings;
 import io.canvass.raft.progress.Impairment;
 import io.canvass.raft.runtime.Applied;
 import io.canvass.raft.runtime.Election;
+import io.canvass.raft.runtime.Host;
 import io.canvass.raft.runtime.Leadership;
 import io.canvass.raft.runtime.LogPolicy;
 import io.canvass.raft.runtime.RaftException;
@@ -56,6 +58,7 @@ import io.canvass.raft.storage.RaftStore;
 import io.canvass.raft.storage.RocksRaftStore;
 import io.canvass.raft.transport.GrpcTransport;
 import io.canvass.raft.transport.PeerSecurity;
+import io.canvass.raft.transport.Transport;
 import io.canvass.raft.transport.TransportConfig;
 import io.canvass.raft.transport.TransportException;
 import io.grpc.BindableService;
@@ -68,19 +71,23 @@ public final class Replica implements RaftAccess, PeerAccess {
     private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
 
     private final RaftNode<Result> node;
-    private final GrpcTransport transport;
+    private final Transport transport;
+    private final Function<String, Channel> channels;
     private final ObservedStore machine;
     private final RaftStore raftStore;
     private final boolean offersLeaseReads;
 
-    private Replica(
+    /** @param channels connects to a member's services, by node ID */
+    public Replica(
             RaftNode<Result> node,
-            GrpcTransport transport,
+            Transport transport,
+            Function<String, Channel> channels,
             ObservedStore machine,
             RaftStore raftStore,
             boolean offersLeaseReads) {
         this.node = node;
         this.transport = transport;
+        this.channels = channels;
         this.machine = machine;
         this.raftStore = raftStore;
         this.offersLeaseReads = offersLeaseReads;
@@ -94,6 +101,7 @@ public final class Replica implements RaftAccess, PeerAccess {
      * @throws RuntimeException if the data directory or the port is unusable; the message is for the operator
      */
     public static Replica open(
+            Host host,
             ClusterPlan plan,
             KvProperties properties,
             Capacity capacity,
@@ -102,7 +110,8 @@ public final class Replica implements RaftAccess, PeerAccess {
             PeerSecurity security,
             List<BindableService> services,
             RaftListener listener,
-            List<StartupHook> hooks) {
+            List<StartupHook> hooks,
+            Consumer<KvStore> beforeApply) {
         createDataDirectory(properties);
         DataPaths.requireNoUnfinishedRestore(properties.dataDir());
         boolean hasLog = RocksRaftStore.isFormatted(properties.raftDirectory());
@@ -119,14 +128,15 @@ public final class Replica implements RaftAccess, PeerAccess {
         RocksRaftStore raftStore = RocksRaftStore.open(properties.raftDirectory(), formation);
         try {
             StateCopies.dropTornEnd(properties.stateDirectory(), raftStore.baseIndex());
-            KvStore store = KvStore.open(properties.stateDirectory(), limits);
+            KvStore store = KvStore.open(host, properties.stateDirectory(), limits);
             try {
                 if (!hideData(properties)) {
                     LOG.warn("Other users can read the data in {}, and this node cannot change that. Restrict the directory with"
                             + " chmod o-rwx, or with the options of its mount", properties.dataDir());
                 }
-                hooks.forEach(hook -> hook.beforeApply(store));
-                return open(plan, properties, capacity, maxMessageBytes, security, services, listener, raftStore, store);
+                beforeApply.accept(store);
+                return open(host, plan, properties, capacity, maxMessageBytes, security, services, listener, raftStore,
+                        store);
             } catch (RuntimeException e) {
                 store.close();
                 throw e;
@@ -165,6 +175,7 @@ public final class Replica implements RaftAccess, PeerAccess {
     }
 
     private static Replica open(
+            Host host,
             ClusterPlan plan,
             KvProperties properties,
             Capacity capacity,
@@ -190,12 +201,12 @@ public final class Replica implements RaftAccess, PeerAccess {
             RaftNodeConfig config = new RaftNodeConfig(
                     raft, properties.raft().diskStallLimit(), RaftNodeConfig.MAX_PENDING_PROPOSALS, addresses(plan),
                     logPolicy(properties));
-            ObservedStore machine = new ObservedStore(store, new WriteFates<>(new SecureRandom().nextLong()));
+            ObservedStore machine = new ObservedStore(store, new WriteFates<>(host.random().nextLong()));
             RaftListener listeners = RaftListener.ofAll(List.of(required, listener));
-            RaftNode<Result> node = RaftNode.start(config, raftStore, transport, machine, listeners);
+            RaftNode<Result> node = RaftNode.start(config, raftStore, transport, machine, listeners, host);
             node.use(new HandoverSettings(properties.raft().priority(), properties.raft().handOverWhenSlow()));
             store.onDamage(node::quarantine);
-            return new Replica(node, transport, machine, raftStore, raft.leaseNanos() > 0);
+            return new Replica(node, transport, transport::channelTo, machine, raftStore, raft.leaseNanos() > 0);
         } catch (RuntimeException e) {
             transport.close();
             // RaftNode.start binds the peer port, so this may be a bind failure.
@@ -247,7 +258,7 @@ public final class Replica implements RaftAccess, PeerAccess {
         return raftStore.bootstrap();
     }
 
-    void use(NodeVitals vitals) {
+    public void use(NodeVitals vitals) {
         node.use(vitals);
     }
 
@@ -256,8 +267,8 @@ public final class Replica implements RaftAccess, PeerAccess {
         return machine.store();
     }
 
-    public WriteFates<Result> fates() {
-        return machine.fates();
+    public ObservedStore machine() {
+        return machine;
     }
 
     /** See {@link RaftNode#copyState}. */
@@ -393,7 +404,7 @@ public final class Replica implements RaftAccess, PeerAccess {
     @Override
     public Channel channelTo(String nodeId) {
         try {
-            return transport.channelTo(nodeId);
+            return channels.apply(nodeId);
         } catch (TransportException e) {
             // During a membership change, the transport may have no link to a listed member.
             throw new IllegalArgumentException(e.getMessage(), e);

@@ -2,7 +2,6 @@ package io.canvass.kv.node;
 
 import java.util.Map;
 
-import io.canvass.kv.store.KvStore;
 import io.canvass.raft.storage.Formation;
 
 /** Lets other packages take part in opening the replica. Called on the startup thread. A hook must not depend on the replica. */
@@ -12,8 +11,5 @@ public interface StartupHook {
      *
      * @param peers the {@code host:port} of each other node in the settings
      */
-    default void beforeOpen(Formation formation, Map<String, String> peers) {}
-
-    /** Called when the state store is open, before any entry is applied. */
-    default void beforeApply(KvStore store) {}
+    void beforeOpen(Formation formation, Map<String, String> peers);
 }

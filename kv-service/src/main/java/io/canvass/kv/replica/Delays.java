@@ -1,6 +1,6 @@
 package io.canvass.kv.replica;
 
-/** The clock and scheduler for replication, which tests replace. */
+/** The timers of replication: one for each request, of which almost none is reached. */
 interface Delays {
     /** Like {@link System#nanoTime}. */
     long nanoTime();

@@ -6,11 +6,11 @@ import java.util.function.Predicate;
 import io.canvass.proto.kv.v1.Alarm;
 
 /** Raises alarms for nodes that had two processes running on copies of one data directory. */
-final class DuplicateAlarms implements Alarms {
+public final class DuplicateAlarms implements Alarms {
     private final PeerAccess peers;
     private final RaftAccess raft;
 
-    DuplicateAlarms(PeerAccess peers, RaftAccess raft) {
+    public DuplicateAlarms(PeerAccess peers, RaftAccess raft) {
         this.peers = peers;
         this.raft = raft;
     }

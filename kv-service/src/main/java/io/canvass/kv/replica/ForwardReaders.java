@@ -4,7 +4,11 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import io.canvass.raft.runtime.Host;
 
 /** Runs the store reads that some forwarded writes need before they are proposed. Thread-safe. */
 final class ForwardReaders implements Executor {
@@ -12,15 +16,21 @@ final class ForwardReaders implements Executor {
      * Not virtual threads, which would wait behind this node's own clients until the write times out with an unknown outcome.
      * The limit on unanswered requests bounds each stream's part of the queue.
      */
-    private static final Executor THREADS =
-            Executors.newFixedThreadPool(4, Thread.ofPlatform().name("kv-forwarded-", 1).daemon(true).factory());
+    private final ExecutorService threads;
 
+    private final Host host;
     private final Map<Thread, Long> startedNanos = new ConcurrentHashMap<>();
+
+    ForwardReaders(Host host) {
+        this.host = host;
+        AtomicInteger count = new AtomicInteger();
+        threads = Executors.newFixedThreadPool(4, task -> host.newThread("kv-forwarded-" + count.incrementAndGet(), task));
+    }
 
     @Override
     public void execute(Runnable read) {
-        THREADS.execute(() -> {
-            startedNanos.put(Thread.currentThread(), System.nanoTime());
+        threads.execute(() -> {
+            startedNanos.put(Thread.currentThread(), host.nanoTime());
             try {
                 read.run();
             } finally {
@@ -29,9 +39,13 @@ final class ForwardReaders implements Executor {
         });
     }
 
+    void close() {
+        threads.shutdown();
+    }
+
     /** The age of the oldest running read; zero if there is none. */
     Duration oldest() {
-        long now = System.nanoTime();
+        long now = host.nanoTime();
         return Duration.ofNanos(startedNanos.values().stream().mapToLong(started -> now - started).reduce(0, Math::max));
     }
 }

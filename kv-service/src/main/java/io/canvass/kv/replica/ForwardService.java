@@ -10,6 +10,7 @@ import io.canvass.proto.kv.v1.ForwardGrpc;
 import io.canvass.proto.kv.v1.ForwardPing;
 import io.canvass.proto.kv.v1.WriteRequest;
 import io.canvass.proto.kv.v1.WriteResponse;
+import io.canvass.raft.runtime.Host;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 
@@ -23,11 +24,14 @@ public final class ForwardService extends ForwardGrpc.ForwardImplBase {
     private final Delays delays;
     private final ServiceGate<RaftAccess> gate = new ServiceGate<>();
     private final Fences fences = new Fences();
-    private final ForwardReaders readers = new ForwardReaders();
+    private final ForwardReaders readers;
     private volatile ForwardSession.Results results = ForwardSession.Results.UNLIMITED;
 
     /** @param maxInFlight maximum unanswered requests per stream; gRPC's flow control holds back the rest */
-    ForwardService(int maxInFlight, VersionGate versions, SpaceGuard space, KeepAlives keepAlives, Spans spans, Delays delays) {
+    ForwardService(
+            Host host, int maxInFlight, VersionGate versions, SpaceGuard space, KeepAlives keepAlives, Spans spans,
+            Delays delays) {
+        this.readers = new ForwardReaders(host);
         this.maxInFlight = maxInFlight;
         this.versions = versions;
         this.space = space;
@@ -60,6 +64,11 @@ public final class ForwardService extends ForwardGrpc.ForwardImplBase {
      */
     public Duration stalledFor() {
         return readers.oldest();
+    }
+
+    /** Call it after the peer port has closed. */
+    void close() {
+        readers.close();
     }
 
     @Override

@@ -122,9 +122,9 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
             ended(failed(request, new RaftException.NotLeader(leadership.leader(), leadership.epoch())), work, MemoryBudget.NOTHING);
         } else if (needsDisk(command)) {
             // Switch to another thread: gRPC's thread also carries heartbeats, and the disk may hang.
-            long deadlineNanos = System.nanoTime() + timeoutNanos(request);
+            long deadlineNanos = delays.nanoTime() + timeoutNanos(request);
             readers.execute(RequestScope.carried(() -> {
-                if (System.nanoTime() - deadlineNanos < 0) {
+                if (delays.nanoTime() - deadlineNanos < 0) {
                     admit(raft.get(), request, command, bytes, work);
                 } else {
                     ended(refused(request, Refusal.SUPERSEDED, "The leader's disk was too slow"), work, MemoryBudget.NOTHING);

@@ -3,10 +3,12 @@ package io.canvass.kv.replica;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
+import io.canvass.kv.tasks.GuardedScheduler;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.runtime.RaftStatus;
 import org.slf4j.Logger;
@@ -18,17 +20,19 @@ import org.springframework.context.SmartLifecycle;
  * Transfers leadership before the web server drains, so that writes in progress go to the next leader without waiting
  * for an election. Resigns if the transfer fails.
  */
-final class LeadershipHandover implements SmartLifecycle {
+public final class LeadershipHandover implements SmartLifecycle {
     /** Higher phases stop first. */
     static final int PHASE = WebServerApplicationContext.GRACEFUL_SHUTDOWN_PHASE + 512;
 
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipHandover.class);
     private final RaftAccess raft;
     private final Duration limit;
+    private final GuardedScheduler timers;
     private volatile boolean running;
 
     /** @param limit the timeout for the transfer and again for the resignation; shutdown then continues regardless */
-    LeadershipHandover(RaftAccess raft, Duration limit) {
+    public LeadershipHandover(RaftAccess raft, Duration limit, GuardedScheduler timers) {
+        this.timers = timers;
         this.raft = raft;
         this.limit = limit;
     }
@@ -65,7 +69,7 @@ final class LeadershipHandover implements SmartLifecycle {
             // This node is not the leader, or is the only voter.
             return CompletableFuture.completedFuture(null);
         }
-        long begun = System.nanoTime();
+        long begun = timers.host().nanoTime();
         // Let the core pick the target. It knows which voter can take over fastest, and writes pause until then.
         return within(() -> raft.transfer(ReplicaKey.NONE, limit))
                 .thenRun(() -> LOG.info("Leadership was handed over in {} ms; {} leads epoch {}", millisSince(begun),
@@ -86,7 +90,9 @@ final class LeadershipHandover implements SmartLifecycle {
     private CompletableFuture<Void> within(Supplier<CompletableFuture<Void>> request) {
         try {
             // Set the timeout on a copy of the future. Only the replica may complete the original.
-            return request.get().copy().orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS);
+            CompletableFuture<Void> timed = request.get().copy();
+            Future<?> _ = timers.after(limit.toNanos(), () -> timed.completeExceptionally(new TimeoutException()));
+            return timed;
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -97,7 +103,7 @@ final class LeadershipHandover implements SmartLifecycle {
         return cause instanceof TimeoutException ? "it took too long" : Failures.messageOf(cause);
     }
 
-    private static long millisSince(long nanos) {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos);
+    private long millisSince(long nanos) {
+        return TimeUnit.NANOSECONDS.toMillis(timers.host().nanoTime() - nanos);
     }
 }

@@ -3,8 +3,9 @@ package io.canvass.kv.replica;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+
+import io.canvass.raft.runtime.Host;
 
 /** A number of bytes that requests reserve and release. Thread-safe. */
 public class MemoryBudget {
@@ -14,11 +15,13 @@ public class MemoryBudget {
     /** The empty reservation, for a write whose result has no values. */
     static final Hold NOTHING = new Hold(new Semaphore(0), 0);
 
+    private final Host host;
     private final int units;
     /** Fair, so that small results cannot starve a large one. */
     private final Semaphore free;
 
-    public MemoryBudget(long maxBytes) {
+    public MemoryBudget(Host host, long maxBytes) {
+        this.host = host;
         units = (int) Math.min(Math.max(maxBytes, LEAST_BYTES) / UNIT_BYTES, Integer.MAX_VALUE / 2);
         free = new Semaphore(units, true);
     }
@@ -63,7 +66,7 @@ public class MemoryBudget {
      */
     public Optional<Hold> reserveMore(long heldBytes, long bytes, Duration timeout) throws InterruptedException {
         int needed = units(bytes) - units(heldBytes);
-        return needed == 0 || free.tryAcquire(needed, timeout.toNanos(), TimeUnit.NANOSECONDS)
+        return needed == 0 || host.tryAcquire(free, needed, timeout.toNanos())
                 ? Optional.of(new Hold(free, needed))
                 : Optional.empty();
     }

@@ -1,10 +1,9 @@
 package io.canvass.kv.replica;
 
-import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 
-import com.sun.management.OperatingSystemMXBean;
 import io.canvass.raft.runtime.ApplicationVitals;
 
 /** What the replica cannot measure itself: free space, the forwarding of writes, and the CPU time of the process. */
@@ -12,9 +11,10 @@ public final class NodeVitals implements ApplicationVitals {
     private final SpaceGuard space;
     private final ForwardProgress sending;
     private final ForwardService receiving;
-    private final OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+    private final Supplier<OptionalLong> cpuNanos;
 
-    public NodeVitals(SpaceGuard space, ForwardProgress sending, ForwardService receiving) {
+    NodeVitals(SpaceGuard space, ForwardProgress sending, ForwardService receiving, Supplier<OptionalLong> cpuNanos) {
+        this.cpuNanos = cpuNanos;
         this.space = space;
         this.sending = sending;
         this.receiving = receiving;
@@ -37,7 +37,6 @@ public final class NodeVitals implements ApplicationVitals {
 
     @Override
     public OptionalLong cpuNanos() {
-        long nanos = system.getProcessCpuTime();
-        return nanos < 0 ? OptionalLong.empty() : OptionalLong.of(nanos);
+        return cpuNanos.get();
     }
 }

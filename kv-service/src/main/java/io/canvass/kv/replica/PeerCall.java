@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
+import io.canvass.raft.runtime.Host;
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -55,12 +56,19 @@ public final class PeerCall<T> {
 
     /** Blocks until the call ends. An interrupt cancels it. */
     public PeerReply<T> await() throws InterruptedException {
-        return poll(Long.MAX_VALUE).orElseThrow();
+        try {
+            return reply.get();
+        } catch (InterruptedException e) {
+            cancel.run();
+            throw e;
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("A peer call completed exceptionally", e);
+        }
     }
 
     /** Like {@link #await}, but gives up early if there is no connection after this time. */
-    public PeerReply<T> awaitIfConnectedWithin(Duration limit) throws InterruptedException {
-        if (poll(limit.toNanos()).isPresent() || streamCreated) {
+    public PeerReply<T> awaitIfConnectedWithin(Host host, Duration limit) throws InterruptedException {
+        if (poll(host, limit.toNanos()).isPresent() || streamCreated) {
             return await();
         }
         // Cancel first: gRPC creates no stream afterwards, so the outcome is then certain.
@@ -68,9 +76,9 @@ public final class PeerCall<T> {
         return failed(Status.UNAVAILABLE.withDescription("no connection within " + limit.toMillis() + " ms"));
     }
 
-    private Optional<PeerReply<T>> poll(long nanos) throws InterruptedException {
+    private Optional<PeerReply<T>> poll(Host host, long nanos) throws InterruptedException {
         try {
-            return Optional.of(reply.get(nanos, TimeUnit.NANOSECONDS));
+            return Optional.of(host.get(reply, nanos));
         } catch (TimeoutException _) {
             return Optional.empty();
         } catch (InterruptedException e) {

@@ -1,5 +1,7 @@
 package io.canvass.kv.replica;
 
+import io.canvass.raft.runtime.Host;
+
 /**
  * The memory for results, shared by this node's requests and the writes that other nodes forward. A small transaction can
  * return 8 MiB, so a write reserves the size of its result before it is proposed.
@@ -11,7 +13,7 @@ public final class ResultMemory extends MemoryBudget {
     /** Other nodes recognize this refusal by its text, which earlier releases send too. */
     static final String USED_UP_AT_LEADER = "The leader has no memory left for write results";
 
-    public ResultMemory(long maxBytes) {
-        super(maxBytes);
+    public ResultMemory(Host host, long maxBytes) {
+        super(host, maxBytes);
     }
 }

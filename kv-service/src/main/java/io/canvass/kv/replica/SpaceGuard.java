@@ -19,7 +19,7 @@ public final class SpaceGuard {
     private final FreeSpace own;
     private volatile Optional<String> voters = Optional.empty();
 
-    SpaceGuard(FreeSpace own) {
+    public SpaceGuard(FreeSpace own) {
         this.own = own;
     }
 
@@ -73,7 +73,7 @@ public final class SpaceGuard {
         voters = shortage;
     }
 
-    List<Alarm> alarms() {
+    public List<Alarm> alarms() {
         List<Alarm> alarms = new ArrayList<>(own.alarms());
         voters.ifPresent(why -> alarms.add(Alarms.of("DISK_LOW", why + "; writes that need space are rejected")
                 .toBuilder().setAboutOthers(true).build()));

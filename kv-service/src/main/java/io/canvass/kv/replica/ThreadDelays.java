@@ -4,17 +4,17 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.canvass.kv.logging.RequestScope;
 import io.canvass.kv.tasks.GuardedScheduler;
+import io.canvass.raft.runtime.Host;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements {@link Delays} with one daemon thread and the system clock.
+ * Implements {@link Delays} with one thread of the host.
  *
  * <p>Every request has a deadline, and almost none is reached. Deadlines are therefore kept in a set that is swept
  * every {@link #SWEEP_NANOS}. A time-ordered heap, with its lock and wakeups, would cost more than the rest of the
@@ -29,7 +29,7 @@ final class ThreadDelays implements Delays, AutoCloseable {
     private static final long DEADLINE_AT_LEAST_NANOS = 5 * SWEEP_NANOS;
     private static final Logger LOG = LoggerFactory.getLogger(ThreadDelays.class);
 
-    private final ScheduledThreadPoolExecutor executor;
+    private final GuardedScheduler executor;
     private final Set<Deadline> deadlines = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean sweeping = new AtomicBoolean();
 
@@ -55,18 +55,21 @@ final class ThreadDelays implements Delays, AutoCloseable {
         public void cancel() {
             deadlines.remove(this);
         }
+
+        /** Makes the order of a sweep repeatable. */
+        @Override
+        public int hashCode() {
+            return Long.hashCode(atNanos);
+        }
     }
 
-    ThreadDelays() {
-        executor = new GuardedScheduler("kv-replication");
-        executor.setRemoveOnCancelPolicy(true);
-        // Drop pending tasks at shutdown.
-        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    ThreadDelays(Host host) {
+        executor = new GuardedScheduler(host, "kv-replication");
     }
 
     @Override
     public long nanoTime() {
-        return System.nanoTime();
+        return executor.host().nanoTime();
     }
 
     @Override

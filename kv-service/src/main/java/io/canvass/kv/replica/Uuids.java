@@ -5,10 +5,16 @@ import java.util.Optional;
 import java.util.UUID;
 
 import com.google.protobuf.ByteString;
+import io.canvass.raft.runtime.Host;
 
 /** Converts UUIDs to and from their wire form: 16 bytes, big-endian. */
 public final class Uuids {
     private Uuids() {}
+
+    /** An ID that is unique, but no secret. */
+    public static UUID random(Host host) {
+        return new UUID(host.random().nextLong(), host.random().nextLong());
+    }
 
     public static ByteString bytes(UUID id) {
         return ByteString.copyFrom(ByteBuffer.allocate(2 * Long.BYTES)

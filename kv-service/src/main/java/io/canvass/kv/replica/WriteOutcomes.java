@@ -13,7 +13,7 @@ public final class WriteOutcomes {
     private final LongAdder applied = new LongAdder();
     private final Map<Reason, LongAdder> failed = new ConcurrentHashMap<>();
 
-    WriteOutcomes() {}
+    public WriteOutcomes() {}
 
     /** The counters by the name of their outcome: {@code APPLIED} or a {@link Reason}. */
     public static Map<String, ToDoubleFunction<WriteOutcomes>> counters() {

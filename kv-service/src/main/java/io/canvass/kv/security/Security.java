@@ -11,6 +11,7 @@ import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.security.DeniedException.Why;
 import io.canvass.kv.store.model.AuthState;
 import io.canvass.kv.store.model.CommandNeeds;
@@ -48,6 +49,13 @@ public final class Security {
         this.file = file;
         this.clockMillis = clockMillis;
         this.audit = audit;
+    }
+
+    /** Authentication as the settings ask for it. */
+    public static Security of(
+            KvProperties.Security settings, Supplier<AuthState> auth, AdminFile file, LongSupplier clockMillis,
+            AuditLog audit) {
+        return new Security(settings.authentication(), auth, file, clockMillis, audit);
     }
 
     /**

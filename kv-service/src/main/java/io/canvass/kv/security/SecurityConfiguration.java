@@ -1,7 +1,6 @@
 package io.canvass.kv.security;
 
 import io.canvass.kv.config.Exposure;
-import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.store.KvStore;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -12,34 +11,16 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.EventListener;
 
-/** Sets up authentication, and warns if the node is open to everyone or to no one. */
+/** Reports on authentication, and warns if the node is open to everyone or to no one. */
 @Configuration(proxyBeanMethods = false)
 class SecurityConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(SecurityConfiguration.class);
-
-    @Bean
-    AuditLog auditLog(KvProperties properties) {
-        return new AuditLog(
-                properties.security().auditEntries(), properties.security().auditWrites(), System::currentTimeMillis);
-    }
 
     @Bean
     MeterBinder auditMeters(AuditLog audit) {
         return registry -> FunctionCounter.builder("kv.audit.dropped", audit, AuditLog::dropped)
                 .description("Denied requests that the audit log combined instead of logging them individually")
                 .register(registry);
-    }
-
-    @Bean
-    AdminFile adminFile(KvProperties properties) {
-        return AdminFile.of(properties.security());
-    }
-
-    @Bean
-    Security security(KvProperties properties, AdminFile file, KvStore store, AuditLog audit) {
-        return properties.security().authentication()
-                ? Security.on(store::auth, file, System::currentTimeMillis, audit)
-                : Security.off(store::auth, file, audit);
     }
 
     @Bean

@@ -8,10 +8,8 @@ import io.canvass.kv.security.Call;
 import io.canvass.kv.security.Caller;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.store.model.RequiredPermission;
-import org.springframework.stereotype.Component;
 
 /** Decides whether a request may begin, and audits it afterwards. Thread-safe. */
-@Component
 public final class Admission {
     private final Security security;
     private final AuditLog audit;
@@ -28,7 +26,7 @@ public final class Admission {
         ADMINISTER
     }
 
-    Admission(Security security, AuditLog audit, RateLimits rates, Budgets budgets, ReadBarrier reads) {
+    public Admission(Security security, AuditLog audit, RateLimits rates, Budgets budgets, ReadBarrier reads) {
         this.security = security;
         this.audit = audit;
         this.rates = rates;

@@ -12,6 +12,7 @@ import io.canvass.kv.security.Call;
 import io.canvass.kv.service.Holdings.Held;
 import io.canvass.kv.service.Holdings.Part;
 import io.canvass.proto.kv.v1.Result;
+import io.canvass.raft.runtime.Host;
 
 /**
  * One admitted request: its caller, and everything that it holds. The API runs the request's work inside {@link #run}, and
@@ -64,6 +65,10 @@ public final class Admitted implements AutoCloseable {
 
     public Call call() {
         return call;
+    }
+
+    Host host() {
+        return budgets.host;
     }
 
     Client client() {
@@ -183,11 +188,11 @@ public final class Admitted implements AutoCloseable {
 
     /** Records that a long request has begun its next part, so that its client does not count as stalled. */
     public void madeProgress() {
-        progressNanos = System.nanoTime();
+        progressNanos = host().nanoTime();
     }
 
     public Duration sinceProgress() {
-        return Duration.ofNanos(System.nanoTime() - progressNanos);
+        return Duration.ofNanos(host().nanoTime() - progressNanos);
     }
 
     /**

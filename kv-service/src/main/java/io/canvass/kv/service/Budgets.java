@@ -3,20 +3,19 @@ package io.canvass.kv.service;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 import io.canvass.kv.config.Capacity;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.replica.MemoryBudget;
 import io.canvass.kv.replica.ResultMemory;
+import io.canvass.kv.tasks.GuardedScheduler;
+import io.canvass.raft.runtime.Host;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import org.springframework.stereotype.Component;
 
 /** What all requests on this node may use together. {@link Admitted} takes and returns the parts. Thread-safe. */
-@Component
 public final class Budgets implements MeterBinder {
     // The names of the limits, in refusals and in metrics.
     static final String BODIES = "capacity.body_bytes";
@@ -31,6 +30,7 @@ public final class Budgets implements MeterBinder {
     /** How long a client may neither send nor read while others wait for its memory or thread. */
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
+    final Host host;
     final Memory bodies;
     public final Memory results;
     /** For lists, which are read while their clients take them. That can take minutes, so they hold no other budget. */
@@ -56,7 +56,7 @@ public final class Budgets implements MeterBinder {
 
     /** @param use what the memory is for, as a plural noun */
     public record Memory(String name, String use, MemoryBudget budget, Holders holders) {
-        Memory(String name, String use, MemoryBudget budget, Timers timers) {
+        Memory(String name, String use, MemoryBudget budget, GuardedScheduler timers) {
             this(name, use, budget, new Holders(timers, PATIENCE, budget::hasWaiters));
         }
 
@@ -73,18 +73,19 @@ public final class Budgets implements MeterBinder {
         }
     }
 
-    Budgets(Capacity capacity, ResultMemory resultMemory, KvProperties settings, Timers timers) {
-        bodies = new Memory(BODIES, "request bodies", new MemoryBudget(capacity.bodyBytes()), timers);
+    public Budgets(Capacity capacity, ResultMemory resultMemory, KvProperties settings, GuardedScheduler timers) {
+        host = timers.host();
+        bodies = new Memory(BODIES, "request bodies", new MemoryBudget(host, capacity.bodyBytes()), timers);
         results = new Memory(RESULTS, "results", resultMemory, timers);
-        responses = new Memory(RESPONSES, "large responses", new MemoryBudget(capacity.responseBytes()), timers);
+        responses = new Memory(RESPONSES, "large responses", new MemoryBudget(host, capacity.responseBytes()), timers);
         revisions = new Memory(RESPONSES, "large revisions",
-                new MemoryBudget(capacity.responseBytes() / 4 * 3), timers);
+                new MemoryBudget(host, capacity.responseBytes() / 4 * 3), timers);
         // The leader refuses what exceeds its log, so each node takes a third. Forwarding keeps places for renewals.
         long log = Math.min(capacity.logBytes(),
                 Math.min(settings.raft().maxUncommittedSize().toBytes(), settings.forward().maxInFlightSize().toBytes()));
         int places = Math.min(settings.forward().maxInFlight(), settings.request().maxInFlight());
-        smallWrites = new LogShare(new Memory(LOG, "small writes", new MemoryBudget(log / 12), timers), Math.ceilDiv(places, 2));
-        largeWrites = new LogShare(new Memory(LOG, "large writes", new MemoryBudget(log / 4), timers), Math.ceilDiv(places, 4));
+        smallWrites = new LogShare(new Memory(LOG, "small writes", new MemoryBudget(host, log / 12), timers), Math.ceilDiv(places, 2));
+        largeWrites = new LogShare(new Memory(LOG, "large writes", new MemoryBudget(host, log / 4), timers), Math.ceilDiv(places, 4));
         // A quarter of the threads is kept for the steps of waiting requests.
         int steps = Math.ceilDiv(capacity.activeRequests(), 4);
         turns = new Turns(steps, timers);
@@ -109,7 +110,7 @@ public final class Budgets implements MeterBinder {
         if (active.availablePermits() == 0) {
             activeHolders.shortage();
         }
-        return active.tryAcquire(wait.toNanos(), TimeUnit.NANOSECONDS) ? Optional.of(holdThread(request)) : Optional.empty();
+        return host.tryAcquire(active, 1, wait.toNanos()) ? Optional.of(holdThread(request)) : Optional.empty();
     }
 
     /** Where a write of this size waits if its client does not retry. */
@@ -131,7 +132,7 @@ public final class Budgets implements MeterBinder {
     }
 
     boolean beginScan(Duration wait) throws InterruptedException {
-        return scans.tryAcquire(wait.toNanos(), TimeUnit.NANOSECONDS);
+        return host.tryAcquire(scans, 1, wait.toNanos());
     }
 
     void endScan() {

@@ -2,7 +2,6 @@ package io.canvass.kv.service;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.Semaphore;
 
 import io.canvass.kv.admin.ClusterAdmin;
@@ -14,11 +13,13 @@ import io.canvass.kv.overview.Surveys;
 import io.canvass.kv.overview.Timeline;
 import io.canvass.kv.replica.ReplicationException;
 import io.canvass.kv.replica.ReplicationException.Reason;
+import io.canvass.kv.replica.Uuids;
 import io.canvass.kv.service.ClusterRefusals.Attempt;
 import io.canvass.proto.kv.v1.AdminReply;
 import io.canvass.proto.kv.v1.AdminRequest;
 import io.canvass.proto.kv.v1.BackUp;
 import io.canvass.proto.kv.v1.ClusterDescription;
+import io.canvass.raft.runtime.Host;
 import org.springframework.stereotype.Component;
 
 /**
@@ -32,6 +33,7 @@ public final class ClusterOperations {
     /** Leaves most places for admin requests to the others. */
     private static final int MAX_BACKUP_REQUESTS = 4;
 
+    private final Host host;
     private final ClusterAdmin admin;
     private final ClusterAlarms alarms;
     private final Surveys surveys;
@@ -40,7 +42,8 @@ public final class ClusterOperations {
     private final Duration backupLimit;
     private final Semaphore backupRequests = new Semaphore(MAX_BACKUP_REQUESTS);
 
-    ClusterOperations(ClusterAdmin admin, ClusterAlarms alarms, Surveys surveys, Writes writes, KvProperties settings) {
+    ClusterOperations(Host host, ClusterAdmin admin, ClusterAlarms alarms, Surveys surveys, Writes writes, KvProperties settings) {
+        this.host = host;
         this.admin = admin;
         this.alarms = alarms;
         this.surveys = surveys;
@@ -77,7 +80,7 @@ public final class ClusterOperations {
                     Attempt.ADMIN, Reason.OVERLOADED, MAX_BACKUP_REQUESTS + " requests wait for a backup on this node");
         }
         try {
-            BackUp backUp = BackUp.newBuilder().setId(UUID.randomUUID().toString()).build();
+            BackUp backUp = BackUp.newBuilder().setId(Uuids.random(host).toString()).build();
             return awaitBackup(AdminRequest.newBuilder().setBackUp(backUp).build());
         } finally {
             backupRequests.release();
@@ -85,11 +88,11 @@ public final class ClusterOperations {
     }
 
     private AdminReply awaitBackup(AdminRequest request) {
-        long startNanos = System.nanoTime();
+        long startNanos = host.nanoTime();
         AdminReply reply = ask(request);
         String why = "It has taken more than twice kv.backup.max-duration.";
         try {
-            while (reply.getBackupPending() && System.nanoTime() - startNanos < backupLimit.toNanos()) {
+            while (reply.getBackupPending() && host.nanoTime() - startNanos < backupLimit.toNanos()) {
                 reply = ask(request);
             }
         } catch (Refusal _) {

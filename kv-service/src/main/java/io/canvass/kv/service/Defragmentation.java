@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 import io.canvass.kv.store.KvStore;
+import io.canvass.raft.runtime.Host;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.stereotype.Component;
 
@@ -16,10 +17,12 @@ public final class Defragmentation {
     private static final Duration CATCH_UP = Duration.ofSeconds(1);
     private static final Duration POLL = Duration.ofMillis(20);
 
+    private final Host host;
     private final ObjectProvider<KvStore> stores;
     private final ReadBarrier reads;
 
-    Defragmentation(ObjectProvider<KvStore> stores, ReadBarrier reads) {
+    Defragmentation(Host host, ObjectProvider<KvStore> stores, ReadBarrier reads) {
+        this.host = host;
         this.stores = stores;
         this.reads = reads;
     }
@@ -30,7 +33,7 @@ public final class Defragmentation {
      * @return why the space could not be freed, in whole sentences
      */
     public Optional<String> run() {
-        long deadlineNanos = System.nanoTime() + MAX_WAIT.toNanos();
+        long deadlineNanos = host.nanoTime() + MAX_WAIT.toNanos();
         try {
             reads.awaitFreshness(Consistency.LINEARIZABLE, CATCH_UP);
         } catch (Refusal _) {
@@ -46,14 +49,14 @@ public final class Defragmentation {
                 : Optional.empty();
     }
 
-    private static void await(BooleanSupplier done, long deadlineNanos) {
+    private void await(BooleanSupplier done, long deadlineNanos) {
         Admitted request = Admitted.current().orElseThrow();
         while (!done.getAsBoolean()) {
-            if (request.client().isGone() || System.nanoTime() - deadlineNanos > 0) {
+            if (request.client().isGone() || host.nanoTime() - deadlineNanos > 0) {
                 throw Refusal.of(Refusal.Kind.TOO_STALE, "The node is still freeing space. Try again later.");
             }
             try {
-                Thread.sleep(POLL);
+                host.sleep(POLL);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw Refusal.of(Refusal.Kind.DRAINING, "This node stopped while it was freeing space.");

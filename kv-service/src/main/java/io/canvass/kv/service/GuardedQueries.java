@@ -28,6 +28,7 @@ import io.canvass.proto.kv.v1.LockSpace;
 import io.canvass.proto.kv.v1.MigrationPage;
 import io.canvass.proto.kv.v1.Ticket;
 import io.canvass.raft.core.Bytes;
+import io.canvass.raft.runtime.Host;
 
 /**
  * The only way for an API to read the store. Every read, including each page, is checked against the current caller's
@@ -37,10 +38,12 @@ import io.canvass.raft.core.Bytes;
 public final class GuardedQueries implements KvQueries {
     private static final long TURN_NANOS = 1_000_000;
 
+    private final Host host;
     private final KvQueries queries;
     private final Security security;
 
-    public GuardedQueries(KvQueries queries, Security security) {
+    public GuardedQueries(Host host, KvQueries queries, Security security) {
+        this.host = host;
         this.queries = queries;
         this.security = security;
     }
@@ -88,14 +91,14 @@ public final class GuardedQueries implements KvQueries {
     PinnedView pin(Runnable beforeScan) {
         PinnedView view = queries.pin();
         view.guardWith(new PinnedView.Guard() {
-            private long turnBeganNanos = System.nanoTime();
+            private long turnBeganNanos = host.nanoTime();
 
             @Override
             @SuppressWarnings("ThreadPriorityCheck") // Virtual threads are not preempted, so a long read would delay other requests.
             public void giveWay() {
-                if (System.nanoTime() - turnBeganNanos > TURN_NANOS) {
+                if (host.nanoTime() - turnBeganNanos > TURN_NANOS) {
                     Thread.yield();
-                    turnBeganNanos = System.nanoTime();
+                    turnBeganNanos = host.nanoTime();
                 }
             }
 

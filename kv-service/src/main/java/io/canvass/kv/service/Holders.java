@@ -7,6 +7,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
+import io.canvass.kv.tasks.GuardedScheduler;
+
 /**
  * The requests that hold a part of one budget. While others wait for the budget, a holder whose client has stalled is
  * disconnected. Otherwise a few stalled clients could keep all others out. Thread-safe.
@@ -16,7 +18,7 @@ final class Holders {
     /** A client that needs longer for one body, line, page or event counts as stalled even if a few bytes still move. */
     private static final Duration SLOWEST = Duration.ofSeconds(10);
 
-    private final Timers timers;
+    private final GuardedScheduler timers;
     private final Duration patience;
     private final BooleanSupplier usedUp;
     private final Set<Admitted> requests = ConcurrentHashMap.newKeySet();
@@ -24,7 +26,7 @@ final class Holders {
     private volatile long shortageNanos;
 
     /** @param patience how long a client may neither send nor read */
-    Holders(Timers timers, Duration patience, BooleanSupplier usedUp) {
+    Holders(GuardedScheduler timers, Duration patience, BooleanSupplier usedUp) {
         this.timers = timers;
         this.patience = patience;
         this.usedUp = usedUp;
@@ -41,7 +43,7 @@ final class Holders {
 
     /** Reports that a request did not get its part at once. */
     void shortage() {
-        shortageNanos = System.nanoTime();
+        shortageNanos = timers.host().nanoTime();
         checkSoon();
     }
 
@@ -55,7 +57,7 @@ final class Holders {
         checking.set(false);
         if (!usedUp.getAsBoolean()) {
             // The request that reported the shortage may not have joined the queue yet.
-            if (System.nanoTime() - shortageNanos < SLOWEST.toNanos()) {
+            if (timers.host().nanoTime() - shortageNanos < SLOWEST.toNanos()) {
                 checkSoon();
             }
             return;

@@ -8,13 +8,11 @@ import java.util.concurrent.Semaphore;
 import com.google.protobuf.ByteString;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.security.Security;
-import org.springframework.stereotype.Component;
 
 /**
  * Tracks the idempotency keys in flight on this node, so that a concurrent duplicate fails fast. The state machine, not this
  * class, guarantees that nothing is applied twice. Thread-safe.
  */
-@Component
 public final class KeysInFlight {
     private final Security security;
     private final Set<Held> keys = ConcurrentHashMap.newKeySet();
@@ -24,7 +22,7 @@ public final class KeysInFlight {
     /** Includes the caller, because two callers may use the same idempotency key. */
     private record Held(String caller, ByteString key) {}
 
-    KeysInFlight(KvProperties settings, Security security) {
+    public KeysInFlight(KvProperties settings, Security security) {
         this.security = security;
         this.bound = settings.request().maxInFlight();
         this.room = new Semaphore(bound);

@@ -6,6 +6,7 @@ import io.canvass.kv.security.Security;
 import io.canvass.kv.store.model.AuthState;
 import io.canvass.kv.store.model.RequiredPermission;
 import io.canvass.kv.store.model.Right;
+import io.canvass.raft.runtime.Host;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.stereotype.Component;
@@ -17,10 +18,12 @@ public final class LastAdmin {
             + " kv.security.admin-token-file can change rights or members now.";
     private static final Logger LOG = LoggerFactory.getLogger(LastAdmin.class);
 
+    private final Host host;
     private final ReadBarrier reads;
     private final Security security;
 
-    LastAdmin(ReadBarrier reads, Security security) {
+    LastAdmin(Host host, ReadBarrier reads, Security security) {
+        this.host = host;
         this.reads = reads;
         this.security = security;
     }
@@ -47,8 +50,8 @@ public final class LastAdmin {
         return Optional.of(WARNING);
     }
 
-    private static boolean hasAdmin(AuthState state) {
-        long now = System.currentTimeMillis();
+    private boolean hasAdmin(AuthState state) {
+        long now = host.currentTimeMillis();
         return state.principals().values().stream()
                 .anyMatch(principal -> !principal.isExpired(now) && state.grants(principal, RequiredPermission.of(Right.ADMIN)));
     }

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.ThreadLocalRandom;
 
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.lease.LeaseDeadlines;
@@ -21,15 +20,12 @@ import io.canvass.proto.kv.v1.LeaseRevoke;
 import io.canvass.proto.kv.v1.Refused;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.raft.core.Bytes;
-import org.springframework.context.annotation.Lazy;
-import org.springframework.stereotype.Component;
+import io.canvass.raft.runtime.Host;
 
 /**
  * The operations on leases that take several reads or writes. All are linearizable, check the current caller's rights, and
  * may block. Thread-safe.
  */
-@Lazy
-@Component
 public final class LeaseOperations {
     /**
      * Random IDs are far from the small numbers that clients choose. They have 12 hexadecimal and 14 decimal digits, so they
@@ -43,6 +39,7 @@ public final class LeaseOperations {
 
     private static final Duration LEADER_PAUSE = Duration.ofMillis(25);
 
+    private final Host host;
     private final Writes writes;
     private final ReadBarrier reads;
     private final GuardedQueries queries;
@@ -53,13 +50,15 @@ public final class LeaseOperations {
     /** @param remainingMillis empty if the leader did not answer */
     public record Timed(LeaseInfo lease, OptionalLong remainingMillis) {}
 
-    LeaseOperations(
+    public LeaseOperations(
+            Host host,
             Writes writes,
             ReadBarrier reads,
             GuardedQueries queries,
             LeaseDeadlines deadlines,
             Security security,
             KvProperties settings) {
+        this.host = host;
         this.writes = writes;
         this.reads = reads;
         this.queries = queries;
@@ -71,7 +70,7 @@ public final class LeaseOperations {
     /** Grants a lease under a random ID. */
     public Result grant(long ttlMillis) {
         while (true) {
-            Result result = grant(ttlMillis, ThreadLocalRandom.current().nextLong(FIRST_RANDOM_ID, RANDOM_IDS_END));
+            Result result = grant(ttlMillis, host.random().nextLong(FIRST_RANDOM_ID, RANDOM_IDS_END));
             if (result.getRefused().getReason() != Refused.Reason.LEASE_EXISTS) {
                 return result;
             }
@@ -99,12 +98,12 @@ public final class LeaseOperations {
     private void awaitEnd(long id) {
         reads.awaitFreshness(Consistency.LINEARIZABLE);
         long attached = Long.MAX_VALUE;
-        long progressNanos = System.nanoTime();
+        long progressNanos = host.nanoTime();
         for (Optional<LeaseInfo> lease = ending(id); lease.isPresent(); lease = ending(id)) {
             if (lease.get().getAttached() < attached) {
                 attached = lease.get().getAttached();
-                progressNanos = System.nanoTime();
-            } else if (System.nanoTime() - progressNanos > settings.request().timeout().toNanos()) {
+                progressNanos = host.nanoTime();
+            } else if (host.nanoTime() - progressNanos > settings.request().timeout().toNanos()) {
                 throw Refusal.unknown("The lease is revoked, but " + attached + " of its keys are not deleted yet.", Repeat.SAFE);
             }
             pause();
@@ -118,7 +117,7 @@ public final class LeaseOperations {
     /** Returns a lease with its remaining time, or empty if there is none. */
     public Optional<Timed> timed(long id) {
         security.requireCurrent(RequiredPermission.SHARED_LEASES);
-        long startNanos = System.nanoTime();
+        long startNanos = host.nanoTime();
         while (true) {
             reads.awaitFreshness(Consistency.LINEARIZABLE);
             Optional<LeaseInfo> lease = queries.lease(id);
@@ -127,7 +126,7 @@ public final class LeaseOperations {
             }
             Long millis = deadlines.remainingMillis(List.of(id), LeaseDeadlines.Whom.LEADER).get(id);
             // A leader that is silent or has not applied the grant will be replaced, and its successor knows the time.
-            if (millis != null || System.nanoTime() - startNanos > settings.request().timeout().toNanos()) {
+            if (millis != null || host.nanoTime() - startNanos > settings.request().timeout().toNanos()) {
                 return Optional.of(new Timed(lease.get(), millis == null ? OptionalLong.empty() : OptionalLong.of(millis)));
             }
             pause();
@@ -154,7 +153,7 @@ public final class LeaseOperations {
         reads.awaitFreshness(Consistency.LINEARIZABLE);
         record Listed(long id, long endMillis, long renewals) {}
         List<Listed> listed = new ArrayList<>();
-        long startNanos = System.nanoTime();
+        long startNanos = host.nanoTime();
         LeaseDeadlines.Whom whom = LeaseDeadlines.Whom.LEADER;
         long after = 0;
         KvQueries.LeasePage page;
@@ -167,7 +166,7 @@ public final class LeaseOperations {
                 // Do not wait for a silent leader again. The order is then that of the TTLs.
                 whom = LeaseDeadlines.Whom.THIS_NODE;
             }
-            long nowMillis = Duration.ofNanos(System.nanoTime() - startNanos).toMillis();
+            long nowMillis = Duration.ofNanos(host.nanoTime() - startNanos).toMillis();
             for (LeaseInfo lease : shown) {
                 listed.add(new Listed(lease.getId(), nowMillis + left.getOrDefault(lease.getId(), lease.getTtlMillis()), lease.getRenewals()));
             }
@@ -182,9 +181,9 @@ public final class LeaseOperations {
         Admitted.current().orElseThrow().holdResult(bytes);
     }
 
-    private static void pause() {
+    private void pause() {
         try {
-            Thread.sleep(LEADER_PAUSE);
+            host.sleep(LEADER_PAUSE);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw Refusal.unknown("This node stopped while it waited for the leader.", Repeat.SAFE);

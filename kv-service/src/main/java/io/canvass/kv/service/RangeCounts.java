@@ -10,6 +10,7 @@ import io.canvass.kv.store.PinnedView;
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.RangeQuery;
 import io.canvass.raft.core.Bytes;
+import io.canvass.raft.runtime.Host;
 import org.springframework.stereotype.Component;
 
 /**
@@ -22,11 +23,13 @@ public final class RangeCounts {
     /** A slice takes about ten milliseconds. */
     private static final int SLICE = 10_000;
 
+    private final Host host;
     private final GuardedQueries reader;
 
     public record Count(long revision, long count) {}
 
-    RangeCounts(GuardedQueries reader) {
+    RangeCounts(Host host, GuardedQueries reader) {
+        this.host = host;
         this.reader = reader;
     }
 
@@ -70,8 +73,8 @@ public final class RangeCounts {
         return new Count(revision, count);
     }
 
-    private static void requireTime(ReadOptions options, long startNanos, long count) {
-        if (System.nanoTime() - startNanos > options.timeout().toNanos()) {
+    private void requireTime(ReadOptions options, long startNanos, long count) {
+        if (host.nanoTime() - startNanos > options.timeout().toNanos()) {
             throw tooLong(options.timeout(), count);
         }
     }

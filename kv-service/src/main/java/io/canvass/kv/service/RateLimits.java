@@ -6,18 +6,16 @@ import java.util.Optional;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.LoadingCache;
 import io.canvass.kv.config.KvProperties;
+import io.canvass.raft.runtime.Host;
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.ConsumptionProbe;
 import io.github.bucket4j.TimeMeter;
-import org.springframework.beans.factory.annotation.Autowired;
-import org.springframework.stereotype.Component;
 
 /**
  * Limits the requests per second from each client address ({@code kv.request.max-rate}). A burst may use one second's
  * allowance. Only recently seen addresses are tracked. Thread-safe.
  */
-@Component
-final class RateLimits {
+public final class RateLimits {
     static final int MAX_ADDRESSES = 100_000;
 
     /** After this idle time, a client's token bucket is full again and can be dropped. */
@@ -28,9 +26,18 @@ final class RateLimits {
     /** Empty if rate limiting is off. */
     private final Optional<LoadingCache<String, Bucket>> buckets;
 
-    @Autowired
-    RateLimits(KvProperties settings) {
-        this(settings, TimeMeter.SYSTEM_NANOTIME);
+    public RateLimits(Host host, KvProperties settings) {
+        this(settings, new TimeMeter() {
+            @Override
+            public long currentTimeNanos() {
+                return host.nanoTime();
+            }
+
+            @Override
+            public boolean isWallClockBased() {
+                return false;
+            }
+        });
     }
 
     RateLimits(KvProperties settings, TimeMeter clock) {
@@ -39,6 +46,7 @@ final class RateLimits {
         this.buckets = perSecond == 0
                 ? Optional.empty()
                 : Optional.of(Caffeine.newBuilder()
+                        .ticker(clock::currentTimeNanos)
                         .maximumSize(MAX_ADDRESSES)
                         .expireAfterAccess(FORGOTTEN_AFTER)
                         .build(_ -> bucket()));

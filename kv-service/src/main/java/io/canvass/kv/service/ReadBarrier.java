@@ -14,20 +14,18 @@ import io.canvass.kv.replica.Replication.Staleness;
 import io.canvass.kv.replica.ReplicationException;
 import io.canvass.kv.replica.ReplicationException.Reason;
 import io.canvass.kv.service.ClusterRefusals.Attempt;
-import org.springframework.stereotype.Component;
 
 /**
  * The read barrier: waits until this node's store is fresh enough for a read. The read itself then uses
  * {@link GuardedQueries}. Methods throw a {@link Refusal} if the barrier cannot be passed. Thread-safe.
  */
-@Component
 public final class ReadBarrier {
     private final Replication replication;
     private final Duration timeout;
     private final Waits waits;
     private final Map<Executor, CompletableFuture<Void>> forming = new ConcurrentHashMap<>();
 
-    ReadBarrier(Replication replication, KvProperties settings, Waits waits) {
+    public ReadBarrier(Replication replication, KvProperties settings, Waits waits) {
         this.replication = replication;
         this.timeout = settings.request().timeout();
         this.waits = waits;
@@ -107,12 +105,12 @@ public final class ReadBarrier {
         if (options.minRevision() > 0 && options.consistency() != Consistency.LOCAL) {
             waits.requireInService();
         }
-        long startNanos = System.nanoTime();
+        long startNanos = waits.host.nanoTime();
         Consistency had = awaitFreshness(options.consistency(), options.timeout());
         if (options.minRevision() == 0) {
             return Pending.of(freshness(had, options));
         }
-        Duration left = options.timeout().minusNanos(System.nanoTime() - startNanos);
+        Duration left = options.timeout().minusNanos(waits.host.nanoTime() - startNanos);
         CompletableFuture<Boolean> reached =
                 barrier(() -> replication.awaitRevision(options.minRevision(), left.isNegative() ? Duration.ZERO : left));
         if (reached.isDone()) {

@@ -52,7 +52,7 @@ public record ReadResult(long revision, TxnDone done, List<Entries> paged) {
 
     /** Joins the reads of each group. The view is closed after the last one. */
     static List<Entries> entries(PinnedView view, List<List<RangeRead>> groups, Admitted request, Duration sendTime) {
-        long startNanos = System.nanoTime();
+        long startNanos = request.host().nanoTime();
         List<Entries> paged = new ArrayList<>();
         for (List<RangeRead> reads : groups) {
             boolean isLast = paged.size() == groups.size() - 1;
@@ -64,7 +64,7 @@ public record ReadResult(long revision, TxnDone done, List<Entries> paged) {
 
                 @Override
                 public void forEach(Consumer<StoredValue> action) {
-                    reads.forEach(read -> drain(read, request, action.andThen(_ -> requireTime(startNanos, sendTime))));
+                    reads.forEach(read -> drain(read, request, action.andThen(_ -> requireTime(request, startNanos, sendTime))));
                     if (isLast) {
                         view.close();
                     }
@@ -74,8 +74,8 @@ public record ReadResult(long revision, TxnDone done, List<Entries> paged) {
         return List.copyOf(paged);
     }
 
-    private static void requireTime(long startNanos, Duration sendTime) {
-        if (System.nanoTime() - startNanos > sendTime.toNanos()) {
+    private static void requireTime(Admitted request, long startNanos, Duration sendTime) {
+        if (request.host().nanoTime() - startNanos > sendTime.toNanos()) {
             throw Refusal.of(Refusal.Kind.TOO_STALE, "The client did not take the response within " + DurationText.format(sendTime) + ".")
                     .ofLimit("kv.request.body-timeout", sendTime.toMillis());
         }

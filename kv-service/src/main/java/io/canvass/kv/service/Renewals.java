@@ -22,19 +22,16 @@ import io.canvass.kv.security.Security;
 import io.canvass.kv.service.ClusterRefusals.Attempt;
 import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.kv.store.model.EndedLogins;
+import io.canvass.kv.tasks.GuardedScheduler;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.LeaseKeepAlives;
 import io.canvass.proto.kv.v1.Refused;
 import io.canvass.proto.kv.v1.Result;
-import org.springframework.context.annotation.Lazy;
-import org.springframework.stereotype.Component;
 
 /**
  * Renews leases in batches. Each principal has one batch in flight, and the renewals that arrive meanwhile share the next one. A
  * renewal never joins a batch that was already sent, because its TTL must start after its arrival. Thread-safe.
  */
-@Lazy
-@Component
 public final class Renewals {
     public static final int PER_BATCH = ApplyLimits.MAX_RENEWED_LEASES;
 
@@ -47,7 +44,7 @@ public final class Renewals {
 
     private final Replication replication;
     private final Security security;
-    private final Timers timers;
+    private final GuardedScheduler timers;
     private final Duration timeout;
     private final AtomicInteger unanswered = new AtomicInteger();
 
@@ -74,7 +71,7 @@ public final class Renewals {
         }
     }
 
-    Renewals(Replication replication, Security security, Timers timers, KvProperties settings) {
+    public Renewals(Replication replication, Security security, GuardedScheduler timers, KvProperties settings) {
         this.replication = replication;
         this.security = security;
         this.timers = timers;
@@ -94,7 +91,7 @@ public final class Renewals {
         }
         // The leases run while the request waits for its next step.
         Admitted.current().ifPresent(Admitted::markUrgent);
-        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        long deadlineNanos = timers.host().nanoTime() + timeout.toNanos();
         List<CompletableFuture<Renewed>> answers = new ArrayList<>(leases.size());
         List<Renewal> renewals = new ArrayList<>(leases.size());
         for (long lease : leases) {
@@ -144,7 +141,7 @@ public final class Renewals {
         Map<Long, Integer> positions = new LinkedHashMap<>();
         batch.forEach(renewal -> positions.putIfAbsent(renewal.lease(), positions.size()));
         Command.Builder command = command(positions.keySet()).toBuilder().mergeFrom(lane.principal);
-        long leftNanos = Math.max(batch.getFirst().deadlineNanos() - System.nanoTime(), RETRY_NANOS);
+        long leftNanos = Math.max(batch.getFirst().deadlineNanos() - timers.host().nanoTime(), RETRY_NANOS);
         // The result arrives on a replica thread, which must not send the responses.
         CompletableFuture<?> _ = propose(command.build(), Duration.ofNanos(leftNanos)).whenCompleteAsync((result, failure) -> {
             if (failure == null) {
@@ -152,7 +149,7 @@ public final class Renewals {
             } else {
                 failed(lane, batch, failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure);
             }
-        }, Thread::startVirtualThread);
+        }, timers.host()::execute);
     }
 
     private CompletableFuture<Result> propose(Command command, Duration within) {
@@ -194,13 +191,13 @@ public final class Renewals {
             } else {
                 over.addAll(batch);
             }
-            long now = System.nanoTime();
+            long now = timers.host().nanoTime();
             while (!lane.waiting.isEmpty() && lane.waiting.getFirst().deadlineNanos() - now <= 0) {
                 over.add(lane.waiting.remove());
             }
         }
         // A failure that is reported at once must not spin.
-        Future<?> _ = timers.after(RETRY_NANOS, () -> Thread.startVirtualThread(() -> proceed(lane)));
+        Future<?> _ = timers.after(RETRY_NANOS, () -> timers.host().execute(() -> proceed(lane)));
         fail(over, failure instanceof ReplicationException known
                 ? ClusterRefusals.explained(Attempt.REPEATABLE_WRITE, known, replication, timeout)
                 : failure);

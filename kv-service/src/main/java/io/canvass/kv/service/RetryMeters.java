@@ -11,15 +11,13 @@ import io.canvass.proto.kv.v1.Result;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import org.springframework.stereotype.Component;
 
 /** Counts the writes of this node's clients that were replayed or refused because of their idempotency key. Thread-safe. */
-@Component
-final class RetryMeters implements MeterBinder {
+public final class RetryMeters implements MeterBinder {
     private final LongAdder replays = new LongAdder();
     private final Map<Reason, LongAdder> refusals = new EnumMap<>(Reason.class);
 
-    RetryMeters() {
+    public RetryMeters() {
         List.of(Reason.IDEMPOTENCY_KEY_REUSED, Reason.RESULT_DISCARDED, Reason.DEADLINE_PASSED, Reason.SINCE_UNKNOWN,
                         Reason.PART_TOO_EARLY, Reason.PART_TOO_LATE)
                 .forEach(reason -> refusals.put(reason, new LongAdder()));

@@ -6,6 +6,8 @@ import java.util.Deque;
 import java.util.Optional;
 import java.util.function.Consumer;
 
+import io.canvass.kv.tasks.GuardedScheduler;
+
 /**
  * Limits how many waiting requests take a step at once, because one change can wake thousands. The others stay parked, in
  * order of arrival. Thread-safe.
@@ -19,7 +21,7 @@ final class Turns {
     private final Deque<Runnable> urgent = new ArrayDeque<>();
     private int free;
 
-    Turns(int count, Timers timers) {
+    Turns(int count, GuardedScheduler timers) {
         this.free = count;
         this.holders = new Holders(timers, PATIENCE, this::hasQueue);
     }
@@ -49,7 +51,7 @@ final class Turns {
     private void end(Admitted request) {
         holders.remove(request);
         // Use another thread, because a request that has ended passes its turn on at once.
-        next().ifPresent(Thread::startVirtualThread);
+        next().ifPresent(request.host()::execute);
     }
 
     private synchronized Optional<Runnable> next() {

@@ -17,6 +17,7 @@ public final class Wait implements AutoCloseable {
     private final Admitted request;
     private final List<RequiredPermission> needs;
     private final Runnable release;
+    private final int number;
     /** Completes with the reason if the node cannot serve. The wait then ends, even if the node recovers. */
     private final CompletableFuture<String> outage = new CompletableFuture<>();
     private volatile boolean clientLeft;
@@ -39,6 +40,7 @@ public final class Wait implements AutoCloseable {
         this.request = request;
         this.needs = needs;
         this.release = release;
+        this.number = waits.begun.incrementAndGet();
     }
 
     /** Completes at the next {@link #wake}, or at once if there was one since the last sleep. */
@@ -70,7 +72,7 @@ public final class Wait implements AutoCloseable {
             return;
         }
         sleeping = null;
-        Thread.startVirtualThread(() -> sleeper.complete(true));
+        waits.host.execute(() -> sleeper.complete(true));
     }
 
     /** Returns why the wait must end, or empty if it may continue. A disconnect is noticed within about a second. */
@@ -101,7 +103,7 @@ public final class Wait implements AutoCloseable {
 
     /** Runs the action on a new thread if the node cannot serve, even while a step of the request is blocked. */
     public void onShed(Runnable action) {
-        CompletableFuture<?> _ = outage.thenRunAsync(action, Thread::startVirtualThread);
+        CompletableFuture<?> _ = outage.thenRunAsync(action, waits.host::execute);
     }
 
     /** Like {@link #end}, but checks the connection now. Call it before acting for the client. */
@@ -141,6 +143,12 @@ public final class Wait implements AutoCloseable {
         }
         return Refusal.of(Refusal.Kind.FORBIDDEN, "The caller temporarily lost a required right while the request waited."
                 + " Retry the request.");
+    }
+
+    /** Makes the order in which waits are checked repeatable. */
+    @Override
+    public int hashCode() {
+        return number;
     }
 
     /** Work that is still asleep wakes up, and finds that its client has left. A second call does nothing. */

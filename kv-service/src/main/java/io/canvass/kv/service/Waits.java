@@ -9,42 +9,46 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import io.canvass.kv.config.Capacity;
 import io.canvass.kv.replica.Replication;
 import io.canvass.kv.replica.ReplicationException;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.store.model.RequiredPermission;
+import io.canvass.kv.tasks.GuardedScheduler;
+import io.canvass.raft.runtime.Host;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
-import org.springframework.stereotype.Component;
 
 /**
  * Keeps track of the waiting requests: long polls, lock and election queues, streams and reads that wait for a revision.
  * Once a second, it wakes those that must end. Thread-safe.
  */
-@Component
 public final class Waits {
     /** The interval between checks. Checking a connection costs a system call. */
     private static final long CHECK_NANOS = Duration.ofSeconds(1).toNanos();
 
+    public final Host host;
     public final Security security;
-    public final Timers timers;
+    public final GuardedScheduler timers;
 
     private final Replication replication;
     private final Outages outages;
     private final int maxWaiters;
     private final Semaphore waiters;
+    final AtomicInteger begun = new AtomicInteger();
     private final Set<Wait> open = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean checking = new AtomicBoolean();
     private final List<Runnable> stopActions = new CopyOnWriteArrayList<>();
     private volatile boolean stopping;
 
-    Waits(Replication replication, Outages outages, Security security, Capacity capacity, Timers timers) {
+    public Waits(Replication replication, Outages outages, Security security, Capacity capacity, GuardedScheduler timers) {
         this.replication = replication;
         this.outages = outages;
         this.security = security;
         this.timers = timers;
+        this.host = timers.host();
         this.maxWaiters = capacity.waiters();
         this.waiters = new Semaphore(maxWaiters);
     }
@@ -55,7 +59,7 @@ public final class Waits {
 
     /** Runs before the web server waits for requests in progress. */
     @EventListener(ContextClosedEvent.class)
-    void nodeStops() {
+    public void nodeStops() {
         stopping = true;
         stopActions.forEach(Runnable::run);
         open.forEach(Wait::wake);

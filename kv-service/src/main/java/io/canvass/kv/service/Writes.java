@@ -24,14 +24,12 @@ import io.canvass.proto.kv.v1.LockRelease;
 import io.canvass.proto.kv.v1.Refused;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.proto.kv.v1.Txn;
-import org.springframework.stereotype.Component;
 
 /**
  * The only way for an API to change the store. Every command passes the limits, the protected prefixes, the caller's rights
  * and the memory budget before it is replicated. Methods throw a {@link Refusal} if the command did not reach the state
  * machine, or if the outcome is unknown. The state machine's own refusals are part of the result. Thread-safe.
  */
-@Component
 public final class Writes {
     private final Replication replication;
     private final Duration timeout;
@@ -45,7 +43,7 @@ public final class Writes {
     private final RetryMeters retries;
     private final AtomicLong highestRevision = new AtomicLong();
 
-    Writes(
+    public Writes(
             Replication replication,
             KvProperties settings,
             KeysInFlight inFlight,

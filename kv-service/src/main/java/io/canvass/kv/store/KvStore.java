@@ -35,6 +35,7 @@ import io.canvass.proto.kv.v1.Result;
 import io.canvass.proto.kv.v1.Ticket;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Entry;
+import io.canvass.raft.runtime.Host;
 import io.canvass.raft.runtime.StateMachine;
 import org.rocksdb.RocksDBException;
 
@@ -80,9 +81,12 @@ public final class KvStore implements StateMachine<Result>, KvReader {
     private final RefusedEntries refusedEntries = new RefusedEntries();
     private final Reclamation reclamation;
     private final KvQueries queries = new Queries(this);
-    private final StoreReads reads = new StoreReads();
+    private final StoreReads reads;
 
-    private KvStore(StateDirectories directories, RocksDbOptions rocksOptions, StoreLimits limits, StateDirectories.Trace trace) {
+    private KvStore(
+            Host host, StateDirectories directories, RocksDbOptions rocksOptions, StoreLimits limits,
+            StateDirectories.Trace trace) {
+        this.reads = new StoreReads(host);
         this.directories = directories;
         this.rocksOptions = rocksOptions;
         this.limits = limits;
@@ -103,7 +107,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
             database.close();
             throw e;
         }
-        reclamation = new Reclamation(active, status, state::get, this::neededRevision);
+        reclamation = new Reclamation(host, active, status, state::get, this::neededRevision);
         startUpkeep(database);
         reclamation.beginIfDue();
     }
@@ -119,7 +123,12 @@ public final class KvStore implements StateMachine<Result>, KvReader {
      * @throws StoreException if the store is in use, unreadable or in a newer format; nothing is changed
      */
     public static KvStore open(Path directory, StoreLimits limits) {
-        return open(directory, limits, StateDirectories.Trace.NONE);
+        return open(Host.SYSTEM, directory, limits);
+    }
+
+    /** Opens the store of a node, whose host runs the thread that deletes compacted history. */
+    public static KvStore open(Host host, Path directory, StoreLimits limits) {
+        return open(host, directory, limits, StateDirectories.Trace.NONE, CompactionBudget::usableBytes);
     }
 
     static KvStore open(Path directory, StoreLimits limits, StateDirectories.Trace trace) {
@@ -129,11 +138,17 @@ public final class KvStore implements StateMachine<Result>, KvReader {
     /** @param freeBytes measures the disk that holds a directory */
     static KvStore open(
             Path directory, StoreLimits limits, StateDirectories.Trace trace, ToLongFunction<Path> freeBytes) {
+        return open(Host.SYSTEM, directory, limits, trace, freeBytes);
+    }
+
+    private static KvStore open(
+            Host host, Path directory, StoreLimits limits, StateDirectories.Trace trace,
+            ToLongFunction<Path> freeBytes) {
         StateDirectories directories = new StateDirectories(directory, trace);
         directories.createRoot();
         RocksDbOptions rocksOptions = new RocksDbOptions(limits, freeBytes);
         try {
-            return new KvStore(directories, rocksOptions, limits, trace);
+            return new KvStore(host, directories, rocksOptions, limits, trace);
         } catch (RuntimeException e) {
             rocksOptions.close();
             throw e;

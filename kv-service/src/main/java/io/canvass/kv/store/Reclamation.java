@@ -3,13 +3,13 @@ package io.canvass.kv.store;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.StoreException;
 import io.canvass.kv.store.model.StoreState;
+import io.canvass.raft.runtime.Host;
 import org.rocksdb.RocksDBException;
 
 /** Deletes compacted history, on a thread that exists only while there is work. */
@@ -17,6 +17,7 @@ final class Reclamation {
     /** The time between attempts while an observer still needs the history. */
     private static final long RETRY_NANOS = Duration.ofMillis(20).toNanos();
 
+    private final Host host;
     private final ActiveDatabase active;
     private final StoreStatus status;
     private final Supplier<StoreState> published;
@@ -28,7 +29,9 @@ final class Reclamation {
     private volatile List<KeySpan> watched = List.of();
 
     /** @param needed see {@link StoreObserver#neededRevision} */
-    Reclamation(ActiveDatabase active, StoreStatus status, Supplier<StoreState> published, LongSupplier needed) {
+    Reclamation(
+            Host host, ActiveDatabase active, StoreStatus status, Supplier<StoreState> published, LongSupplier needed) {
+        this.host = host;
         this.active = active;
         this.status = status;
         this.published = published;
@@ -60,7 +63,7 @@ final class Reclamation {
     /** Starts the thread unless it is running. Does not block. */
     void begin() {
         if (running.compareAndSet(false, true)) {
-            Thread.ofPlatform().daemon().name("state-reclaimer").start(this::run);
+            host.newThread("state-reclaimer", this::run).start();
         }
     }
 
@@ -75,7 +78,7 @@ final class Reclamation {
                     // Each step releases the database lock, so that an install or close can proceed.
                 }
                 if (intact < published.get().compactRevision()) {
-                    LockSupport.parkNanos(RETRY_NANOS);
+                    host.parkNanos(RETRY_NANOS);
                 }
             } finally {
                 running.set(false);

@@ -5,11 +5,11 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 import io.canvass.kv.store.model.BusyStoreException;
+import io.canvass.raft.runtime.Host;
 
 /**
  * Limits the number of concurrent store reads that requests make. Each read blocks a carrier thread while the disk hangs, and
@@ -21,11 +21,16 @@ final class StoreReads {
 
     private static final int MAX_WAITS = 5;
 
+    private final Host host;
     private final Semaphore free = new Semaphore(BusyStoreException.LIMIT);
     private final Set<Long> running = new ConcurrentSkipListSet<>();
     private final AtomicLong begun = new AtomicLong();
     /** The count of begun reads at which the disk was last found stalled. */
     private volatile long stalledAt = -1;
+
+    StoreReads(Host host) {
+        this.host = host;
+    }
 
     Set<?> inProgress() {
         return new LinkedHashSet<>(running);
@@ -57,7 +62,7 @@ final class StoreReads {
         try {
             for (int waits = 0; waits < MAX_WAITS && begun.get() != stalledAt; waits++) {
                 long before = begun.get();
-                if (free.tryAcquire(STALL_NANOS, TimeUnit.NANOSECONDS)) {
+                if (host.tryAcquire(free, 1, STALL_NANOS)) {
                     return true;
                 }
                 if (begun.get() == before) {

@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 import io.canvass.kv.replica.Alarms;
@@ -43,7 +42,7 @@ final class CertificateWatch implements Alarms, MeterBinder, AutoCloseable {
     /** By bundle. The node's own certificate comes first. */
     private final Map<String, List<X509Certificate>> paths = new ConcurrentSkipListMap<>();
     private final Map<String, Warned> warned = new ConcurrentHashMap<>();
-    private final ScheduledThreadPoolExecutor executor = new GuardedScheduler("kv-certificates");
+    private final GuardedScheduler executor = new GuardedScheduler("kv-certificates");
 
     /** @param days the last threshold (30, 7 or 0) logged for the certificate with this expiry time */
     private record Warned(Instant end, long days) {}

@@ -19,6 +19,7 @@ import io.canvass.proto.kv.v1.LookRequest;
 import io.canvass.proto.kv.v1.LookResponse;
 import io.canvass.proto.kv.v1.TellRequest;
 import io.canvass.proto.kv.v1.TellResponse;
+import io.canvass.raft.runtime.Host;
 import io.canvass.raft.transport.PeerCaller;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -30,6 +31,7 @@ public final class CheckService extends CheckGrpc.CheckImplBase {
     private static final int REMEMBERED_ROUNDS = 3;
 
     private final long rememberedNanos;
+    private final Host host;
     private final LongSupplier clock;
     private final AtomicBoolean sending = new AtomicBoolean();
     private final AtomicBoolean judging = new AtomicBoolean();
@@ -41,9 +43,10 @@ public final class CheckService extends CheckGrpc.CheckImplBase {
     private record Mismatch(String finding, long atNanos) {}
 
     /** @param interval the time between the leader's checks */
-    CheckService(Duration interval, LongSupplier clock) {
-        this.rememberedNanos = interval.toNanos() * REMEMBERED_ROUNDS;
+    CheckService(Host host, Duration interval, LongSupplier clock) {
         this.clock = clock;
+        this.rememberedNanos = interval.toNanos() * REMEMBERED_ROUNDS;
+        this.host = host;
     }
 
     /**
@@ -111,11 +114,12 @@ public final class CheckService extends CheckGrpc.CheckImplBase {
             return;
         }
         StateSender sender = new StateSender(
+                host,
                 node.get().source(),
                 node.get().copies(),
                 request.getLeastIndex(),
                 (ServerCallStreamObserver<FetchPart>) responses);
-        Thread.ofVirtual().name("kv-state-sender").start(() -> {
+        host.execute(() -> {
             try {
                 sender.run();
             } finally {

@@ -18,7 +18,7 @@ import org.springframework.util.unit.DataSize;
  * writes that arrive until its space has returned. The limit depends only on the latest measurement, so space that
  * returns late does not cost more history.
  */
-final class HistoryLimit {
+public final class HistoryLimit {
     /** Less history frees too little to be worth failing the reads and watches that are in progress. */
     static final long MIN_BYTES = 1 << 20;
 
@@ -39,7 +39,7 @@ final class HistoryLimit {
     }
 
     /** @param settings shows whether a retention is configured, which counts even if it equals the default */
-    static HistoryLimit of(KvProperties.History history, Binder settings) {
+    public static HistoryLimit of(KvProperties.History history, Binder settings) {
         boolean retention = List.of("kv.history.max-age", "kv.history.max-revisions").stream()
                 .anyMatch(name -> !settings.bind(name, String.class).orElse("").isEmpty());
         return new HistoryLimit(Optional.ofNullable(history.maxSize()), history.maxSize() != null || !retention);

@@ -6,6 +6,7 @@ import java.util.concurrent.TimeUnit;
 import io.canvass.kv.store.KvStore;
 import io.canvass.kv.store.model.StoreException;
 import io.canvass.kv.tasks.GuardedScheduler;
+import io.canvass.raft.runtime.Host;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,11 +18,12 @@ final class Scrubber implements AutoCloseable {
     private final KvStore store;
     private final Duration interval;
     private final long bytesPerSecond;
-    private final GuardedScheduler thread = new GuardedScheduler("kv-scrubber");
+    private final GuardedScheduler thread;
     private volatile boolean closed;
 
     /** @param interval the pause between passes; zero disables scrubbing */
-    Scrubber(KvStore store, Duration interval, long bytesPerSecond) {
+    Scrubber(Host host, KvStore store, Duration interval, long bytesPerSecond) {
+        this.thread = new GuardedScheduler(host, "kv-scrubber");
         this.store = store;
         this.interval = interval;
         this.bytesPerSecond = bytesPerSecond;

@@ -2,15 +2,15 @@ package io.canvass.kv.upkeep;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.canvass.proto.kv.v1.FetchBase;
 import io.canvass.proto.kv.v1.FetchPart;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.LogBase;
+import io.canvass.raft.runtime.Host;
 import io.canvass.raft.runtime.StateFiles;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -23,12 +23,12 @@ final class StateSender {
     /** The transfer is abandoned if the peer reads nothing for this long. */
     private static final long STALLED_SECONDS = 30;
 
+    private final Host host;
     private final Source source;
     private final Path directory;
     private final long leastIndex;
     private final ServerCallStreamObserver<FetchPart> parts;
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Condition changed = lock.newCondition();
+    private final Semaphore changed = new Semaphore(0);
 
     /** Creates a verified copy of the state. */
     @FunctionalInterface
@@ -40,13 +40,14 @@ final class StateSender {
      * @param directory a temporary directory on the state's file system, deleted afterwards
      * @param leastIndex the lowest acceptable applied index
      */
-    StateSender(Source source, Path directory, long leastIndex, ServerCallStreamObserver<FetchPart> parts) {
+    StateSender(Host host, Source source, Path directory, long leastIndex, ServerCallStreamObserver<FetchPart> parts) {
+        this.host = host;
         this.source = source;
         this.directory = directory;
         this.leastIndex = leastIndex;
         this.parts = parts;
-        parts.setOnReadyHandler(this::wake);
-        parts.setOnCancelHandler(this::wake);
+        parts.setOnReadyHandler(changed::release);
+        parts.setOnCancelHandler(changed::release);
     }
 
     /** Runs the whole transfer on the caller's thread. */
@@ -90,17 +91,11 @@ final class StateSender {
     }
 
     private void send(FetchPart part) throws IOException, InterruptedException {
-        lock.lock();
-        try {
-            long left = TimeUnit.SECONDS.toNanos(STALLED_SECONDS);
-            while (!parts.isReady() && !parts.isCancelled()) {
-                if (left <= 0) {
-                    throw new IOException("The peer has read nothing for " + STALLED_SECONDS + " s");
-                }
-                left = changed.awaitNanos(left);
+        long endNanos = host.nanoTime() + TimeUnit.SECONDS.toNanos(STALLED_SECONDS);
+        for (changed.drainPermits(); !parts.isReady() && !parts.isCancelled(); changed.drainPermits()) {
+            if (!host.tryAcquire(changed, 1, endNanos - host.nanoTime())) {
+                throw new IOException("The peer has read nothing for " + STALLED_SECONDS + " s");
             }
-        } finally {
-            lock.unlock();
         }
         if (parts.isCancelled()) {
             throw new IOException("The peer closed the connection");
@@ -111,15 +106,6 @@ final class StateSender {
     private void fail(Status status) {
         if (!parts.isCancelled()) {
             parts.onError(status.asRuntimeException());
-        }
-    }
-
-    private void wake() {
-        lock.lock();
-        try {
-            changed.signalAll();
-        } finally {
-            lock.unlock();
         }
     }
 

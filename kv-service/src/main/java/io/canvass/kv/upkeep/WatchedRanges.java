@@ -5,8 +5,8 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.store.model.KeySpan;
@@ -28,13 +28,14 @@ final class WatchedRanges {
     private final LongSupplier millis;
     private final Map<KeySpan, Seen> lastWatched = new HashMap<>();
     /** Begins at random, so that a position from before a restart lies below or above all of this run. */
-    private long position = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE / 2);
+    private long position;
 
     /** @param toldMillis the value of {@code millis} when the range got its position */
     private record Seen(long millis, long toldMillis, long position) {}
 
     /** @param millis a monotonic clock */
-    WatchedRanges(LongSupplier millis) {
+    WatchedRanges(LongSupplier millis, RandomGenerator random) {
+        this.position = random.nextLong(1, Long.MAX_VALUE / 2);
         this.millis = millis;
     }
 

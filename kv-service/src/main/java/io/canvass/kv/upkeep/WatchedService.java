@@ -18,6 +18,7 @@ import io.canvass.kv.tasks.GuardedScheduler;
 import io.canvass.proto.kv.v1.WatchedGrpc;
 import io.canvass.proto.kv.v1.WatchedRequest;
 import io.canvass.proto.kv.v1.WatchedResponse;
+import io.canvass.raft.runtime.Host;
 import io.canvass.raft.runtime.RaftStatus;
 import io.grpc.stub.StreamObserver;
 
@@ -25,15 +26,21 @@ import io.grpc.stub.StreamObserver;
 final class WatchedService extends WatchedGrpc.WatchedImplBase {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    private final WatchedRanges ranges = new WatchedRanges(() -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+    private final Host host;
+    private final WatchedRanges ranges;
     private final ServiceGate<WatchedRanges> gate = new ServiceGate<>();
     /** The position of each peer's last response. Used only by the thread. */
     private final Map<String, Long> positions = new HashMap<>();
 
-    /** Runs until the result is closed. */
-    AutoCloseable start(Supplier<RaftStatus> status, PeerAccess peers, Supplier<List<KeySpan>> own, Consumer<List<KeySpan>> all, Duration interval) {
+    WatchedService(Host host) {
+        this.host = host;
+        ranges = new WatchedRanges(() -> TimeUnit.NANOSECONDS.toMillis(host.nanoTime()), host.random());
+    }
+
+    /** Returns the action that stops the exchange. */
+    Runnable start(Supplier<RaftStatus> status, PeerAccess peers, Supplier<List<KeySpan>> own, Consumer<List<KeySpan>> all, Duration interval) {
         gate.open(status.get().clusterId(), ranges);
-        GuardedScheduler thread = new GuardedScheduler("kv-watched");
+        GuardedScheduler thread = new GuardedScheduler(host, "kv-watched");
         var _ = thread.scheduleWithFixedDelay(() -> {
             ranges.addOwn(own.get());
             ask(status.get(), peers);
@@ -59,7 +66,7 @@ final class WatchedService extends WatchedGrpc.WatchedImplBase {
     @Override
     public void tell(WatchedRequest request, StreamObserver<WatchedResponse> responses) {
         // Not on the thread that also carries the heartbeats.
-        gate.admit(request.getClusterId(), responses).ifPresent(known -> Thread.startVirtualThread(() -> {
+        gate.admit(request.getClusterId(), responses).ifPresent(known -> host.execute(() -> {
             responses.onNext(known.tell(request.getAfter()));
             responses.onCompleted();
         }));

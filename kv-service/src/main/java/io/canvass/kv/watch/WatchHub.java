@@ -26,6 +26,8 @@ import io.canvass.kv.store.model.RevisionCompactedException;
 import io.canvass.kv.store.model.StoreException;
 import io.canvass.kv.store.model.StoreState;
 import io.canvass.kv.watch.Delivery.End;
+import io.canvass.raft.runtime.Host;
+import io.micrometer.core.instrument.binder.MeterBinder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,10 +46,11 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
     /** Each page decodes all keys of its revisions, so the rest of a large revision is read in pages this many times as large. */
     private static final int LARGE_PAGES = 4;
 
+    private final Host host;
     private final KvQueries queries;
     private final ChangeScans scans;
     private final KvProperties.Watch limits;
-    private final Thread reader = Thread.ofPlatform().name("kv-watch").daemon(true).unstarted(this::run);
+    private final Thread reader;
 
     /** The store's last known revision. */
     private final AtomicLong reached = new AtomicLong();
@@ -104,10 +107,12 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
         abstract void end(End end);
     }
 
-    public WatchHub(KvQueries queries, KvProperties.Watch limits) {
+    public WatchHub(Host host, KvQueries queries, KvProperties.Watch limits) {
+        this.host = host;
         this.queries = queries;
         this.scans = new ChangeScans(queries);
         this.limits = limits;
+        this.reader = host.newThread("kv-watch", this::run);
     }
 
     /** Call this once, after registering the hub as a store observer. */
@@ -415,6 +420,14 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
 
     ChangeScans scans() {
         return scans;
+    }
+
+    long nanoTime() {
+        return host.nanoTime();
+    }
+
+    public MeterBinder meterBinder() {
+        return meters;
     }
 
     WatchMeters meters() {

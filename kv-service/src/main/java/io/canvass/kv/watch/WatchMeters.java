@@ -40,7 +40,7 @@ final class WatchMeters implements MeterBinder {
     /** Logs each reason at most once a minute. */
     void ended(LongAdder count, String reason) {
         count.increment();
-        Long minute = TimeUnit.NANOSECONDS.toMinutes(System.nanoTime());
+        Long minute = TimeUnit.NANOSECONDS.toMinutes(hub.nanoTime());
         if (!minute.equals(loggedMinutes.put(reason, minute))) {
             LOG.info("Ended a watch: {}", reason);
         }

@@ -34,6 +34,7 @@ import io.canvass.raft.core.Configuration.Promotion;
 import io.canvass.raft.core.Effect.Result.TransferFailed.Why;
 import io.canvass.raft.core.MemberChange;
 import io.canvass.raft.core.ReplicaKey;
+import io.canvass.raft.runtime.Host;
 import io.canvass.raft.runtime.RaftException;
 import io.canvass.raft.runtime.RaftStatus;
 import org.junit.jupiter.api.Test;
@@ -55,7 +56,7 @@ class LeaderAdminTest {
     private final FakeLeader raft = new FakeLeader(Situations.leader());
     private List<ClusterAlarms.Member> told = List.of();
     private final Map<String, CompletableFuture<StatusReport.Backup.Stored>> backups = new HashMap<>();
-    private final LeaderAdmin admin = new LeaderAdmin(raft, Map.of("kv-9", "http://kv-9:8080"), Situations.HEALTH,
+    private final LeaderAdmin admin = new LeaderAdmin(Host.SYSTEM, raft, Map.of("kv-9", "http://kv-9:8080"), Situations.HEALTH,
             new VoterFaults(_ -> told), id -> backups.computeIfAbsent(id, _ -> new CompletableFuture<>()));
 
     @Test

@@ -16,6 +16,7 @@ import io.canvass.proto.kv.v1.Alarm;
 import io.canvass.proto.kv.v1.AlarmsResponse;
 import io.canvass.proto.kv.v1.ElectionsReport;
 import io.canvass.proto.kv.v1.StatusReport;
+import io.canvass.raft.runtime.Host;
 import io.canvass.raft.transport.PeerSecurity;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -72,8 +73,9 @@ class MemberAlarmsTest {
     }
 
     private static AlarmService service(NodeAlarms alarms, UUID cluster) {
-        AlarmService service = new AlarmService();
-        service.attach(alarms, new EmptyReporter(), cluster);
+        AlarmService service = new AlarmService(Host.SYSTEM);
+        service.attach(alarms, cluster);
+        service.attach(new EmptyReporter(), cluster);
         return service;
     }
 
@@ -101,7 +103,7 @@ class MemberAlarmsTest {
         peers.serve("kv-2", service(new Node("EVEN"), Statuses.CLUSTER));
         Duration ample = Duration.ofMillis(LONG_MILLIS);
         Surveys surveys = new SharedSurveys(
-                kv1, peers, _ -> AlarmsResponse.getDefaultInstance(), Map.of(), new SharedSurveys.Times(ample, ample, ample, ample));
+                Host.SYSTEM, kv1, peers, _ -> AlarmsResponse.getDefaultInstance(), Map.of(), new SharedSurveys.Times(ample, ample, ample, ample));
 
         AlarmsResponse status = surveys.ask(Surveys.Topic.STATUS).members().get(2).answer().response();
         AlarmsResponse elections = surveys.ask(Surveys.Topic.ELECTIONS).members().get(2).answer().response();
@@ -129,7 +131,7 @@ class MemberAlarmsTest {
 
     @Test
     void anUnreachableMemberIsListedWithTheReason() throws InterruptedException {
-        peers.serve("kv-2", new AlarmService());
+        peers.serve("kv-2", new AlarmService(Host.SYSTEM));
         assertThat(of(ask(false), "kv-2").silent()).contains("The node is starting");
         assertThat(of(ask(false), "kv-4").silent()).contains("no peer kv-4");
     }
@@ -145,7 +147,7 @@ class MemberAlarmsTest {
     /** Earlier releases do not have the gRPC service that reports alarms. */
     @Test
     void aMemberOfAnOlderReleaseIsSilent() throws InterruptedException {
-        peers.serve("kv-2", new AdminService());
+        peers.serve("kv-2", new AdminService(Host.SYSTEM));
         assertThat(of(ask(false), "kv-2").silent()).isEqualTo("its version does not report alarms to peers");
     }
 

@@ -19,6 +19,7 @@ import io.canvass.proto.kv.v1.PromoteMember;
 import io.canvass.proto.kv.v1.SafeToStop;
 import io.canvass.raft.core.MemberChange;
 import io.canvass.raft.core.RoleName;
+import io.canvass.raft.runtime.Host;
 import io.canvass.raft.runtime.RaftException;
 import io.canvass.raft.runtime.RaftStatus;
 import org.junit.jupiter.api.AfterEach;
@@ -146,7 +147,7 @@ class RoutedAdminTest {
 
     @Test
     void aStartingLeaderIsRetried() {
-        peers.serve("kv-2", new AdminService());
+        peers.serve("kv-2", new AdminService(Host.SYSTEM));
         assertFails(SHORT, Reason.NO_QUORUM, "is starting");
     }
 
@@ -190,11 +191,11 @@ class RoutedAdminTest {
 
     private RoutedAdmin admin(NodeGate gate) {
         return new RoutedAdmin(
-                kv1, gate, leaderAdmin(kv1), peers);
+                Host.SYSTEM, kv1, gate, leaderAdmin(kv1), peers);
     }
 
     private static AdminService service(FakeLeader raft, UUID cluster) {
-        AdminService service = new AdminService();
+        AdminService service = new AdminService(Host.SYSTEM);
         service.attach(leaderAdmin(raft), cluster);
         return service;
     }
@@ -205,6 +206,6 @@ class RoutedAdminTest {
     }
 
     private static LeaderAdmin leaderAdmin(FakeLeader raft) {
-        return new LeaderAdmin(raft, Map.of(), Situations.HEALTH, Situations.NO_FAULTS, _ -> new CompletableFuture<>());
+        return new LeaderAdmin(Host.SYSTEM, raft, Map.of(), Situations.HEALTH, Situations.NO_FAULTS, _ -> new CompletableFuture<>());
     }
 }

@@ -10,6 +10,7 @@ import io.canvass.kv.replica.LoopbackPeers;
 import io.canvass.proto.kv.v1.AlarmsGrpc;
 import io.canvass.proto.kv.v1.AlarmsRequest;
 import io.canvass.proto.kv.v1.AlarmsResponse;
+import io.canvass.raft.runtime.Host;
 import io.grpc.stub.StreamObserver;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -46,7 +47,7 @@ class SharedSurveysTest {
     }
 
     private Surveys surveys(Duration reuse, Duration timeout) {
-        return new SharedSurveys(new FakeLeader(Situations.led()), peers, _ -> AlarmsResponse.getDefaultInstance(), Map.of(),
+        return new SharedSurveys(Host.SYSTEM, new FakeLeader(Situations.led()), peers, _ -> AlarmsResponse.getDefaultInstance(), Map.of(),
                 new SharedSurveys.Times(reuse, Duration.ZERO, NEVER, timeout));
     }
 
@@ -85,7 +86,7 @@ class SharedSurveysTest {
 
     @Test
     void aMemberWithoutTheServiceIsReachable() throws InterruptedException {
-        peers.serve("kv-2", new AdminService());
+        peers.serve("kv-2", new AdminService(Host.SYSTEM));
 
         assertThat(ofSecond(surveys(Duration.ZERO, Duration.ofSeconds(40))).isReachable()).isTrue();
     }

@@ -7,9 +7,12 @@ import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
+import io.canvass.kv.assembly.PartsAsBeans;
+import io.canvass.kv.assembly.ServiceLayer;
 import io.canvass.kv.backup.Backups;
 import io.canvass.kv.config.Capacity;
 import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.lease.LeaseDeadlines;
 import io.canvass.kv.lease.QueueWatch;
 import io.canvass.kv.replica.ResultMemory;
 import io.canvass.kv.security.AdminFile;
@@ -17,9 +20,13 @@ import io.canvass.kv.security.AuditLog;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.server.tomcat.connection.BoundedEndpoint;
 import io.canvass.kv.server.tomcat.fast.FastPath;
+import io.canvass.kv.service.Outages;
+import io.canvass.kv.tasks.GuardedScheduler;
 import io.canvass.kv.tls.HttpTlsConfiguration;
 import io.canvass.kv.watch.WatchHub;
+import io.canvass.raft.runtime.Host;
 import org.apache.tomcat.util.net.SocketWrapperBase;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -114,7 +121,7 @@ public final class TestServer {
         AuditLog audit = new AuditLog(1000, false, System::currentTimeMillis);
         QueueWatch queues = new QueueWatch(Duration.ofMinutes(10), MAX_WAITING);
         LocalStore store = new LocalStore().observedBy(queues);
-        WatchHub hub = new WatchHub(store, limits.watch());
+        WatchHub hub = new WatchHub(Host.SYSTEM, store, limits.watch());
         store.observedBy(hub);
         hub.start();
         FakeAdmin admin = new FakeAdmin();
@@ -131,7 +138,7 @@ public final class TestServer {
                     context.getBeanFactory().registerSingleton("surveys", new FakeSurveys());
                     context.getBeanFactory().registerSingleton("kvProperties", limits);
                     if (beans.stream().noneMatch(ResultMemory.class::isInstance)) {
-                        context.getBeanFactory().registerSingleton("resultMemory", new ResultMemory(Capacity.of(limits).resultBytes()));
+                        context.getBeanFactory().registerSingleton("resultMemory", new ResultMemory(Host.SYSTEM, Capacity.of(limits).resultBytes()));
                     }
                     if (beans.stream().noneMatch(Capacity.class::isInstance)) {
                         context.getBeanFactory().registerSingleton("capacity", Capacity.of(limits));
@@ -233,8 +240,27 @@ public final class TestServer {
     @Import(HttpTlsConfiguration.class)
     static class App {
         @Bean
-        static Object marker() {
-            return new Object();
+        Host host() {
+            return Host.SYSTEM;
+        }
+
+        @Bean(destroyMethod = "shutdownNow", defaultCandidate = false)
+        GuardedScheduler timers() {
+            return new GuardedScheduler("kv-waits");
+        }
+
+        @Bean
+        ServiceLayer layer(
+                @Qualifier("timers") GuardedScheduler timers, KvProperties settings, Capacity capacity, LocalStore store,
+                WatchHub hub, QueueWatch queues, LeaseDeadlines deadlines, Outages outages, ResultMemory results,
+                Security security, AuditLog audit) {
+            return new ServiceLayer(timers, settings, capacity,
+                    new ServiceLayer.Sources(store, store, hub, queues, deadlines, outages, results, security, audit));
+        }
+
+        @Bean
+        static PartsAsBeans parts() {
+            return new PartsAsBeans("layer", ServiceLayer.class, true);
         }
     }
 }

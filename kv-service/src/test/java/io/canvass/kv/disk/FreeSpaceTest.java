@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
 import io.canvass.kv.replica.AlarmTexts;
+import io.canvass.raft.runtime.Host;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -115,7 +116,7 @@ class FreeSpaceTest {
 
     @Test
     void aMissingDirectoryIsMeasuredAtItsParent(@TempDir Path folder) {
-        try (FreeSpace space = FreeSpace.watch(List.of(folder.resolve("a/b")), 0, INTERVAL)) {
+        try (FreeSpace space = FreeSpace.watch(Host.SYSTEM, FreeSpace::measureDisk, List.of(folder.resolve("a/b")), 0, INTERVAL)) {
             assertThat(space.disks()).singleElement().satisfies(disk -> {
                 assertThat(disk.totalBytes()).isPositive();
                 assertThat(disk.low()).isFalse();

@@ -15,6 +15,7 @@ import io.canvass.raft.core.RoundId;
 import io.canvass.raft.core.RoundSummary;
 import io.canvass.raft.core.VoteRefusal;
 import io.canvass.raft.progress.Impairment;
+import io.canvass.raft.runtime.Host;
 import io.canvass.raft.runtime.RaftStatus;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,7 +28,7 @@ class OutageTest {
 
     private final FakeRaft raft = new FakeRaft(Statuses.follower().get());
     private final NodeHealth health =
-            new NodeHealth(raft, Gates.open(), MemberState.Member::new, new EmptyStore(), Map.of(), HealthSettings.DEFAULTS, List.of());
+            new NodeHealth(Host.SYSTEM, raft, Gates.open(), MemberState.Member::new, new EmptyStore(), Map.of(), HealthSettings.DEFAULTS, List.of());
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "DECLARED")

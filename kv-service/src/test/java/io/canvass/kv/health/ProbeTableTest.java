@@ -19,6 +19,7 @@ import io.canvass.proto.kv.v1.Alarm;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.Configuration.Promotion;
 import io.canvass.raft.core.RoleName;
+import io.canvass.raft.runtime.Host;
 import io.canvass.raft.runtime.RaftStatus;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -195,7 +196,7 @@ class ProbeTableTest {
     }
 
     private static NodeHealth health(FakeRaft raft, NodeGate gate, KvProperties properties, MemberState membership) {
-        return new NodeHealth(raft, gate, () -> membership, new EmptyStore(), Map.of(), properties, List.of());
+        return new NodeHealth(Host.SYSTEM, raft, gate, () -> membership, new EmptyStore(), Map.of(), properties, List.of());
     }
 
     private static Configuration with(Configuration.Promotion promotion) {

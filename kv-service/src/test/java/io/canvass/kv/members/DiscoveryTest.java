@@ -27,6 +27,7 @@ import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.Configuration.Member;
 import io.canvass.raft.core.Lane;
 import io.canvass.raft.core.ReplicaKey;
+import io.canvass.raft.runtime.Host;
 import io.canvass.raft.runtime.RaftStatus;
 import io.canvass.raft.transport.GrpcTransport;
 import io.canvass.raft.transport.PeerSecurity;
@@ -52,7 +53,7 @@ class DiscoveryTest {
 
     private final List<AutoCloseable> open = new ArrayList<>();
     private final Map<String, Integer> ports = new HashMap<>();
-    private final MemberCalls calls = new MemberCalls(PeerSecurity.plain());
+    private final MemberCalls calls = new MemberCalls(Host.SYSTEM, PeerSecurity.plain());
 
     @TempDir
     private Path folder;
@@ -208,7 +209,7 @@ class DiscoveryTest {
 
     private Discovery begin(String nodeId, String... voters) {
         ClusterPlan plan = plan(nodeId, voters);
-        MemberCalls own = new MemberCalls(PeerSecurity.plain());
+        MemberCalls own = new MemberCalls(Host.SYSTEM, PeerSecurity.plain());
         Discovery discovery = new Discovery(
                 new BootstrapSettings(
                         nodeId, plan.bootstrap(), Optional.empty(), BootstrapSettings.Reach.THIS_MACHINE, false, 0),

@@ -13,6 +13,7 @@ import io.canvass.kv.replica.LoopbackPeers;
 import io.canvass.kv.replica.Statuses;
 import io.canvass.kv.store.model.Commands;
 import io.canvass.raft.core.Configuration;
+import io.canvass.raft.runtime.Host;
 import io.canvass.raft.runtime.RaftStatus;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -64,7 +65,7 @@ class EtcdUrlsTest {
     }
 
     private EtcdUrls restart(String url) {
-        EtcdUrls urls = new EtcdUrls(() -> status.get(), peers, FakeMembers.notes(folder.resolve("MEMBERSHIP")), new EtcdUrlService(),
+        EtcdUrls urls = new EtcdUrls(Host.SYSTEM, () -> status.get(), peers, FakeMembers.notes(folder.resolve("MEMBERSHIP")), new EtcdUrlService(),
                 new EtcdUrls.Timing(nanos::get, Duration.ofMinutes(1)));
         urls.begin(url);
         return urls;

@@ -2,6 +2,7 @@ package io.canvass.kv.members;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -15,6 +16,7 @@ import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.Configuration.Member;
 import io.canvass.raft.core.Configuration.Promotion;
 import io.canvass.raft.core.ReplicaKey;
+import io.canvass.raft.runtime.Host;
 import io.canvass.raft.runtime.RaftStatus;
 import io.canvass.raft.transport.PeerSecurity;
 
@@ -100,7 +102,7 @@ final class FakeMembers {
         PendingJoins joins = new PendingJoins(nobody::ask, true, Duration.ofMinutes(15), System::nanoTime);
         PeerInfoCache peerInfo = new PeerInfoCache(nobody::ask, System::nanoTime);
         return new MembersNode(
-                new MembersNode.Parts(
+                Host.SYSTEM, new MembersNode.Parts(
                         plan,
                         self,
                         raft,
@@ -108,11 +110,11 @@ final class FakeMembers {
                         membership,
                         new RemovedMarker(removedFile),
                         notes,
-                        new MemberCalls(PeerSecurity.plain()),
+                        new MemberCalls(Host.SYSTEM, PeerSecurity.plain()),
                         new MembershipController(raft, joins, peerInfo, address("kv-1"), self, 1000, System::nanoTime),
                         joins,
                         new Joiner(raft, (_, _) -> new CompletableFuture<>(), "kv-1:9080", self, notes, true, false),
-                        new RemovalInquiry(raft, nobody::ask, System::nanoTime, true),
+                        new RemovalInquiry(raft, nobody::ask, System::nanoTime, InstantSource.system(), true),
                         new ForeignClusters((address, _) -> nobody.ask(address), System::nanoTime)),
                 Statuses.CONFIGURATION);
     }

@@ -45,8 +45,6 @@ class MembersNodeTest {
     void aNodeIsFormingUntilItStarts() {
         MembershipStatus early = new MembershipStatus();
         assertThat(early.state()).isEqualTo(new MemberState.Forming(Map.of()));
-        early.forming(() -> Map.of("kv-2", "Connection refused"));
-        assertThat(early.state()).isEqualTo(new MemberState.Forming(Map.of("kv-2", "Connection refused")));
     }
 
     @Test

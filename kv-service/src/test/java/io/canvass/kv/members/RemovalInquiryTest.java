@@ -1,5 +1,6 @@
 package io.canvass.kv.members;
 
+import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -29,7 +30,7 @@ class RemovalInquiryTest {
     private final FakeMembers told = new FakeMembers();
     private final AtomicLong now = new AtomicLong(1);
     private final FakeRaft raft = new FakeRaft(leaderless().get());
-    private final RemovalInquiry inquiry = new RemovalInquiry(raft, told::ask, now::get, true);
+    private final RemovalInquiry inquiry = new RemovalInquiry(raft, told::ask, now::get, InstantSource.system(), true);
 
     static Stream<Arguments> onlyALeadersNewerConfigurationCounts() {
         return Stream.of(
@@ -56,7 +57,7 @@ class RemovalInquiryTest {
     void aJoiningNodeCountsAsRemovedOnlyIfItsOwnLogListedIt(boolean named) {
         told.says(FakeMembers.formed(replica(0), WITHOUT, 8, true, true));
         raft.status(leaderless().configurations(named ? WITH : WITHOUT, WITHOUT));
-        RemovalInquiry ofOneThatJoined = new RemovalInquiry(raft, told::ask, now::get, false);
+        RemovalInquiry ofOneThatJoined = new RemovalInquiry(raft, told::ask, now::get, InstantSource.system(), false);
         ofOneThatJoined.tick();
         now.addAndGet(RemovalInquiry.AFTER.toNanos());
         ofOneThatJoined.tick();

@@ -2,18 +2,21 @@ package io.canvass.kv.node;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 import io.canvass.kv.config.ConfigConfiguration;
 import io.canvass.kv.config.DataPaths;
 import io.canvass.kv.config.InvalidSettingException;
-import io.canvass.kv.replica.ClusterConfiguration;
-import io.canvass.kv.replica.KeepAlives;
+import io.canvass.kv.store.KvStore;
+import io.canvass.raft.runtime.Host;
+import io.canvass.raft.runtime.RaftListener;
 import io.canvass.raft.transport.PeerSecurity;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.support.GenericApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,14 +28,15 @@ class UnfinishedRestoreTest {
     void anInterruptedRestorePreventsStartupWithoutChangingTheDirectory() throws Exception {
         Files.createDirectory(DataPaths.restoring(dataDir));
         new ApplicationContextRunner()
-                .withUserConfiguration(
-                        ConfigConfiguration.class, ReplicaConfiguration.class, ClusterConfiguration.class)
+                .withUserConfiguration(ConfigConfiguration.class, ReplicaConfiguration.class)
                 .withBean(PeerSecurity.class, PeerSecurity::plain)
-                .withBean(KeepAlives.class, () -> KeepAlives.NONE)
+                .withBean(Host.class, () -> Host.SYSTEM)
                 .withBean(SslBundles.class, DefaultSslBundleRegistry::new)
                 .withBean(Bootstrapper.class, () -> () -> {
                     throw new AssertionError("Startup must fail before bootstrap");
                 })
+                .withInitializer(context -> ((GenericApplicationContext) context).registerBean(KvStore.class, () -> context
+                        .getBean(ReplicaOpener.class).open(List.of(), RaftListener.NONE, _ -> {}).store()))
                 .withPropertyValues("kv.data-dir=" + dataDir, "server.address=127.0.0.1")
                 .run(context -> assertThat(context)
                         .getFailure()

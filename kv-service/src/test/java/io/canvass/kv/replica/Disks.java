@@ -6,13 +6,14 @@ import java.util.List;
 
 import io.canvass.kv.disk.FreeSpace;
 import io.canvass.kv.disk.FullDisk;
+import io.canvass.raft.runtime.Host;
 
 /** Creates {@link SpaceGuard} instances whose disk is always full or never full. */
 public final class Disks {
     private Disks() {}
 
     public static SpaceGuard withRoom() {
-        FreeSpace space = FreeSpace.watch(List.of(Path.of("")), 0, Duration.ofMinutes(1));
+        FreeSpace space = FreeSpace.watch(Host.SYSTEM, FreeSpace::measureDisk, List.of(Path.of("")), 0, Duration.ofMinutes(1));
         space.close();
         return new SpaceGuard(space);
     }

@@ -3,6 +3,7 @@ package io.canvass.kv.replica;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
+import io.canvass.raft.runtime.Host;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,7 +12,7 @@ import static org.awaitility.Awaitility.await;
 class ForwardReadersTest {
     @Test
     void aHungReadKeepsAgeingWhileOthersFinish() {
-        ForwardReaders readers = new ForwardReaders();
+        ForwardReaders readers = new ForwardReaders(Host.SYSTEM);
         CompletableFuture<Boolean> disk = new CompletableFuture<>();
         try {
             readers.execute(disk::join);

@@ -22,6 +22,7 @@ import io.canvass.proto.kv.v1.WriteRequest;
 import io.canvass.proto.kv.v1.WriteResponse;
 import io.canvass.proto.kv.v1.WriteResponse.Refusal;
 import io.canvass.raft.runtime.Applied;
+import io.canvass.raft.runtime.Host;
 import io.canvass.raft.runtime.RaftException;
 import io.grpc.stub.StreamObserver;
 import org.junit.jupiter.api.AfterEach;
@@ -38,7 +39,7 @@ class ForwardServiceTest {
     private static final int LONG_MILLIS = (int) TimeUnit.MINUTES.toMillis(10);
 
     @AutoClose
-    private final ThreadDelays leaderDelays = new ThreadDelays();
+    private final ThreadDelays leaderDelays = new ThreadDelays(Host.SYSTEM);
 
     private final FakeRaft raft = new FakeRaft(Statuses.leader().get());
     private final LoopbackPeers peers = new LoopbackPeers();
@@ -48,7 +49,7 @@ class ForwardServiceTest {
 
     ForwardServiceTest() {
         ForwardService service = new ForwardService(
-                WINDOW, new VersionGate(command -> requiredVersion), Disks.withRoom(), KeepAlives.NONE, Spans.OFF, leaderDelays);
+                Host.SYSTEM, WINDOW, new VersionGate(command -> requiredVersion), Disks.withRoom(), KeepAlives.NONE, Spans.OFF, leaderDelays);
         service.attach(raft);
         peers.serve("kv-0", service);
         requests = ForwardGrpc.newStub(peers.channelTo("kv-0")).write(answers);
@@ -80,8 +81,8 @@ class ForwardServiceTest {
     @Test
     void aWriteIsRetryableWhileResultMemoryIsFull() {
         ForwardService limited = new ForwardService(
-                WINDOW, new VersionGate(command -> requiredVersion), Disks.withRoom(), KeepAlives.NONE, Spans.OFF, leaderDelays);
-        ResultMemory memory = new ResultMemory(1 << 20);
+                Host.SYSTEM, WINDOW, new VersionGate(command -> requiredVersion), Disks.withRoom(), KeepAlives.NONE, Spans.OFF, leaderDelays);
+        ResultMemory memory = new ResultMemory(Host.SYSTEM, 1 << 20);
         limited.limitResults(command -> 1 << 20, memory);
         limited.attach(raft);
         peers.serve("kv-1", limited);
@@ -140,8 +141,8 @@ class ForwardServiceTest {
     private void assertHoldsUpNoOther(Command reading) {
         CountDownLatch diskAnswers = new CountDownLatch(1);
         ForwardService slow = new ForwardService(
-                WINDOW, new VersionGate(command -> requiredVersion), Disks.withRoom(), KeepAlives.NONE, Spans.OFF, leaderDelays);
-        slow.limitResults(command -> command.equals(reading) ? sizeWhenRead(diskAnswers) : 0, new ResultMemory(1 << 20));
+                Host.SYSTEM, WINDOW, new VersionGate(command -> requiredVersion), Disks.withRoom(), KeepAlives.NONE, Spans.OFF, leaderDelays);
+        slow.limitResults(command -> command.equals(reading) ? sizeWhenRead(diskAnswers) : 0, new ResultMemory(Host.SYSTEM, 1 << 20));
         slow.attach(raft);
         peers.serve("kv-1", slow);
         StreamObserver<WriteRequest> writes = ForwardGrpc.newStub(peers.channelTo("kv-1")).write(answers);

@@ -6,6 +6,7 @@ import java.util.List;
 import io.canvass.kv.tracing.Spans;
 import io.canvass.proto.kv.v1.WriteRequest;
 import io.canvass.proto.kv.v1.WriteResponse;
+import io.canvass.raft.runtime.Host;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import org.junit.jupiter.api.AutoClose;
@@ -19,7 +20,7 @@ import static org.mockito.Mockito.when;
 
 class ForwardSessionTest {
     @AutoClose
-    private final ThreadDelays leaderDelays = new ThreadDelays();
+    private final ThreadDelays leaderDelays = new ThreadDelays(Host.SYSTEM);
 
     private final List<Integer> requested = new ArrayList<>();
 
@@ -30,7 +31,7 @@ class ForwardSessionTest {
         ServerCallStreamObserver<WriteResponse> responses = mock(ServerCallStreamObserver.class);
         when(responses.isReady()).thenReturn(true);
         StreamObserver<WriteRequest> session =
-                new ForwardService(1, VersionGate.ofThisRelease(), Disks.withRoom(), KeepAlives.NONE, Spans.OFF, leaderDelays).write(responses);
+                new ForwardService(Host.SYSTEM, 1, VersionGate.ofThisRelease(), Disks.withRoom(), KeepAlives.NONE, Spans.OFF, leaderDelays).write(responses);
         doAnswer(call -> {
                     requested.add(call.getArgument(0));
                     if (requested.size() < 3) {

@@ -25,6 +25,7 @@ import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.RaftConfig;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.runtime.Applied;
+import io.canvass.raft.runtime.Host;
 import io.canvass.raft.runtime.RaftException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -44,7 +45,7 @@ class ForwardingTest {
     private static final int MAX_BYTES = 1 << 20;
 
     @AutoClose
-    private final ThreadDelays leaderDelays = new ThreadDelays();
+    private final ThreadDelays leaderDelays = new ThreadDelays(Host.SYSTEM);
 
     private final LoopbackPeers peers = new LoopbackPeers();
     private final ManualDelays delays = new ManualDelays();
@@ -162,7 +163,7 @@ class ForwardingTest {
 
     @Test
     void aLeaderWithoutMemoryForTheResultIsReportedAsOverloaded() {
-        ResultMemory memory = new ResultMemory(MAX_BYTES);
+        ResultMemory memory = new ResultMemory(Host.SYSTEM, MAX_BYTES);
         service.limitResults(command -> MAX_BYTES, memory);
         try (MemoryBudget.Hold _ = memory.reserveNow(1).orElseThrow()) {
             CompletableFuture<Result> write = write("a");
@@ -311,7 +312,7 @@ class ForwardingTest {
     void aStreamOpenedWhileTheLeaderStartsWorksOnceItHasStarted() throws InterruptedException {
         peers.kill("kv-0");
         ForwardService starting = new ForwardService(
-                MAX_IN_FLIGHT, VersionGate.ofThisRelease(), Disks.withRoom(), KeepAlives.NONE, Spans.OFF, leaderDelays);
+                Host.SYSTEM, MAX_IN_FLIGHT, VersionGate.ofThisRelease(), Disks.withRoom(), KeepAlives.NONE, Spans.OFF, leaderDelays);
         peers.serve("kv-0", starting);
         peers.dialAgain("kv-0");
         CompletableFuture<Result> write = write("a");
@@ -363,7 +364,7 @@ class ForwardingTest {
 
     private ForwardService serviceOf(FakeRaft raft, SpaceGuard space) {
         ForwardService service =
-                new ForwardService(MAX_IN_FLIGHT, VersionGate.ofThisRelease(), space, KeepAlives.NONE, Spans.OFF, leaderDelays);
+                new ForwardService(Host.SYSTEM, MAX_IN_FLIGHT, VersionGate.ofThisRelease(), space, KeepAlives.NONE, Spans.OFF, leaderDelays);
         service.attach(raft);
         return service;
     }

@@ -16,6 +16,7 @@ import io.canvass.proto.kv.v1.Result;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.core.RoleName;
 import io.canvass.raft.runtime.Applied;
+import io.canvass.raft.runtime.Host;
 import io.canvass.raft.runtime.RaftException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -36,7 +37,7 @@ class LeaderChangeTest {
             PLAIN.toBuilder().setIdempotency(Idempotency.newBuilder().setKey(ByteString.copyFromUtf8("once"))).build();
 
     @AutoClose
-    private final ThreadDelays leaderDelays = new ThreadDelays();
+    private final ThreadDelays leaderDelays = new ThreadDelays(Host.SYSTEM);
 
     private final LoopbackPeers peers = new LoopbackPeers();
     private final ManualDelays delays = new ManualDelays();
@@ -183,7 +184,7 @@ class LeaderChangeTest {
     }
 
     private ForwardService serviceOf(FakeRaft raft) {
-        ForwardService service = new ForwardService(8, new VersionGate(_ -> 0), Disks.withRoom(), KeepAlives.NONE, Spans.OFF, leaderDelays);
+        ForwardService service = new ForwardService(Host.SYSTEM, 8, new VersionGate(_ -> 0), Disks.withRoom(), KeepAlives.NONE, Spans.OFF, leaderDelays);
         service.attach(raft);
         return service;
     }

@@ -2,6 +2,7 @@ package io.canvass.kv.replica;
 
 import java.time.Duration;
 
+import io.canvass.raft.runtime.Host;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class ResultMemoryTest {
     private static final long MIB = 1 << 20;
 
-    private final ResultMemory memory = new ResultMemory(16 * MIB);
+    private final ResultMemory memory = new ResultMemory(Host.SYSTEM, 16 * MIB);
 
     @Test
     void reservationsCannotExceedTheLimit() throws InterruptedException {

@@ -29,6 +29,7 @@ import io.canvass.proto.kv.v1.Put;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.ReplicaKey;
+import io.canvass.raft.runtime.Host;
 import io.canvass.raft.simulation.CountedCluster;
 import io.canvass.raft.simulation.CountedCluster.Cost;
 import io.grpc.BindableService;
@@ -62,7 +63,7 @@ class RoundTripsTest {
         Map<String, List<BindableService>> ports = new HashMap<>();
         nodes = cluster.servers().stream().map(server -> new CountedService(cluster, server, ports)).toList();
         for (CountedService node : nodes) {
-            hubs.add(new WatchHub(node.store.queries(), defaults.watch()));
+            hubs.add(new WatchHub(Host.SYSTEM, node.store.queries(), defaults.watch()));
             node.store.observe(hubs.getLast());
         }
     }

@@ -9,6 +9,7 @@ import io.canvass.kv.disk.FreeSpace;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Delete;
 import io.canvass.proto.kv.v1.Put;
+import io.canvass.raft.runtime.Host;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -44,7 +45,7 @@ class SpaceGuardTest {
 
     @Test
     void aSharedReserveIsMeasuredForEachDirectory() {
-        try (FreeSpace space = FreeSpace.watch(List.of(Path.of("a"), Path.of("b")), 1, Duration.ofMinutes(1))) {
+        try (FreeSpace space = FreeSpace.watch(Host.SYSTEM, FreeSpace::measureDisk, List.of(Path.of("a"), Path.of("b")), 1, Duration.ofMinutes(1))) {
             assertThat(space.disks()).hasSize(2);
         }
     }

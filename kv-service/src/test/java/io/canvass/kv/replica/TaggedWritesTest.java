@@ -21,6 +21,7 @@ import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Entry;
 import io.canvass.raft.core.EntryKind;
 import io.canvass.raft.core.RoleName;
+import io.canvass.raft.runtime.Host;
 import io.canvass.raft.runtime.RaftException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -44,7 +45,7 @@ class TaggedWritesTest {
             .build();
 
     @AutoClose
-    private final ThreadDelays leaderDelays = new ThreadDelays();
+    private final ThreadDelays leaderDelays = new ThreadDelays(Host.SYSTEM);
 
     private final LoopbackPeers peers = new LoopbackPeers();
     private final ManualDelays delays = new ManualDelays();
@@ -86,7 +87,7 @@ class TaggedWritesTest {
 
     @Test
     void aLeaderWithoutMemoryForTheResultAppliesTheWriteAndTheFollowerAnswersIt() {
-        ResultMemory memory = new ResultMemory(1 << 20);
+        ResultMemory memory = new ResultMemory(Host.SYSTEM, 1 << 20);
         ForwardService service = serviceOf(kv0.answers(applied(4)), withRoom);
         service.limitResults(_ -> 30_000, memory);
         peers.serve("kv-0", service);
@@ -259,7 +260,7 @@ class TaggedWritesTest {
     void theLeaderReportsAStoreReadThatHangs() {
         CompletableFuture<Long> size = new CompletableFuture<>();
         ForwardService service = serviceOf(kv0.answers(applied(4)), withRoom);
-        service.limitResults(_ -> size.join(), new ResultMemory(0));
+        service.limitResults(_ -> size.join(), new ResultMemory(Host.SYSTEM, 0));
         peers.serve("kv-0", service);
         CompletableFuture<Result> write = write(PUT, withRoom);
         try {
@@ -315,7 +316,7 @@ class TaggedWritesTest {
     }
 
     private ForwardService serviceOf(FakeRaft raft, SpaceGuard disk) {
-        ForwardService service = new ForwardService(8, VersionGate.ofThisRelease(), disk, KeepAlives.NONE, Spans.OFF, leaderDelays);
+        ForwardService service = new ForwardService(Host.SYSTEM, 8, VersionGate.ofThisRelease(), disk, KeepAlives.NONE, Spans.OFF, leaderDelays);
         service.attach(raft);
         return service;
     }

@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 import io.canvass.kv.logging.RequestScope;
+import io.canvass.raft.runtime.Host;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -16,7 +17,7 @@ class ThreadDelaysTest {
     @Test
     void aTaskThatFailsDoesNotStopTheNextOne() throws InterruptedException {
         CountDownLatch ran = new CountDownLatch(1);
-        try (ThreadDelays delays = new ThreadDelays()) {
+        try (ThreadDelays delays = new ThreadDelays(Host.SYSTEM)) {
             delays.execute(() -> {
                 throw new IllegalStateException("a planted fault");
             });
@@ -31,7 +32,7 @@ class ThreadDelaysTest {
         CountDownLatch ran = new CountDownLatch(2);
         AtomicLong firstRanAt = new AtomicLong();
         long length = TimeUnit.MILLISECONDS.toNanos(150);
-        try (ThreadDelays delays = new ThreadDelays()) {
+        try (ThreadDelays delays = new ThreadDelays(Host.SYSTEM)) {
             long begun = System.nanoTime();
             Delays.Delayed cancelled = delays.after(length, () -> cancelledRan.set(true));
             Delays.Delayed _ = delays.after(length, () -> {
@@ -58,7 +59,7 @@ class ThreadDelaysTest {
             seen.add(RequestScope.current());
             ran.countDown();
         };
-        try (ThreadDelays delays = new ThreadDelays()) {
+        try (ThreadDelays delays = new ThreadDelays(Host.SYSTEM)) {
             try (RequestScope _ = RequestScope.open("r-1")) {
                 delays.execute(note);
                 Delays.Delayed _ = delays.after(TimeUnit.MILLISECONDS.toNanos(150), note);
@@ -71,7 +72,7 @@ class ThreadDelaysTest {
 
     @Test
     void aTaskSubmittedAfterCloseStillRuns() {
-        ThreadDelays delays = new ThreadDelays();
+        ThreadDelays delays = new ThreadDelays(Host.SYSTEM);
         delays.close();
         AtomicBoolean ran = new AtomicBoolean();
         delays.execute(() -> ran.set(true));

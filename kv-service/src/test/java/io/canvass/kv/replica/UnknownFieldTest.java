@@ -22,6 +22,7 @@ import io.canvass.proto.kv.v1.Put;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.proto.kv.v1.Revisions;
 import io.canvass.proto.kv.v1.Txn;
+import io.canvass.raft.runtime.Host;
 import io.canvass.raft.runtime.RaftException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -38,7 +39,7 @@ class UnknownFieldTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     @AutoClose
-    private final ThreadDelays leaderDelays = new ThreadDelays();
+    private final ThreadDelays leaderDelays = new ThreadDelays(Host.SYSTEM);
 
     private final FakeRaft leader = new FakeRaft(Statuses.leader().leader(Statuses.replica(0), 1)
             .configuration(Statuses.speaking(9, 9, 9), 5, true)
@@ -49,7 +50,7 @@ class UnknownFieldTest {
             peers, Statuses.CLUSTER, new ForwardClient.Bounds(8, 1 << 20), new ManualDelays());
 
     UnknownFieldTest() {
-        ForwardService service = new ForwardService(8, VersionGate.ofThisRelease(), Disks.withRoom(), KeepAlives.NONE, Spans.OFF, leaderDelays);
+        ForwardService service = new ForwardService(Host.SYSTEM, 8, VersionGate.ofThisRelease(), Disks.withRoom(), KeepAlives.NONE, Spans.OFF, leaderDelays);
         service.attach(leader);
         peers.serve("kv-0", service);
     }

@@ -19,6 +19,7 @@ import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.replica.MemoryBudget;
 import io.canvass.kv.replica.ResultMemory;
 import io.canvass.raft.core.Bytes;
+import io.canvass.raft.runtime.Host;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -56,7 +57,7 @@ class MemoryAdmissionTest {
         Capacity usual = Capacity.of(settings);
         Capacity small = new Capacity(usual.watches(), usual.waiters(), 2 * MIB, 2 * MIB, usual.watchBufferBytes(), THREADS,
                 usual.connections(), usual.slowClientBytes(), usual.logBytes(), usual.responseBytes(), 0, usual.files());
-        return TestServer.start(settings, List.<Object>of(small, new ResultMemory(small.resultBytes())),
+        return TestServer.start(settings, List.<Object>of(small, new ResultMemory(Host.SYSTEM, small.resultBytes())),
                 "--server.tomcat.connection-timeout=10m");
     }
 

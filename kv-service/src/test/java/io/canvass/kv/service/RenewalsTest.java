@@ -13,6 +13,7 @@ import io.canvass.kv.security.DeniedException;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.service.Renewals.Renewed;
 import io.canvass.kv.store.model.Right;
+import io.canvass.kv.tasks.GuardedScheduler;
 import io.canvass.proto.kv.v1.Refused;
 import io.canvass.proto.kv.v1.Result;
 import org.junit.jupiter.api.AfterEach;
@@ -24,7 +25,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 @Timeout(60)
 class RenewalsTest extends ServiceTest {
-    private final Timers timers = new Timers();
+    private final GuardedScheduler timers = new GuardedScheduler("timers");
     private Renewals renewals = renewals("1m");
 
     private Renewals renewals(String timeout) {

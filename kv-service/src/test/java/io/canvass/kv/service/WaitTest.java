@@ -7,6 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import io.canvass.kv.config.Capacity;
 import io.canvass.kv.replica.Replication;
 import io.canvass.kv.security.Security;
+import io.canvass.kv.tasks.GuardedScheduler;
+import io.canvass.raft.runtime.Host;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -23,7 +25,8 @@ class WaitTest {
         CompletableFuture<Boolean> scheduling = new CompletableFuture<>();
         CompletableFuture<Boolean> unlocked = new CompletableFuture<>();
         CompletableFuture<Boolean> timer = new CompletableFuture<>();
-        Timers timers = mock(Timers.class);
+        GuardedScheduler timers = mock(GuardedScheduler.class);
+        when(timers.host()).thenReturn(Host.SYSTEM);
         when(timers.after(anyLong(), any())).thenAnswer(_ -> {
             scheduling.complete(true);
             unlocked.join();

@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import io.canvass.kv.server.BusyCarriers;
 import io.canvass.kv.store.model.BusyStoreException;
 import io.canvass.kv.tasks.CarrierThreads;
+import io.canvass.raft.runtime.Host;
 import jdk.management.VirtualThreadSchedulerMXBean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -32,7 +33,7 @@ class StalledReadsTest {
     private static final int MICROS = 10_000;
 
     private final AtomicBoolean hangs = new AtomicBoolean(true);
-    private final StoreReads reads = new StoreReads();
+    private final StoreReads reads = new StoreReads(Host.SYSTEM);
 
     @Test
     void aRequestRunsWhileNativeCallsPinAllCarriers() throws InterruptedException {

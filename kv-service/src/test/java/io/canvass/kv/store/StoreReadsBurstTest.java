@@ -6,6 +6,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.LockSupport;
 
 import io.canvass.kv.store.model.BusyStoreException;
+import io.canvass.raft.runtime.Host;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -14,7 +15,7 @@ import static org.awaitility.Awaitility.await;
 
 @Timeout(120)
 class StoreReadsBurstTest {
-    private final StoreReads reads = new StoreReads();
+    private final StoreReads reads = new StoreReads(Host.SYSTEM);
     private final CompletableFuture<Boolean> disk = new CompletableFuture<>();
 
     @Test

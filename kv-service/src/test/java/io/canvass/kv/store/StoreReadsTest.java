@@ -8,6 +8,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 import io.canvass.kv.store.model.BusyStoreException;
+import io.canvass.raft.runtime.Host;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -15,7 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 @Timeout(60)
 class StoreReadsTest {
-    private final StoreReads reads = new StoreReads();
+    private final StoreReads reads = new StoreReads(Host.SYSTEM);
 
     @Test
     void aReadOverTheLimitIsRefusedWithoutAffectingOthers() throws InterruptedException {

@@ -23,6 +23,7 @@ import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.Entry;
 import io.canvass.raft.core.LogBase;
 import io.canvass.raft.core.LogPosition;
+import io.canvass.raft.runtime.Host;
 import io.grpc.BindableService;
 import io.grpc.stub.StreamObserver;
 
@@ -43,7 +44,7 @@ final class FakePeer implements AutoCloseable {
         apply(store, index, epoch);
         this.base = new LogBase(
                 new LogPosition(epoch, index), Configuration.ofVoters(List.of(NodeOnDisk.member(NODE, "127.0.0.1:1"))));
-        CheckService service = new CheckService(Duration.ofSeconds(1), System::nanoTime);
+        CheckService service = new CheckService(Host.SYSTEM, Duration.ofSeconds(1), System::nanoTime);
         LocalState own = new LocalState(store, Disks.withRoom(), Optional::empty);
         service.attach(cluster, own, Runnable::run, this::copyTo, folder.resolve("copies"));
         server.serve(NODE, lies ? thatIgnoresWhatIsNeeded(service) : service);

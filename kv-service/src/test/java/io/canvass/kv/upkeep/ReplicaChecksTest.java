@@ -32,6 +32,7 @@ import io.canvass.proto.kv.v1.LookResponse;
 import io.canvass.proto.kv.v1.Put;
 import io.canvass.proto.kv.v1.TellRequest;
 import io.canvass.proto.kv.v1.TellResponse;
+import io.canvass.raft.runtime.Host;
 import io.canvass.raft.runtime.RaftStatus;
 import io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +59,7 @@ class ReplicaChecksTest {
     private final LoopbackPeers peers = new LoopbackPeers();
     private final FakeRaft raft = new FakeRaft(leader(true, true).get());
     private final AtomicLong clock = new AtomicLong();
-    private final CheckService service = new CheckService(INTERVAL, clock::get);
+    private final CheckService service = new CheckService(Host.SYSTEM, INTERVAL, clock::get);
     private final SpaceGuard space = Disks.withRoom();
     private final Map<String, KvStore> stores = new HashMap<>();
     private final Map<String, FreeSpace.Disk> disks = new ConcurrentHashMap<>();
@@ -324,7 +325,7 @@ class ReplicaChecksTest {
 
     private KvStore realNode(String node, String value) {
         KvStore store = store(node, value);
-        CheckService answers = new CheckService(INTERVAL, clock::get);
+        CheckService answers = new CheckService(Host.SYSTEM, INTERVAL, clock::get);
         answers.attach(
                 Statuses.CLUSTER,
                 new LocalState(store, Disks.withRoom(), () -> Optional.ofNullable(disks.get(node))),

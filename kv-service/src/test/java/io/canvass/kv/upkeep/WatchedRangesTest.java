@@ -8,14 +8,15 @@ import java.util.stream.IntStream;
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.proto.kv.v1.WatchedResponse;
 import io.canvass.raft.core.Bytes;
+import io.canvass.raft.runtime.Host;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 class WatchedRangesTest {
     private long millis;
-    private final WatchedRanges one = new WatchedRanges(() -> millis);
-    private final WatchedRanges other = new WatchedRanges(() -> millis - 123_456_789);
+    private final WatchedRanges one = new WatchedRanges(() -> millis, Host.SYSTEM.random());
+    private final WatchedRanges other = new WatchedRanges(() -> millis - 123_456_789, Host.SYSTEM.random());
 
     private static List<KeySpan> keys(int from, int to) {
         return IntStream.range(from, to).mapToObj(i -> KeySpan.only(Bytes.ofUtf8("%040d".formatted(i)))).toList();
@@ -25,7 +26,7 @@ class WatchedRangesTest {
     void aRestartedNodeLearnsItsOwnRangesAgain() {
         one.addOwn(List.of(KeySpan.ALL, KeySpan.prefix(Bytes.ofUtf8("a/"))));
         other.addTold(one.tell(0));
-        WatchedRanges restarted = new WatchedRanges(() -> 0);
+        WatchedRanges restarted = new WatchedRanges(() -> 0, Host.SYSTEM.random());
         restarted.addTold(other.tell(0));
 
         assertThat(restarted.spans()).containsExactlyInAnyOrder(KeySpan.ALL, KeySpan.between(Bytes.ofUtf8("a/"), Bytes.ofUtf8("a0")));

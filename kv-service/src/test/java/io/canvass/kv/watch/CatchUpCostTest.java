@@ -20,6 +20,7 @@ import io.canvass.kv.watch.Delivery.Event;
 import io.canvass.kv.watch.WatchGroup.Mode;
 import io.canvass.kv.watch.Watcher.Kind;
 import io.canvass.raft.core.Bytes;
+import io.canvass.raft.runtime.Host;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -100,7 +101,7 @@ class CatchUpCostTest {
             return real.selectedChanges(
                     counted, call.getArgument(1), call.getArgument(2), call.getArgument(3), call.getArgument(4));
         }).when(counting).selectedChanges(any(), any(), anyInt(), anyLong(), any());
-        return new WatchHub(counting, FeedStore.limits(10_000, 1 << 20, 64, 1 << 20));
+        return new WatchHub(Host.SYSTEM, counting, FeedStore.limits(10_000, 1 << 20, 64, 1 << 20));
     }
 
     private Predicate<Bytes> counted(Predicate<Bytes> test) {

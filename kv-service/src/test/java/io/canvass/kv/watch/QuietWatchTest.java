@@ -18,6 +18,7 @@ import io.canvass.kv.store.model.KeySpan;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.RaiseRevision;
 import io.canvass.raft.core.Bytes;
+import io.canvass.raft.runtime.Host;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -59,7 +60,7 @@ class QuietWatchTest {
 
     private List<String> resume(KeySpan span, long from, Set<Watcher.Kind> kinds) {
         List<String> got = new ArrayList<>();
-        WatchHub hub = new WatchHub(feed.store().queries(), FeedStore.limits(10, 1 << 20, 64, 1 << 20));
+        WatchHub hub = new WatchHub(Host.SYSTEM, feed.store().queries(), FeedStore.limits(10, 1 << 20, 64, 1 << 20));
         try (WatchGroup group = hub.group(WatchGroup.Mode.MULTIPLEXED, SingleWatch.UNMETERED, () -> {})) {
             group.add(0, new Watcher.Options(span, from, kinds, Previous.WITHOUT), 0);
             for (Delivery next = group.poll(); !(next instanceof Delivery.Idle); next = group.poll()) {

@@ -13,13 +13,14 @@ import io.canvass.kv.store.KvQueries.Change;
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.proto.kv.v1.LockSpace;
 import io.canvass.raft.core.Bytes;
+import io.canvass.raft.runtime.Host;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
 
 class SubscriptionIndexTest {
-    private static final WatchHub HUB = new WatchHub(mock(KvQueries.class), FeedStore.limits(10, 10, 10, 10));
+    private static final WatchHub HUB = new WatchHub(Host.SYSTEM, mock(KvQueries.class), FeedStore.limits(10, 10, 10, 10));
 
     private final SubscriptionIndex<ChangeSignal> index = new SubscriptionIndex<>();
 

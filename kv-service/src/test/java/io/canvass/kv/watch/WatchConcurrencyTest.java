@@ -16,6 +16,7 @@ import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.store.KvQueries.RevisionChanges;
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.raft.core.Bytes;
+import io.canvass.raft.runtime.Host;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -52,7 +53,7 @@ class WatchConcurrencyTest {
 
     private void run(long seed) {
         try (FeedStore feed = new FeedStore(directory.resolve("store"));
-                WatchHub hub = new WatchHub(feed.store().queries(), FeedStore.limits(STREAMS, 64 << 10, 40, 256 << 10))) {
+                WatchHub hub = new WatchHub(Host.SYSTEM, feed.store().queries(), FeedStore.limits(STREAMS, 64 << 10, 40, 256 << 10))) {
             feed.store().observe(hub);
             hub.start();
             Executor threads = task -> Thread.ofVirtual().start(task);

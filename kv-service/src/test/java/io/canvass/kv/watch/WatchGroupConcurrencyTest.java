@@ -14,6 +14,7 @@ import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.StoredValue;
 import io.canvass.raft.core.Bytes;
+import io.canvass.raft.runtime.Host;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,7 +45,7 @@ class WatchGroupConcurrencyTest {
 
     private void run(long bufferBytes, int compactEvery) throws Exception {
         try (FeedStore feed = new FeedStore(directory);
-                WatchHub hub = new WatchHub(feed.store().queries(), FeedStore.limits(10, 1024, 64, bufferBytes));
+                WatchHub hub = new WatchHub(Host.SYSTEM, feed.store().queries(), FeedStore.limits(10, 1024, 64, bufferBytes));
                 WatchGroup group = hub.group(WatchGroup.Mode.MULTIPLEXED, SingleWatch.UNMETERED, ready::release)) {
             feed.store().observe(hub);
             hub.start();

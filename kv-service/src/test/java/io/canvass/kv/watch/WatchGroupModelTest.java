@@ -15,6 +15,7 @@ import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.watch.Delivery.End;
 import io.canvass.kv.watch.GroupModel.Written;
 import io.canvass.raft.core.Bytes;
+import io.canvass.raft.runtime.Host;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -77,7 +78,7 @@ class WatchGroupModelTest {
             random = new Random(seed);
             roomy = seed % 2 == 0;
             feed = new FeedStore(directory.resolve("store-" + seed));
-            hub = new WatchHub(feed.store().queries(), FeedStore.limits(100, 1024, 64, roomy ? 1L << 30 : 8 << 10));
+            hub = new WatchHub(Host.SYSTEM, feed.store().queries(), FeedStore.limits(100, 1024, 64, roomy ? 1L << 30 : 8 << 10));
             feed.store().observe(hub);
             for (int i = 0; i < 3; i++) {
                 clients.add(new Client(hub, new GroupModel(log, roomy, seen)));

@@ -17,6 +17,7 @@ import io.canvass.kv.watch.Delivery.End;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.RaiseRevision;
 import io.canvass.raft.core.Bytes;
+import io.canvass.raft.runtime.Host;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -42,7 +43,7 @@ class WatchGroupTest {
     @BeforeEach
     void open() {
         feed = new FeedStore(directory.resolve("store"));
-        hub = new WatchHub(feed.store().queries(), FeedStore.limits(PLACES, MIB, 64, 2 * MIB));
+        hub = new WatchHub(Host.SYSTEM, feed.store().queries(), FeedStore.limits(PLACES, MIB, 64, 2 * MIB));
         feed.store().observe(hub);
         group = hub.group(WatchGroup.Mode.MULTIPLEXED, new WatchGroup.Meter() {
             @Override
@@ -198,7 +199,7 @@ class WatchGroupTest {
 
     @Test
     void aRevisionThatIsDroppedBetweenItsPartsContinuesFromHistory() {
-        hub = new WatchHub(feed.store().queries(), FeedStore.limits(PLACES, MIB, 64, 6 * MIB));
+        hub = new WatchHub(Host.SYSTEM, feed.store().queries(), FeedStore.limits(PLACES, MIB, 64, 6 * MIB));
         feed.store().observe(hub);
         group = hub.group(WatchGroup.Mode.MULTIPLEXED, SingleWatch.UNMETERED, () -> {});
         add(0, KeySpan.from(Bytes.ofUtf8("b")), OptionalLong.empty(), Previous.WITHOUT, Watcher.Large.IN_PARTS);

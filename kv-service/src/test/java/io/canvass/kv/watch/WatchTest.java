@@ -21,6 +21,7 @@ import io.canvass.kv.watch.Delivery.End;
 import io.canvass.kv.watch.Watcher.Kind;
 import io.canvass.proto.kv.v1.LockSpace;
 import io.canvass.raft.core.Bytes;
+import io.canvass.raft.runtime.Host;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -50,7 +51,7 @@ class WatchTest {
     }
 
     private WatchHub hub(KvProperties.Watch limits) {
-        WatchHub made = new WatchHub(feed.store().queries(), limits);
+        WatchHub made = new WatchHub(Host.SYSTEM, feed.store().queries(), limits);
         feed.store().observe(made);
         made.start();
         return made;

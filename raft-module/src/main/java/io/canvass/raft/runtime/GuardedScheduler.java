@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 final class GuardedScheduler extends ScheduledThreadPoolExecutor {
     GuardedScheduler(ThreadFactory threads) {
         super(1, threads);
+        setRemoveOnCancelPolicy(true);
     }
 
     @Override

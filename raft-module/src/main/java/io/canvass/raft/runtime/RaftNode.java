@@ -129,8 +129,8 @@ public final class RaftNode<R> implements AutoCloseable {
         return start(config, store, transport, machine, listener, Host.SYSTEM);
     }
 
-    /** Starts a replica with the given threads and clocks, for the simulator. */
-    static <R> RaftNode<R> start(
+    /** Starts a replica that gets its time, threads and random numbers from the host. */
+    public static <R> RaftNode<R> start(
             RaftNodeConfig config,
             RaftStore store,
             Transport transport,

@@ -12,6 +12,11 @@ public abstract class VirtualHost implements Host {
         return new VirtualLoop(this, name, this::nanoTime);
     }
 
+    @Override
+    public void execute(Runnable task) {
+        newThread("task", task).start();
+    }
+
     /** Like {@link RaftNode#start}, but on this host. */
     protected final <R> RaftNode<R> startNode(
             RaftNodeConfig config,

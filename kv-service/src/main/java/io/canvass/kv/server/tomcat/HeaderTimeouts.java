@@ -3,7 +3,6 @@ package io.canvass.kv.server.tomcat;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 import io.canvass.kv.tasks.GuardedScheduler;
@@ -24,7 +23,7 @@ public final class HeaderTimeouts implements AutoCloseable {
     private final Duration limit;
     private final MeterRegistry registry;
     private final List<Connector> connectors = new CopyOnWriteArrayList<>();
-    private final ScheduledThreadPoolExecutor executor = new GuardedScheduler("kv-slow-heads");
+    private final GuardedScheduler executor = new GuardedScheduler("kv-slow-heads");
 
     /** @param limit the time from the first to the last header byte; the connection closes at most a second after that */
     public HeaderTimeouts(Duration limit, MeterRegistry registry) {

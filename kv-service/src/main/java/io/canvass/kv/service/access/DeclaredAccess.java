@@ -23,6 +23,7 @@ import io.canvass.kv.store.model.RequiredPermission;
 import io.canvass.kv.store.model.Right;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Result;
+import io.canvass.raft.runtime.Host;
 import org.springframework.stereotype.Component;
 
 /** Makes the cluster's roles and principals match a declaration. Methods throw a {@link Refusal}. Thread-safe. */
@@ -30,12 +31,14 @@ import org.springframework.stereotype.Component;
 public final class DeclaredAccess {
     private static final int MAX_IN_FLIGHT = 64;
 
+    private final Host host;
     private final ReadBarrier reads;
     private final Writes writes;
     private final Security security;
     private final AuditLog audit;
 
-    DeclaredAccess(ReadBarrier reads, Writes writes, Security security, AuditLog audit) {
+    DeclaredAccess(Host host, ReadBarrier reads, Writes writes, Security security, AuditLog audit) {
+        this.host = host;
         this.reads = reads;
         this.writes = writes;
         this.security = security;
@@ -63,7 +66,7 @@ public final class DeclaredAccess {
         security.requireCurrent(RequiredPermission.of(Right.ADMIN));
         AuthState state = security.auth();
         String caller = security.current().caller() instanceof Caller.Known known ? known.principal() : "";
-        long nowMillis = System.currentTimeMillis();
+        long nowMillis = host.currentTimeMillis();
         AccessPlan plan = new AccessPlan(state, declared, caller, nowMillis);
         DeclarationCheck check = new DeclarationCheck(state, declared, plan::deletes, nowMillis);
         check.roles();

@@ -33,8 +33,6 @@ import io.canvass.proto.kv.v1.Txn;
 import io.canvass.raft.core.Bytes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.context.annotation.Lazy;
-import org.springframework.stereotype.Component;
 
 /**
  * Writes the keys of waiters, and deletes those that nobody waits for.
@@ -44,9 +42,7 @@ import org.springframework.stereotype.Component;
  * {@link Claim}, and only the last one deletes it. The first key of a queue is deleted only if this node created it, returned
  * it to nobody, and the client itself gave up. Thread-safe.
  */
-@Lazy
-@Component
-final class KeyClaims {
+public final class KeyClaims {
     private static final Logger LOG = LoggerFactory.getLogger("io.canvass.kv.service.KeyClaims");
     private static final int ATTEMPTS = 3;
     /** The deletion of a first key must not wait for a leader, because the client may get the lock elsewhere meanwhile. */
@@ -66,7 +62,7 @@ final class KeyClaims {
      */
     record Queued(long revision, long createRevision, boolean existed, boolean hasValue, boolean alone) {}
 
-    KeyClaims(Writes writes, GuardedQueries queries) {
+    public KeyClaims(Writes writes, GuardedQueries queries) {
         this.writes = writes;
         this.queries = queries.unguarded();
     }

@@ -25,16 +25,12 @@ import io.canvass.proto.kv.v1.Put;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.proto.kv.v1.Txn;
 import io.canvass.raft.core.Bytes;
-import org.springframework.context.annotation.Lazy;
-import org.springframework.stereotype.Component;
 
 /**
  * Locks and elections that consist of ordinary keys, as in etcd. Each contender has the key {@code name/lease}, and the oldest
  * key under {@code name/} wins. Clients that write such keys themselves take part in the same queue. These locks are unrelated
  * to those of {@link Queues}. Thread-safe.
  */
-@Lazy
-@Component
 public final class KeyLocks {
     private static final Duration DEFAULT_TTL = Duration.ofSeconds(60);
 
@@ -53,7 +49,7 @@ public final class KeyLocks {
 
     record Oldest(long revision, Optional<Leader> leader) {}
 
-    KeyLocks(
+    public KeyLocks(
             Writes writes,
             GuardedQueries queries,
             ReadBarrier reads,

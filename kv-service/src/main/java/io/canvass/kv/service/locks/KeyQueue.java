@@ -10,13 +10,13 @@ import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
-import io.canvass.kv.service.Timers;
 import io.canvass.kv.service.locks.OldestKeys.Place;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.KvQueries.Change;
 import io.canvass.kv.store.KvQueries.RevisionChanges;
 import io.canvass.kv.store.model.BusyStoreException;
 import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.tasks.GuardedScheduler;
 import io.canvass.kv.watch.Delivery;
 import io.canvass.kv.watch.WatchGroup;
 import io.canvass.kv.watch.WatchHub;
@@ -45,7 +45,7 @@ final class KeyQueue {
     private final Bytes prefix;
     private final KvQueries queries;
     private final WatchHub hub;
-    private final Timers timers;
+    private final GuardedScheduler timers;
 
     // Guarded by this.
     private final Map<Bytes, Set<Runnable>> waiters = new HashMap<>();
@@ -68,7 +68,7 @@ final class KeyQueue {
 
     private record Followed(OldestKeys keys, WatchGroup watch) {}
 
-    KeyQueue(Bytes prefix, KvQueries queries, WatchHub hub, Timers timers) {
+    KeyQueue(Bytes prefix, KvQueries queries, WatchHub hub, GuardedScheduler timers) {
         this.prefix = prefix;
         this.queries = queries;
         this.hub = hub;
@@ -127,7 +127,7 @@ final class KeyQueue {
         due = true;
         if (!running) {
             running = true;
-            Thread.startVirtualThread(this::run);
+            timers.host().execute(this::run);
         }
     }
 

@@ -7,28 +7,24 @@ import java.util.function.Consumer;
 
 import io.canvass.kv.service.Admitted;
 import io.canvass.kv.service.GuardedQueries;
-import io.canvass.kv.service.Timers;
 import io.canvass.kv.service.streams.Watches;
 import io.canvass.kv.store.KvQueries;
+import io.canvass.kv.tasks.GuardedScheduler;
 import io.canvass.kv.watch.WatchHub;
 import io.canvass.kv.watch.WatchRefusedException;
 import io.canvass.raft.core.Bytes;
-import org.springframework.context.annotation.Lazy;
-import org.springframework.stereotype.Component;
 
 /** Keeps one {@link KeyQueue} for each prefix that a request on this node waits for. Thread-safe. */
-@Lazy
-@Component
-final class KeyQueues {
+public final class KeyQueues {
     private final KvQueries queries;
     private final WatchHub hub;
     private final Watches watches;
-    private final Timers timers;
+    private final GuardedScheduler timers;
 
     /** Guarded by this. */
     private final Map<Bytes, KeyQueue> open = new HashMap<>();
 
-    KeyQueues(GuardedQueries queries, WatchHub hub, Watches watches, Timers timers) {
+    public KeyQueues(GuardedQueries queries, WatchHub hub, Watches watches, GuardedScheduler timers) {
         this.queries = queries.unguarded();
         this.hub = hub;
         this.watches = watches;

@@ -3,7 +3,7 @@ package io.canvass.kv.service.locks;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Future;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.service.Admitted;
@@ -210,7 +210,9 @@ public final class KeyWait implements Waiting {
         } catch (Refusal e) {
             if (e.kind() == Refusal.Kind.NO_QUORUM || e.kind() == Refusal.Kind.OVERLOADED) {
                 // Not the sleeper's timer, because the failure has just woken it.
-                return Optional.of(new CompletableFuture<Boolean>().completeOnTimeout(true, RETRY_NANOS, TimeUnit.NANOSECONDS));
+                CompletableFuture<Boolean> paused = new CompletableFuture<>();
+                Future<?> _ = locks.waits.timers.after(RETRY_NANOS, () -> paused.complete(true));
+                return Optional.of(paused);
             }
             throw e;
         }

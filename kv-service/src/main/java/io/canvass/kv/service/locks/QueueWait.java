@@ -1,6 +1,5 @@
 package io.canvass.kv.service.locks;
 
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -20,6 +19,7 @@ import io.canvass.proto.kv.v1.Refused;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.proto.kv.v1.Ticket;
 import io.canvass.raft.core.Bytes;
+import io.canvass.raft.runtime.Host;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,9 +38,8 @@ final class QueueWait {
 
     private static final long RENEWAL_NANOS = PLACE_TIME.dividedBy(3).toNanos();
     private static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();
-    /** Seeded by the system, so that nodes that start together do not draw the same claim IDs. */
-    private static final SecureRandom RANDOM = new SecureRandom();
 
+    private final Host host;
     private final QueueRequest claim;
     private final Writes writes;
     private final GuardedQueries queries;
@@ -74,12 +73,13 @@ final class QueueWait {
         }
     }
 
-    QueueWait(QueueRequest claim, Writes writes, GuardedQueries queries) {
+    QueueWait(Host host, QueueRequest claim, Writes writes, GuardedQueries queries) {
+        this.host = host;
         this.claim = claim;
         this.writes = writes;
         this.queries = queries;
-        this.claimId = claim.waitTime().isZero() ? 0 : RANDOM.nextLong(1, Long.MAX_VALUE);
-        this.deadlineNanos = System.nanoTime() + claim.waitTime().toNanos();
+        this.claimId = claim.waitTime().isZero() ? 0 : host.random().nextLong(1, Long.MAX_VALUE);
+        this.deadlineNanos = host.nanoTime() + claim.waitTime().toNanos();
     }
 
     /** Runs a request that does not wait. */
@@ -118,7 +118,7 @@ final class QueueWait {
     }
 
     long sleepNanos() {
-        long now = System.nanoTime();
+        long now = host.nanoTime();
         long nanos = claim.lease().isEmpty() ? Math.min(deadlineNanos - now, renewNanos - now) : deadlineNanos - now;
         return unread ? Math.min(nanos, RETRY_NANOS) : nanos;
     }
@@ -152,7 +152,7 @@ final class QueueWait {
 
     private Result acquire(Duration extension) {
         longer = extension;
-        askedNanos = System.nanoTime();
+        askedNanos = host.nanoTime();
         long token = claimId == 0 || place.isEmpty() ? 0 : token();
         Result result;
         try {
@@ -189,7 +189,7 @@ final class QueueWait {
             if (e.isDenial()) {
                 throw e;
             }
-            renewNanos = System.nanoTime() + RETRY_NANOS;
+            renewNanos = host.nanoTime() + RETRY_NANOS;
             return before;
         }
     }
@@ -221,10 +221,10 @@ final class QueueWait {
         if (seen != Next.Go.SLEEP) {
             return seen;
         }
-        if (deadlineNanos - System.nanoTime() <= 0) {
+        if (deadlineNanos - host.nanoTime() <= 0) {
             return new Next.End(timedOut());
         }
-        return claim.lease().isEmpty() && System.nanoTime() - renewNanos >= 0 ? Next.Go.RENEW : Next.Go.SLEEP;
+        return claim.lease().isEmpty() && host.nanoTime() - renewNanos >= 0 ? Next.Go.RENEW : Next.Go.SLEEP;
     }
 
     /** Reads the queue. A busy store is read again later, and any other failure ends the wait. */
@@ -357,7 +357,7 @@ final class QueueWait {
 
     /** The lease extension, limited to the remaining wait. */
     private Duration placeTime() {
-        Duration left = Duration.ofNanos(Math.max(1_000_000, deadlineNanos - System.nanoTime()));
+        Duration left = Duration.ofNanos(Math.max(1_000_000, deadlineNanos - host.nanoTime()));
         return left.compareTo(PLACE_TIME) < 0 ? left : PLACE_TIME;
     }
 }

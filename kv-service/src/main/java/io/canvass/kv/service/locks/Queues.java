@@ -15,10 +15,8 @@ import io.canvass.kv.service.Waits;
 import io.canvass.kv.service.Writes;
 import io.canvass.kv.store.model.RequiredPermission;
 import io.canvass.kv.store.model.Right;
-import org.springframework.stereotype.Component;
 
 /** Acquires locks and elections, and waits in their queues. Thread-safe. */
-@Component
 public final class Queues {
     private static final String LIMIT_PROPERTY = "kv.lock.max-waiting";
 
@@ -27,7 +25,7 @@ public final class Queues {
     private final QueueWatch watch;
     private final Waits waits;
 
-    Queues(Writes writes, GuardedQueries queries, QueueWatch watch, Waits waits) {
+    public Queues(Writes writes, GuardedQueries queries, QueueWatch watch, Waits waits) {
         this.writes = writes;
         this.queries = queries;
         this.watch = watch;
@@ -48,7 +46,7 @@ public final class Queues {
     public Pending<QueueOutcome> acquire(QueueRequest claim) {
         RequiredPermission need = RequiredPermission.on(Right.LOCK, claim.name());
         if (claim.waitTime().isZero()) {
-            return Pending.of(new QueueWait(claim, writes, queries).acquireNow());
+            return Pending.of(new QueueWait(waits.host, claim, writes, queries).acquireNow());
         }
         QueueWatch.Waiter waiter = enter();
         Wait wait;
@@ -61,10 +59,10 @@ public final class Queues {
         Admitted request = Admitted.current().orElseThrow();
         // The lock's TTL runs while its response waits.
         request.markUrgent();
-        Run run = new Run(new QueueWait(claim, writes, queries), request, wait, waiter);
+        Run run = new Run(new QueueWait(waits.host, claim, writes, queries), request, wait, waiter);
         // A renewal on such a node can block until its timeout, while the waiter's place is about to expire.
         wait.onShed(() -> run.steps.shed(wait).ifPresent(run.outcome::completeExceptionally));
-        Thread.startVirtualThread(run::advance);
+        waits.host.execute(run::advance);
         return new Pending<>(run.outcome, run::result);
     }
 
@@ -81,7 +79,7 @@ public final class Queues {
     }
 
     /** Runs the steps of one waiting request. */
-    private static final class Run {
+    private final class Run {
         private final QueueWait steps;
         private final Admitted request;
         private final Wait wait;
@@ -99,7 +97,7 @@ public final class Queues {
             try (RequestScope _ = RequestScope.open(request.call().id())) {
                 Optional<QueueOutcome> ended = request.run(() -> steps.advance(wait, waiter));
                 if (ended.isEmpty()) {
-                    CompletableFuture<?> _ = wait.sleep(steps.sleepNanos()).thenRunAsync(this::advance, Thread::startVirtualThread);
+                    CompletableFuture<?> _ = wait.sleep(steps.sleepNanos()).thenRunAsync(this::advance, waits.host::execute);
                     return;
                 }
                 leave();

@@ -3,7 +3,6 @@ package io.canvass.kv.service.streams;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
 
 import io.canvass.kv.service.GuardedQueries;
@@ -38,7 +37,7 @@ public final class KeyPoll implements Waiting {
         this.queries = queries;
         this.watches = watches;
         long nanos = duration.toNanos();
-        this.deadlineNanos = System.nanoTime() + nanos + ThreadLocalRandom.current().nextLong(nanos / JITTER + 1);
+        this.deadlineNanos = watches.host.nanoTime() + nanos + watches.host.random().nextLong(nanos / JITTER + 1);
     }
 
     /** @throws Refusal if too many watches are open, the caller has lost its right, or the node cannot serve */
@@ -64,7 +63,7 @@ public final class KeyPoll implements Waiting {
                 case RIGHT_LOST, NOT_A_MEMBER, OUT_OF_SERVICE -> throw to.sleeper().refusal(end.get());
             };
         }
-        long left = deadlineNanos - System.nanoTime();
+        long left = deadlineNanos - watches.host.nanoTime();
         if (left <= 0 || (signalled && hasChanged())) {
             // Free the place before the response, because the client polls again at once.
             to.signal().close();

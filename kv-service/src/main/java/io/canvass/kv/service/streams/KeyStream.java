@@ -54,7 +54,7 @@ final class KeyStream implements Waiting {
 
     @Override
     public Optional<CompletableFuture<?>> advance() throws IOException {
-        long beganNanos = System.nanoTime();
+        long beganNanos = monitor.host.nanoTime();
         try {
             return unsent.isPresent() ? sendExisting() : follow();
         } catch (RevisionCompactedException e) {
@@ -64,7 +64,7 @@ final class KeyStream implements Waiting {
         } catch (Refusal | BusyStoreException e) {
             return monitor.retry(e);
         } catch (IOException e) {
-            if (System.nanoTime() - beganNanos >= BLOCKED_NANOS) {
+            if (monitor.host.nanoTime() - beganNanos >= BLOCKED_NANOS) {
                 monitor.countLagging();
             }
             throw e;

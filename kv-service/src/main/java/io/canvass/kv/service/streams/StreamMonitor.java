@@ -11,6 +11,7 @@ import io.canvass.kv.service.Wait;
 import io.canvass.kv.service.streams.StreamEvents.Goodbye;
 import io.canvass.kv.watch.Delivery;
 import io.canvass.kv.watch.WatchHub;
+import io.canvass.raft.runtime.Host;
 
 /** Sends a stream's progress events, and decides when it sleeps and when it ends. Not thread-safe. */
 final class StreamMonitor {
@@ -18,23 +19,29 @@ final class StreamMonitor {
     private static final long LOOK_NANOS = Duration.ofSeconds(1).toNanos();
     private static final Optional<CompletableFuture<?>> AT_ONCE = Optional.of(CompletableFuture.completedFuture(true));
 
+    final Host host;
     private final StreamEvents out;
     private final Watches.StreamOptions options;
     private final Wait wait;
     private final ReadBarrier reads;
     private final WatchHub hub;
     private final long leaderlessNanos;
-    private long progressNanos = System.nanoTime();
-    private long leaderSeenNanos = System.nanoTime();
+    private long progressNanos;
+    private long leaderSeenNanos;
 
     /** @param leaderless how long a stream that requires a leader continues without one */
-    StreamMonitor(StreamEvents out, Watches.StreamOptions options, Wait wait, ReadBarrier reads, WatchHub hub, Duration leaderless) {
+    StreamMonitor(
+            Host host, StreamEvents out, Watches.StreamOptions options, Wait wait, ReadBarrier reads, WatchHub hub,
+            Duration leaderless) {
+        this.host = host;
         this.out = out;
         this.options = options;
         this.wait = wait;
         this.reads = reads;
         this.hub = hub;
         this.leaderlessNanos = leaderless.toNanos();
+        this.progressNanos = host.nanoTime();
+        this.leaderSeenNanos = progressNanos;
     }
 
     /** Returns true, after telling the client, if the caller has lost its right. Check this before each event. */
@@ -59,7 +66,7 @@ final class StreamMonitor {
             }
             return true;
         }
-        long now = System.nanoTime();
+        long now = host.nanoTime();
         if (!options.requireLeader() || !reads.view().leaderId().isEmpty()) {
             leaderSeenNanos = now;
         }
@@ -72,7 +79,7 @@ final class StreamMonitor {
 
     /** @param revision the revision up to which all events have been written */
     void sendProgressIfDue(long revision) throws IOException {
-        long now = System.nanoTime();
+        long now = host.nanoTime();
         if (now - progressNanos >= options.progressInterval().toNanos()) {
             progressNanos = now;
             out.progress(revision);
@@ -83,7 +90,7 @@ final class StreamMonitor {
     /** Sleeps until there is a change, or until a progress event or a check for a leader is due. */
     Optional<CompletableFuture<?>> sleep() throws IOException {
         out.flush();
-        long nanos = progressNanos + options.progressInterval().toNanos() - System.nanoTime();
+        long nanos = progressNanos + options.progressInterval().toNanos() - host.nanoTime();
         return Optional.of(wait.sleep(options.requireLeader() ? Math.min(nanos, Math.min(LOOK_NANOS, leaderlessNanos)) : nanos));
     }
 

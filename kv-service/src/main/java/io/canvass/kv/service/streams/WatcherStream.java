@@ -49,7 +49,7 @@ public final class WatcherStream {
 
     // Used only by check().
     private AuthState checkedAuth;
-    private long intervalBeganNanos = System.nanoTime();
+    private long intervalBeganNanos;
 
     WatcherStream(WatchGroup group, Admitted request, Waits waits, Watches watches, Runnable ready) {
         this.group = group;
@@ -59,6 +59,7 @@ public final class WatcherStream {
         this.watches = watches;
         this.ready = ready;
         this.checkedAuth = security.auth();
+        this.intervalBeganNanos = waits.host.nanoTime();
     }
 
     /**
@@ -189,7 +190,7 @@ public final class WatcherStream {
     @SuppressWarnings("ReferenceEquality") // Each change makes a new state.
     void check(long nowNanos, long intervalNanos) {
         if (kept.isPresent() && request.sinceProgress().compareTo(PATIENCE) > 0) {
-            Thread.startVirtualThread(this::dropPage);
+            waits.host.execute(this::dropPage);
         }
         AuthState auth = security.auth();
         boolean changed = auth != checkedAuth;

@@ -12,10 +12,8 @@ import io.canvass.kv.service.Waits;
 import io.canvass.kv.store.KvQueries.FeedPage;
 import io.canvass.kv.watch.WatchGroup;
 import io.canvass.kv.watch.WatchHub;
-import org.springframework.stereotype.Component;
 
 /** Opens streams that carry many watchers, and checks all of them with one timer. Thread-safe. */
-@Component
 public final class WatcherStreams {
     private static final long CHECK_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -26,7 +24,7 @@ public final class WatcherStreams {
     private final Set<WatcherStream> open = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean checking = new AtomicBoolean();
 
-    WatcherStreams(WatchHub hub, Watches watches, Waits waits) {
+    public WatcherStreams(WatchHub hub, Watches watches, Waits waits) {
         this.hub = hub;
         this.watches = watches;
         this.waits = waits;
@@ -46,7 +44,7 @@ public final class WatcherStreams {
         request.onClose(() -> {
             open.remove(stream);
             // Closing waits for the hub, which may be reading the disk.
-            Thread.startVirtualThread(stream::close);
+            waits.host.execute(stream::close);
         });
         scheduleCheck();
         return stream;
@@ -71,7 +69,7 @@ public final class WatcherStreams {
             return;
         }
         scheduleCheck();
-        long now = System.nanoTime();
+        long now = waits.host.nanoTime();
         open.forEach(stream -> stream.check(now, intervalNanos));
     }
 

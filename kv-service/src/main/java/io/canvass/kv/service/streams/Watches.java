@@ -32,13 +32,12 @@ import io.canvass.kv.watch.WatchHub;
 import io.canvass.kv.watch.WatchRefusedException;
 import io.canvass.kv.watch.Watcher;
 import io.canvass.raft.core.Bytes;
-import org.springframework.stereotype.Component;
+import io.canvass.raft.runtime.Host;
 
 /**
  * Opens streams and long polls for the current request. They end when the request is closed. Methods throw a
  * {@link Refusal} if nothing was opened. Thread-safe.
  */
-@Component
 public final class Watches {
     private static final String LIMIT_PROPERTY = "kv.watch.max-streams";
     private static final int PAGE_ITEMS = 256;
@@ -46,6 +45,7 @@ public final class Watches {
     /** The number of election timeouts after which the leader counts as lost, as in the readiness probe. */
     private static final int LEADERLESS_TIMEOUTS = 3;
 
+    final Host host;
     private final WatchHub hub;
     private final GuardedQueries queries;
     private final ReadBarrier reads;
@@ -53,7 +53,8 @@ public final class Watches {
     private final Waits waits;
     private final Duration leaderless;
 
-    Watches(WatchHub hub, GuardedQueries queries, ReadBarrier reads, Security security, Waits waits, KvProperties settings) {
+    public Watches(WatchHub hub, GuardedQueries queries, ReadBarrier reads, Security security, Waits waits, KvProperties settings) {
+        this.host = waits.host;
         this.hub = hub;
         this.queries = queries;
         this.reads = reads;
@@ -117,7 +118,7 @@ public final class Watches {
             WatchGroup group = hub.group(WatchGroup.Mode.SINGLE, new Meter(request), wait::wake);
             Watcher watcher = group.add(0, new Watcher.Options(wanted.span(), from, wanted.kinds(), wanted.previous()), 0).watcher();
             // Closing waits for the hub and for a poll, which may be reading the disk.
-            request.onClose(() -> Thread.startVirtualThread(group::close));
+            request.onClose(() -> host.execute(group::close));
             return new Opened<>(from, out -> new KeyStream(group, watcher, existing, queries, out, monitor(out, wanted.options(), wait)));
         } catch (RevisionCompactedException e) {
             throw Refusal.of(Refusal.Kind.REVISION_COMPACTED, "Revision " + e.revision() + " has been compacted; the history"
@@ -172,7 +173,7 @@ public final class Watches {
     }
 
     private StreamMonitor monitor(StreamEvents out, StreamOptions options, Wait wait) {
-        return new StreamMonitor(out, options, wait, reads, hub, leaderless);
+        return new StreamMonitor(host, out, options, wait, reads, hub, leaderless);
     }
 
     /**

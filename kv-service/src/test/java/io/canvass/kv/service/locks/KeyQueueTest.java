@@ -12,9 +12,9 @@ import java.util.stream.IntStream;
 
 import io.canvass.kv.service.Admitted;
 import io.canvass.kv.service.ServiceTest;
-import io.canvass.kv.service.Timers;
 import io.canvass.kv.service.locks.KeyLocks.Leader;
 import io.canvass.kv.store.KvQueries;
+import io.canvass.kv.tasks.GuardedScheduler;
 import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -34,7 +34,7 @@ class KeyQueueTest extends ServiceTest {
                     keysRead.addAndGet(result instanceof KvQueries.RangePage page ? page.count() : 1);
                     return result;
                 });
-        KeyQueue queue = new KeyQueue(Bytes.ofUtf8("q/"), counting, SERVER.hub(), SERVER.bean(Timers.class));
+        KeyQueue queue = new KeyQueue(Bytes.ofUtf8("q/"), counting, SERVER.hub(), SERVER.bean(GuardedScheduler.class));
         admin().onClose(queue::close);
         queue.wake();
         await().pollDelay(Duration.ZERO).until(queue::isLoaded);

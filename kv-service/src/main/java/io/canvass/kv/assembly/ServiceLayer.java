@@ -1,0 +1,89 @@
+package io.canvass.kv.assembly;
+
+import io.canvass.kv.config.Capacity;
+import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.lease.LeaseDeadlines;
+import io.canvass.kv.lease.QueueWatch;
+import io.canvass.kv.replica.Replication;
+import io.canvass.kv.replica.ResultMemory;
+import io.canvass.kv.security.AuditLog;
+import io.canvass.kv.security.Security;
+import io.canvass.kv.service.Admission;
+import io.canvass.kv.service.Budgets;
+import io.canvass.kv.service.GuardedQueries;
+import io.canvass.kv.service.KeysInFlight;
+import io.canvass.kv.service.LeaseOperations;
+import io.canvass.kv.service.Outages;
+import io.canvass.kv.service.RateLimits;
+import io.canvass.kv.service.ReadBarrier;
+import io.canvass.kv.service.Renewals;
+import io.canvass.kv.service.RetryMeters;
+import io.canvass.kv.service.Waits;
+import io.canvass.kv.service.Writes;
+import io.canvass.kv.service.locks.KeyClaims;
+import io.canvass.kv.service.locks.KeyLocks;
+import io.canvass.kv.service.locks.KeyQueues;
+import io.canvass.kv.service.locks.Queues;
+import io.canvass.kv.service.streams.WatcherStreams;
+import io.canvass.kv.service.streams.Watches;
+import io.canvass.kv.store.KvQueries;
+import io.canvass.kv.store.ResultSizes;
+import io.canvass.kv.tasks.GuardedScheduler;
+import io.canvass.kv.watch.WatchHub;
+import io.canvass.raft.runtime.Host;
+
+/** The parts of a node that both APIs call. Each public field is a Spring bean. */
+public final class ServiceLayer {
+    public final GuardedQueries queries;
+    public final Budgets budgets;
+    public final Waits waits;
+    public final ReadBarrier reads;
+    public final Admission admission;
+    public final KeysInFlight keysInFlight;
+    public final RetryMeters retries = new RetryMeters();
+    public final Writes writes;
+    public final LeaseOperations leases;
+    public final Renewals renewals;
+    public final Watches watches;
+    public final WatcherStreams watcherStreams;
+    public final Queues queues;
+    public final KeyLocks keyLocks;
+
+    /** What the layer needs from the rest of the node. */
+    public record Sources(
+            Replication replication,
+            KvQueries store,
+            WatchHub hub,
+            QueueWatch queueWatch,
+            LeaseDeadlines deadlines,
+            Outages outages,
+            ResultMemory results,
+            Security security,
+            AuditLog audit) {}
+
+    /** @param timers times the waits; its tasks must not block */
+    public ServiceLayer(GuardedScheduler timers, KvProperties settings, Capacity capacity, Sources from) {
+        Host host = timers.host();
+        Replication replication = from.replication();
+        Security security = from.security();
+
+        queries = new GuardedQueries(host, from.store(), security);
+        budgets = new Budgets(capacity, from.results(), settings, timers);
+        waits = new Waits(replication, from.outages(), security, capacity, timers);
+        reads = new ReadBarrier(replication, settings, waits);
+        admission = new Admission(security, from.audit(), new RateLimits(host, settings), budgets, reads);
+
+        keysInFlight = new KeysInFlight(settings, security);
+        // The estimates need no rights, because no caller gets the data that they read.
+        ResultSizes sizes = new ResultSizes(from.store());
+        writes = new Writes(replication, settings, keysInFlight, security, sizes, reads, queries, retries);
+        leases = new LeaseOperations(host, writes, reads, queries, from.deadlines(), security, settings);
+        renewals = new Renewals(replication, security, timers, settings);
+
+        watches = new Watches(from.hub(), queries, reads, security, waits, settings);
+        watcherStreams = new WatcherStreams(from.hub(), watches, waits);
+        queues = new Queues(writes, queries, from.queueWatch(), waits);
+        KeyQueues keyQueues = new KeyQueues(queries, from.hub(), watches, timers);
+        keyLocks = new KeyLocks(writes, queries, reads, waits, queues, keyQueues, new KeyClaims(writes, queries), leases);
+    }
+}

@@ -1,0 +1,76 @@
+package io.canvass.kv.backup;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Clock;
+import java.util.UUID;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+import io.canvass.kv.backup.schedule.BackupPlan;
+import io.canvass.kv.backup.schedule.ScheduledBackups;
+import io.canvass.kv.config.ClusterPlan;
+import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.node.Replica;
+
+/**
+ * What backs up this node's replica. Close it before the replica, so that a running backup does not delay shutdown.
+ *
+ * @param scheduled has its own {@link Backups}, so that a slow destination never blocks an operator's snapshot
+ */
+public record NodeBackups(Backups requested, ScheduledBackups scheduled) implements AutoCloseable {
+    public static NodeBackups start(BackupPlan schedule, Replica replica, ClusterPlan plan, KvProperties properties) {
+        try {
+            Backups requested = create(replica, plan, properties, "verifying");
+            Backups own = create(replica, plan, properties, "scheduled");
+            ScheduledBackups scheduled =
+                    new ScheduledBackups(schedule, schedule::open, own, new ThisNode(replica), Clock.systemUTC());
+            scheduled.start();
+            return new NodeBackups(requested, scheduled);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void close() {
+        scheduled.close();
+        requested.close();
+    }
+
+    private static Backups create(Replica replica, ClusterPlan plan, KvProperties properties, String scratch) throws IOException {
+        KvProperties.Backup bounds = properties.backup();
+        return new Backups(
+                replica::copyState,
+                () -> replica.status().clusterId(),
+                plan.nodeId(),
+                new Backups.Limits(bounds.bytesPerSecond(), bounds.maxDuration(), bounds.maxVerifySize().toBytes()),
+                properties.snapshotDirectory().resolve(scratch),
+                Clock.systemUTC());
+    }
+
+    private record ThisNode(Replica replica) implements ScheduledBackups.Node {
+        private static final long CATCH_UP_SECONDS = 30;
+
+        @Override
+        public UUID clusterId() {
+            return replica.status().clusterId();
+        }
+
+        @Override
+        public boolean leads() {
+            return replica.leadership().here();
+        }
+
+        @Override
+        public boolean catchUp() throws InterruptedException {
+            try {
+                replica.readIndex().get(CATCH_UP_SECONDS, TimeUnit.SECONDS);
+                return true;
+            } catch (ExecutionException | TimeoutException _) {
+                return false;
+            }
+        }
+    }
+}

@@ -1,0 +1,113 @@
+package io.canvass.kv.upkeep;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.disk.FreeSpace;
+import io.canvass.kv.node.Replica;
+import io.canvass.kv.replica.Alarms;
+import io.canvass.kv.replica.BackgroundWrites;
+import io.canvass.kv.replica.SpaceGuard;
+import io.canvass.kv.replica.VersionGate;
+import io.canvass.kv.store.CompactionPolicy;
+import io.canvass.kv.store.KvStore;
+import io.canvass.kv.store.model.DiskReserve;
+import io.canvass.kv.tasks.GuardedScheduler;
+import io.canvass.kv.watch.WatchHub;
+import io.canvass.raft.runtime.Host;
+import io.grpc.BindableService;
+import io.micrometer.core.instrument.binder.MeterBinder;
+
+/** The background tasks that compare, verify and compact the state. */
+public final class Upkeep implements AutoCloseable {
+    /** History may exceed its revision limit by 1/STEPS before it is compacted. */
+    private static final long STEPS = 100;
+    /** The longest pause between a gRPC client's attempts to connect, by default. */
+    private static final Duration GRPC_RECONNECT_TIME = Duration.ofMinutes(2);
+
+    private final Host host;
+    private final KvProperties settings;
+    private final FreeSpace free;
+    private final SpaceGuard space;
+    private final CheckService checkService;
+    private final WatchedService watchedService;
+    private final List<Runnable> stops = new ArrayList<>();
+
+    public Upkeep(Host host, KvProperties settings, FreeSpace free, SpaceGuard space) {
+        this.host = host;
+        this.settings = settings;
+        this.free = free;
+        this.space = space;
+        checkService = new CheckService(host, settings.check().interval(), host::nanoTime);
+        watchedService = new WatchedService(host);
+    }
+
+    /** For the peer port. */
+    public List<BindableService> services() {
+        return List.of(checkService, watchedService);
+    }
+
+    public Alarms alarms() {
+        return checkService::alarms;
+    }
+
+    /** Called once, before any entry is applied. */
+    public void follow(KvStore store) {
+        // First, because a low disk starts the work that is timed.
+        store.timeUpkeepWith(host::nanoTime);
+        store.keepFree(() -> free.disk(settings.stateDirectory())
+                .map(disk -> new DiskReserve(disk.reserveBytes(), disk.inodes().free()))
+                .orElse(DiskReserve.NONE));
+    }
+
+    /** Starts the tasks, and returns the metrics of the history. */
+    public MeterBinder start(
+            Replica replica, WatchHub hub, VersionGate versions, BackgroundWrites writes, HistoryLimit limit) {
+        KvStore store = replica.store();
+        ReplicaChecks checks = startChecks(replica);
+
+        KvProperties.History bounds = settings.history();
+        HistoryCompactor compactor = new HistoryCompactor(
+                store,
+                new CompactionPolicy(bounds.maxAge().toMillis(), bounds.maxRevisions(), bounds.maxRevisions() / STEPS),
+                () -> limit.on(checks.disks()),
+                host::nanoTime,
+                () -> replica.leadership().here(),
+                command -> versions.admits(command, replica.configuration()),
+                writes::write,
+                new GuardedScheduler(host, "kv-history"));
+        stops.add(compactor::close);
+        compactor.start(bounds.interval(), settings.etcd().isOn() ? GRPC_RECONNECT_TIME : Duration.ZERO);
+        // Watchers of the HTTP API need none of this, because they are told the current revision.
+        if (settings.etcd().isOn()) {
+            stops.add(watchedService.start(
+                    replica::status, replica, hub::watchedSpans, store::keepDeletionsApartFrom, bounds.interval()));
+        }
+
+        KvProperties.Check check = settings.check();
+        Scrubber scrubber = new Scrubber(host, store, check.scrubInterval(), check.scrubBytesPerSecond().toBytes());
+        stops.add(scrubber::close);
+        scrubber.start();
+        return compactor;
+    }
+
+    private ReplicaChecks startChecks(Replica replica) {
+        LocalState own = new LocalState(replica.store(), space, () -> free.disk(settings.stateDirectory()));
+        GuardedScheduler thread = new GuardedScheduler(host, "kv-replica-checks");
+        ReplicaChecks checks =
+                new ReplicaChecks(replica, replica, own, checkService, space, settings.check().interval(), thread);
+        stops.add(checks::close);
+        Path copies = settings.snapshotDirectory().resolve("for-healing");
+        checkService.attach(replica.status().clusterId(), own, thread, replica::copyState, copies);
+        checks.start();
+        return checks;
+    }
+
+    @Override
+    public void close() {
+        stops.reversed().forEach(Runnable::run);
+    }
+}
