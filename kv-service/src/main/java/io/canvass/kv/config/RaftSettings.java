@@ -23,7 +23,7 @@ public final class RaftSettings {
                 bytes(raft.maxUncommittedSize()),
                 raft.maxPendingReads(),
                 bytes(raft.maxTailSize()),
-                // Later versions add only commands. The transport announces them, and consensus does not change.
+                // A later version adds only commands. The transport announces it, and consensus does not change.
                 Math.min(raft.protocolVersion(), RaftConfig.NEWEST_VERSION),
                 false);
         return lease.enabled()

@@ -317,6 +317,11 @@ public final class Replica implements RaftAccess, PeerAccess {
     }
 
     @Override
+    public void reportWaiters() {
+        node.reportWaiters();
+    }
+
+    @Override
     public boolean offersLeaseReads() {
         return offersLeaseReads;
     }

@@ -43,6 +43,9 @@ public interface RaftAccess extends AutoCloseable {
      */
     CompletableFuture<Boolean> leaseRead();
 
+    /** See {@link io.canvass.raft.runtime.RaftNode#reportWaiters}. */
+    default void reportWaiters() {}
+
     /** Whether this node's settings allow lease reads. */
     boolean offersLeaseReads();
 

@@ -4,6 +4,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
@@ -274,6 +275,7 @@ final class WriteAttempt {
         if (!tagRefused && context.supports(Commands.TAGS_VERSION)) {
             context.patience().forwarding(epoch);
             handedOver.tagged = Optional.of(context.fates().begin(epoch));
+            context.raft().reportWaiters();
         }
         ByteString bytes = handedOver.tagged
                 .map(attempt -> WriteTags.tagged(attempt.tag(), command))
@@ -330,7 +332,7 @@ final class WriteAttempt {
         }
     }
 
-    /** Waits out the failures that concern only the leader. */
+    /** Leaves a success to the attempt's fate, and waits out the failures that concern only the leader. */
     private void answeredTagged(HandedOver handedOver, WriteFates<Result>.Attempt attempt, WriteResponse response) {
         switch (response.getRefusal()) {
             case OUTCOME_UNKNOWN, UNRECOGNIZED -> attempt.answerLost();
@@ -347,7 +349,8 @@ final class WriteAttempt {
                     answered(handedOver, response);
                 }
             }
-            case NONE, NOT_LEADER, STOPPING, SUPERSEDED, INVALID -> answered(handedOver, response);
+            case NONE -> parse(handedOver, response, attempt::answered);
+            case NOT_LEADER, STOPPING, SUPERSEDED, INVALID -> answered(handedOver, response);
         }
     }
 
@@ -379,7 +382,7 @@ final class WriteAttempt {
 
     private void answered(HandedOver handedOver, WriteResponse response) {
         if (response.getRefusal() == WriteResponse.Refusal.NONE) {
-            parsed(handedOver, response);
+            parse(handedOver, response, answer -> succeed(handedOver, answer));
             return;
         }
         // Give up early, because the outcome would be unknown if the deadline passed during another attempt.
@@ -395,9 +398,9 @@ final class WriteAttempt {
         }
     }
 
-    private void parsed(HandedOver handedOver, WriteResponse response) {
+    private void parse(HandedOver handedOver, WriteResponse response, Consumer<Result> then) {
         try {
-            succeed(handedOver, Result.parseFrom(response.getResult()));
+            then.accept(Result.parseFrom(response.getResult()));
         } catch (InvalidProtocolBufferException e) {
             fail(handedOver, Reason.OUTCOME_UNKNOWN, "The write was applied, but the leader's answer cannot be read: " + Failures.messageOf(e));
         }

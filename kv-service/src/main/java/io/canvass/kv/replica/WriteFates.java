@@ -62,6 +62,14 @@ public final class WriteFates<R> {
             return fate;
         }
 
+        /**
+         * The leader has applied the write. Among three voters, this node's log is usually faster. It may never give
+         * the result if this node lags, its disk hangs or a snapshot skips the entry.
+         */
+        void answered(R result) {
+            end(new Fate.Applied<>(result));
+        }
+
         /** The leader will not report the outcome, so a fence is needed unless the epoch ends. */
         void answerLost() {
             answerLost = true;

@@ -69,7 +69,7 @@ public final class LocalStore implements Replication, KvQueries, AutoCloseable {
 
     private boolean offersLeases;
     private boolean leased;
-    private int version = RaftConfig.NEWEST_VERSION;
+    private int version = RaftConfig.LOCK_CLAIMS_VERSION;
     private final List<Command> commands = new ArrayList<>();
     private final List<StoreObserver> observers = new CopyOnWriteArrayList<>();
     private Path directory;
@@ -112,7 +112,7 @@ public final class LocalStore implements Replication, KvQueries, AutoCloseable {
         reads = Optional.empty();
         offersLeases = false;
         leased = false;
-        version = RaftConfig.NEWEST_VERSION;
+        version = RaftConfig.LOCK_CLAIMS_VERSION;
         clockMillis = START_MILLIS;
         staleness = FRESH;
         waiting.clear();

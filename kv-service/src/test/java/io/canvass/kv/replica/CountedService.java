@@ -28,7 +28,6 @@ import static org.mockito.AdditionalAnswers.delegatesTo;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.anyLong;
 import static org.mockito.Mockito.doAnswer;
-import static org.mockito.Mockito.doReturn;
 import static org.mockito.Mockito.mock;
 
 /** One server of a {@link CountedCluster} with the real store, {@link Replication} and forwarding, in virtual time. */
@@ -78,8 +77,6 @@ final class CountedService implements Delays, PeerAccess {
         doAnswer(call -> node.propose(call.getArgument(0)).thenApply(CountedMachine::parsed)).when(raft).propose(any());
         doAnswer(call -> node.proposeInEpoch(call.getArgument(0), call.getArgument(1)).thenApply(CountedMachine::parsed))
                 .when(raft).proposeInEpoch(any(), anyLong());
-        // The simulator records no protocol versions.
-        doReturn(Statuses.speaking(Short.MAX_VALUE, Short.MAX_VALUE, Short.MAX_VALUE)).when(raft).configuration();
         return raft;
     }
 

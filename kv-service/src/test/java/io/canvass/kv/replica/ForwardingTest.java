@@ -40,7 +40,7 @@ import static org.awaitility.Awaitility.await;
 class ForwardingTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration RETRY = Duration.ofNanos(LeaderChanges.LONGEST_PAUSE_NANOS);
-    private static final int NEWEST = RaftConfig.NEWEST_VERSION;
+    private static final int NEWEST = RaftConfig.LOCK_CLAIMS_VERSION;
     private static final int MAX_IN_FLIGHT = 3;
     private static final int MAX_BYTES = 1 << 20;
 

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 
@@ -91,30 +92,51 @@ class RoundTripsTest {
         }
     }
 
-    @Test
-    void aReadTakesNoLongerJustAfterAWrite() {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aReadTakesNoLongerJustAfterAWriteAndSeesIt(int writer) {
         nodes.forEach(node -> assertEachCosts(Cost.of(2, 1), () -> {
-            done(put(0));
+            long written = done(put(writer)).getRevision();
             done(node.read());
+            assertThat(node.store.revision()).isEqualTo(written);
         }));
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 1", "1, 2", "2, 2"})
-    void aWriteTakesOneSyncAndIsThenVisibleOnItsNode(int node, double roundTrips) {
-        assertEachCosts(Cost.of(roundTrips, 1), () -> done(put(node)));
-        assertEachCosts(Cost.of(roundTrips, 1), () -> done(nodes.get(node).awaitRevision(done(put(node)).getRevision())));
+    @ValueSource(ints = {0, 1, 2})
+    void aWriteTakesOneRoundTripAndOneSyncAndIsThenVisibleOnItsNode(int node) {
+        KvStore store = nodes.get(node).store;
+        assertEachCosts(Cost.of(1, 1), () -> assertThat(done(put(node)).getRevision()).isEqualTo(store.revision()));
+        cluster.runFor(2 * CountedCluster.ELECTION_TIMEOUT_NANOS);
+        assertEachCosts(Cost.of(1, 1), () -> done(put(node)));
+    }
+
+    @Test
+    void theLeadersAnswerEndsAWriteThroughAFollowerWhoseDiskIsSlow() {
+        cluster.slowDisk(cluster.servers().get(1), 10_000);
+
+        assertThat(cluster.cost(() -> done(put(1)))).isEqualTo(Cost.of(2, 1));
+    }
+
+    /** The leader is behind the acknowledged write, as a follower can be. */
+    @Test
+    void aRevisionThatAFollowerAcknowledgedReachesTheLeaderHalfARoundTripLater() {
+        assertEachCosts(Cost.of(1.5, 1), () -> {
+            long written = done(put(1)).getRevision();
+            assertThat(nodes.getFirst().store.revision()).isEqualTo(written - 1);
+            assertThat(done(nodes.getFirst().awaitRevision(written))).isTrue();
+        });
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 0, 1", "0, 1, 1.5", "0, 2, 1.5", "1, 0, 1.5", "1, 2, 2"})
-    void anEventReachesAFollowerHalfARoundTripAfterTheLeader(int writer, int watcher, double roundTrips) {
-        assertEachCosts(Cost.of(roundTrips, 1), () -> event(writer, watcher));
+    @CsvSource({"0, 0, 1", "0, 1, 0.5", "0, 2, 0.5", "1, 0, 1.5", "1, 1, 1", "1, 2, 1"})
+    void anEventReachesAFollowerHalfARoundTripBeforeTheLeader(int writer, int watcher, double roundTrips) {
+        assertEachLaterCallCosts(Cost.of(roundTrips, 1), () -> event(writer, watcher));
     }
 
     @Test
     void aReadThatWaitsForARevisionEndsAsEarlyAsAnEvent() {
-        assertEachCosts(Cost.of(1.5, 1), () -> {
+        assertEachLaterCallCosts(Cost.of(0.5, 1), () -> {
             var _ = put(0);
             done(nodes.get(2).awaitRevision(nodes.get(2).store.revision() + 1));
         });
@@ -129,19 +151,19 @@ class RoundTripsTest {
         call.run();
 
         assertThat(cluster.nanoTime() - begun).isBetween(delay, delay + delay / 4);
-        assertEachCosts(Cost.of(1.5, 1), call);
+        assertEachCosts(Cost.of(1, 1), call);
     }
 
     @Test
-    void anEventDoesNotWaitForASlowerFollowersAcknowledgement() {
+    void anEventOnASlowerFollowerWaitsOnlyForItsSync() {
         cluster.slowDisk(cluster.servers().get(2), 5);
 
-        assertEachCosts(Cost.of(1.5, 1), () -> event(0, 2));
+        assertEachLaterCallCosts(Cost.of(0.5, 5), () -> event(0, 2));
     }
 
     /** From the release to the waiter's second acquire. {@code LockHandoverTest} shows that a waiter makes no other call. */
     @ParameterizedTest
-    @CsvSource({"0, 0, 2", "0, 1, 3.5", "1, 0, 2.5", "1, 2, 4"})
+    @CsvSource({"0, 0, 2", "0, 1, 1.5", "1, 0, 2.5", "1, 2, 2"})
     void aLockIsHandedOverWithAnEventAndAWrite(int holder, int waiter, double roundTrips) {
         QueueWatch watch = new QueueWatch(Duration.ofMinutes(1), 1);
         nodes.get(waiter).store.observe(watch);
@@ -161,9 +183,9 @@ class RoundTripsTest {
 
     /** Such a lock consists of keys, and its waiter confirms a change with a read; see {@code LockHandoverTest}. */
     @ParameterizedTest
-    @CsvSource({"0, 0, 2", "0, 1, 2.5", "1, 0, 2.5", "1, 2, 3"})
+    @CsvSource({"0, 0, 2", "0, 1, 1.5", "1, 0, 2.5", "1, 2, 2"})
     void aLockOfTheEtcdApiIsHandedOverWithAnEventAndARead(int holder, int waiter, double roundTrips) {
-        assertEachCosts(Cost.of(roundTrips, 1), () -> {
+        assertEachLaterCallCosts(Cost.of(roundTrips, 1), () -> {
             event(holder, waiter);
             done(nodes.get(waiter).read());
         });
@@ -171,7 +193,7 @@ class RoundTripsTest {
 
     /** Node 1 takes over. Its own write waits for a third sync, because it just misses that of the epoch's first entry. */
     @ParameterizedTest
-    @CsvSource({"1, 2.5, 3", "0, 4, 2", "2, 4, 2"})
+    @CsvSource({"1, 2.5, 3", "0, 3, 2", "2, 3, 3"})
     void aWriteThatMeetsAHandoverWaitsForOneSyncOfVotesAndNoTimer(int node, double roundTrips, int syncs) {
         done(put(node));
         assertThat(cluster.cost(() -> {
@@ -197,6 +219,12 @@ class RoundTripsTest {
 
     private void assertEachCosts(Cost expected, Runnable call) {
         assertThat(Stream.generate(() -> cluster.cost(call)).limit(CALLS).distinct()).containsExactly(expected);
+    }
+
+    /** The first call tells the leader that callers wait. A real watch does that with the next heartbeat. */
+    private void assertEachLaterCallCosts(Cost expected, Runnable call) {
+        call.run();
+        assertEachCosts(expected, call);
     }
 
     /** Opens a watch, writes, and waits until the change is in the feed that the node's watches read. */

@@ -91,7 +91,7 @@ public final class Statuses {
                 connected ? "" : "Connection refused",
                 connected ? replica(number) : ReplicaKey.ofNode("kv-" + number),
                 0,
-                connected ? RaftConfig.NEWEST_VERSION : 0);
+                connected ? RaftConfig.LOCK_CLAIMS_VERSION : 0);
     }
 
     public RaftStatus get() {

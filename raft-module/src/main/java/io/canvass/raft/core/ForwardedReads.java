@@ -12,25 +12,31 @@ import java.util.List;
 final class ForwardedReads {
     private record Asked(long readId, List<Long> requestIds, ReplicaKey leader, long epoch, long deadlineNanos) {}
 
+    /** Reads whose index is announced but not committed. A new leader may drop its entry, so they are not done yet. */
+    private record Answered(Asked asked, long index) {}
+
     private final ReplicaState state;
+    private final FollowerCommit followerCommit;
     private final Deque<Asked> asked = new ArrayDeque<>();
+    private final Deque<Answered> answered = new ArrayDeque<>();
     private int waiting;
     /** Read IDs keep increasing across restarts. Otherwise a late response with a stale index could match a new read. */
     private long lastReadId;
 
-    ForwardedReads(ReplicaState state) {
+    ForwardedReads(ReplicaState state, FollowerCommit followerCommit) {
         this.state = state;
+        this.followerCommit = followerCommit;
         this.lastReadId = state.highestIdBeforeRestart();
     }
 
     void read(List<Long> requestIds) {
         ReplicaKey leader = state.leaderToUse();
         if (leader.isNone()) {
-            fail(requestIds);
+            complete(requestIds, new Effect.Result.NotLeader(leader, state.epoch()));
             return;
         }
         if (waiting + requestIds.size() > state.config.maxPendingReads()) {
-            requestIds.forEach(id -> state.emit(new Effect.Complete(id, new Effect.Result.Overloaded())));
+            complete(requestIds, new Effect.Result.Overloaded());
             return;
         }
         waiting += requestIds.size();
@@ -41,7 +47,8 @@ final class ForwardedReads {
                 leader,
                 Lane.CONTROL,
                 state.nextCorrelation(),
-                new Message.ReadIndexRequest(state.config.clusterId(), leader, state.epoch(), readId));
+                new Message.ReadIndexRequest(
+                        state.config.clusterId(), leader, state.epoch(), readId, state.config.hasFollowerCommit()));
     }
 
     /** Accepts a response only from the leader that was asked, and only in the same epoch. */
@@ -51,17 +58,23 @@ final class ForwardedReads {
             Asked one = all.next();
             if (one.readId() == response.readId() && one.leader().matches(from) && one.epoch() == response.epoch()) {
                 all.remove();
-                waiting -= one.requestIds().size();
                 if (response.confirmed()) {
-                    learnCommit(response);
-                    one.requestIds()
-                            .forEach(id -> state.emit(
-                                    new Effect.Complete(id, new Effect.Result.ReadAt(response.readIndex()))));
+                    onConfirmed(one, response);
                 } else {
-                    fail(one.requestIds());
+                    fail(one);
                 }
                 return;
             }
+        }
+    }
+
+    private void onConfirmed(Asked one, Message.ReadIndexResponse response) {
+        learnCommit(response);
+        followerCommit.onAnnounced(response.syncedIndex());
+        if (response.syncedIndex() > response.readIndex() && !one.requestIds().isEmpty()) {
+            answered.addLast(new Answered(one, response.syncedIndex()));
+        } else {
+            complete(one, new Effect.Result.ReadAt(response.readIndex()));
         }
     }
 
@@ -74,19 +87,31 @@ final class ForwardedReads {
         }
     }
 
-    /** Fails reads that have timed out or whose leader or epoch has changed. */
+    /** Completes reads whose index is now committed. Fails those that have timed out or lost their leader. */
     void review() {
+        while (!answered.isEmpty()) {
+            Answered first = answered.getFirst();
+            if (first.index() <= state.log.commitIndex()) {
+                complete(first.asked(), new Effect.Result.ReadAt(first.index()));
+            } else if (hasLostLeader(first.asked())) {
+                fail(first.asked());
+            } else {
+                // No deadline: on a follower that lags, each new attempt would get a later index.
+                break;
+            }
+            answered.removeFirst();
+        }
         while (!asked.isEmpty() && cannotBeAnswered(asked.getFirst())) {
-            Asked one = asked.removeFirst();
-            waiting -= one.requestIds().size();
-            fail(one.requestIds());
+            fail(asked.removeFirst());
         }
     }
 
     private boolean cannotBeAnswered(Asked one) {
-        return one.epoch() != state.epoch()
-                || !one.leader().matches(state.leaderToUse())
-                || state.now() >= one.deadlineNanos();
+        return hasLostLeader(one) || state.now() >= one.deadlineNanos();
+    }
+
+    private boolean hasLostLeader(Asked one) {
+        return one.epoch() != state.epoch() || !one.leader().matches(state.leaderToUse());
     }
 
     /** Fails the reads sent to this peer, because the request or the response may have been lost. */
@@ -96,8 +121,7 @@ final class ForwardedReads {
             Asked one = all.next();
             if (one.leader().matches(lost)) {
                 all.remove();
-                waiting -= one.requestIds().size();
-                fail(one.requestIds());
+                fail(one);
             }
         }
     }
@@ -106,8 +130,16 @@ final class ForwardedReads {
         return asked.isEmpty() ? Outcome.NEVER : asked.getFirst().deadlineNanos();
     }
 
-    private void fail(List<Long> requestIds) {
-        Effect.Result result = new Effect.Result.NotLeader(state.leaderToUse(), state.epoch());
+    private void fail(Asked one) {
+        complete(one, new Effect.Result.NotLeader(state.leaderToUse(), state.epoch()));
+    }
+
+    private void complete(Asked one, Effect.Result result) {
+        waiting -= one.requestIds().size();
+        complete(one.requestIds(), result);
+    }
+
+    private void complete(List<Long> requestIds, Effect.Result result) {
         requestIds.forEach(id -> state.emit(new Effect.Complete(id, result)));
     }
 }

@@ -8,11 +8,14 @@ import java.util.List;
  * Reads that wait for the leader to confirm its leadership (ReadIndex; Raft dissertation, section 6.4). One heartbeat
  * round confirms all reads registered before it was sent. The leader numbers the rounds, so that a delayed response
  * cannot confirm a later read. A follower that forms a majority with the leader needs no round.
+ *
+ * <p>A follower may have acknowledged any announced entry, so a read waits for {@link LeaderState#readIndex}. Only a
+ * follower that can commit that index by itself is told it before the leader has committed it.
  */
 final class LeaderReads {
     /** The source of a read: local clients or a follower. */
     private sealed interface Asker {
-        record Local(List<Long> requestIds) implements Asker {}
+        record Local(List<Long> requestIds, boolean byLease) implements Asker {}
 
         record Peer(ReplicaKey from, Lane lane, long correlation, long readId) implements Asker {}
     }
@@ -25,6 +28,8 @@ final class LeaderReads {
     private final LeadershipTransfer handover;
     private final Deque<Pending> pending = new ArrayDeque<>();
     private final Deque<Asker> beforeFirstCommit = new ArrayDeque<>();
+    /** Confirmed reads whose index is not committed yet. */
+    private final Deque<Pending> uncommitted = new ArrayDeque<>();
     private int waiting;
     private long sequenceConfirmed;
 
@@ -35,9 +40,10 @@ final class LeaderReads {
         this.handover = handover;
     }
 
-    /** @param byLease whether to complete the reads immediately if the leader holds a lease */
+    /** @param byLease whether the leader lease may confirm the reads */
     void read(List<Long> requestIds, boolean byLease) {
-        if (byLease && holdsLease()) {
+        boolean leased = byLease && holdsLease();
+        if (leased && leader.readIndex() == state.log.commitIndex()) {
             Effect.Result now = new Effect.Result.ReadAt(state.log.commitIndex(), true);
             requestIds.forEach(id -> state.emit(new Effect.Complete(id, now)));
             return;
@@ -46,7 +52,12 @@ final class LeaderReads {
             requestIds.forEach(id -> state.emit(new Effect.Complete(id, new Effect.Result.Overloaded())));
             return;
         }
-        register(new Asker.Local(requestIds));
+        if (leased) {
+            waiting += requestIds.size();
+            uncommitted.addLast(new Pending(new Asker.Local(requestIds, true), 0, leader.readIndex()));
+        } else {
+            register(new Asker.Local(requestIds, false));
+        }
     }
 
     /**
@@ -62,25 +73,24 @@ final class LeaderReads {
         return since >= 0 && state.now() - since < state.config.leaseNanos();
     }
 
-    /** @param request must be of this epoch */
+    /**
+     * A request left its sender after its reads began, so it confirms the epoch for them as a heartbeat's response
+     * would. It can be of any age, so it confirms no other read, and counts for neither the lease nor Check Quorum.
+     *
+     * @param request must be of this epoch
+     */
     void readFor(ReplicaKey from, Lane lane, long correlation, Message.ReadIndexRequest request) {
         Asker.Peer asker = new Asker.Peer(from, lane, correlation, request.readId());
-        if (leader.hasCommittedInOwnEpoch() && isMajorityWith(from)) {
-            answer(asker, true, state.log.commitIndex());
+        boolean confirmed = leader.hasCommittedInOwnEpoch() && leader.isMajorityWith(from);
+        if (confirmed && leader.readIndex() == state.log.commitIndex()) {
+            answer(asker, true, state.log.commitIndex(), 0);
+        } else if (confirmed && request.takesAnnouncements() && leader.mayAnnounceTo(from)) {
+            answer(asker, true, state.log.commitIndex(), leader.readIndex());
         } else if (waiting >= state.config.maxPendingReads()) {
             fail(asker);
         } else {
             register(asker);
         }
-    }
-
-    /**
-     * A request left its sender after its reads began, so it confirms the epoch for them as a heartbeat's response would. It can
-     * be of any age, so it confirms no other read, and counts for neither the lease nor Check Quorum. The directory must be the one
-     * that the leader tracks, because another does not know the member's votes.
-     */
-    private boolean isMajorityWith(ReplicaKey asker) {
-        return leader.reachedByMajority(voter -> voter.key().equals(asker) ? 1 : 0, 1) == 1;
     }
 
     private void register(Asker asker) {
@@ -107,7 +117,7 @@ final class LeaderReads {
     }
 
     private void enqueue(Asker asker) {
-        pending.addLast(new Pending(asker, leader.readSequence() + 1, state.log.commitIndex()));
+        pending.addLast(new Pending(asker, leader.readSequence() + 1, leader.readIndex()));
         confirmOrAsk();
     }
 
@@ -139,22 +149,39 @@ final class LeaderReads {
         }
         sequenceConfirmed = confirmed;
         while (!pending.isEmpty() && pending.getFirst().sequence() <= confirmed) {
-            complete(pending.removeFirst());
+            completeIfCommitted(pending.removeFirst());
         }
         confirmOrAsk();
+    }
+
+    /** Completes the confirmed reads that were waiting for this commit. */
+    void onCommit() {
+        for (int left = uncommitted.size(); left > 0; left--) {
+            completeIfCommitted(uncommitted.removeFirst());
+        }
+    }
+
+    private void completeIfCommitted(Pending read) {
+        if (read.readIndex() <= state.log.commitIndex()) {
+            complete(read);
+        } else {
+            uncommitted.addLast(read);
+        }
     }
 
     private void complete(Pending read) {
         waiting -= weight(read.asker());
         switch (read.asker()) {
             case Asker.Local local -> local.requestIds()
-                    .forEach(id -> state.emit(new Effect.Complete(id, new Effect.Result.ReadAt(read.readIndex()))));
-            case Asker.Peer peer -> answer(peer, true, read.readIndex());
+                    .forEach(id -> state.emit(
+                            new Effect.Complete(id, new Effect.Result.ReadAt(read.readIndex(), local.byLease()))));
+            case Asker.Peer peer -> answer(peer, true, read.readIndex(), 0);
         }
     }
 
     /** Called when leadership ends. The queues are not cleared, because this object is discarded. */
     void failAll() {
+        uncommitted.forEach(read -> fail(read.asker()));
         pending.forEach(read -> fail(read.asker()));
         beforeFirstCommit.forEach(this::fail);
     }
@@ -164,16 +191,16 @@ final class LeaderReads {
             case Asker.Local local -> local.requestIds()
                     .forEach(id -> state.emit(new Effect.Complete(
                             id, new Effect.Result.NotLeader(ReplicaKey.NONE, state.epoch()))));
-            case Asker.Peer peer -> answer(peer, false, 0);
+            case Asker.Peer peer -> answer(peer, false, 0, 0);
         }
     }
 
-    private void answer(Asker.Peer peer, boolean confirmed, long readIndex) {
+    private void answer(Asker.Peer peer, boolean confirmed, long readIndex, long syncedIndex) {
         state.sendAfterEpoch(
                 peer.from(),
                 peer.lane(),
                 peer.correlation(),
                 new Message.ReadIndexResponse(
-                        state.epoch(), state.leaderToName(), peer.readId(), confirmed, readIndex));
+                        state.epoch(), state.leaderToName(), peer.readId(), confirmed, readIndex, syncedIndex));
     }
 }

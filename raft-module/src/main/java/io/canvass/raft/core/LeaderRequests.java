@@ -8,12 +8,14 @@ import org.jspecify.annotations.Nullable;
 final class LeaderRequests {
     private final ReplicaState state;
     private final Elections elections;
+    private final FollowerCommit followerCommit;
     private long commitAtFirstContact = -1;
     private @Nullable Installing installing;
 
-    LeaderRequests(ReplicaState state, Elections elections) {
+    LeaderRequests(ReplicaState state, Elections elections, FollowerCommit followerCommit) {
         this.state = state;
         this.elections = elections;
+        this.followerCommit = followerCommit;
     }
 
     /** The commit index in the first message from a leader since startup; -1 until then. */
@@ -64,6 +66,7 @@ final class LeaderRequests {
         }
         // commitIndex is capped at the end of this request. leaderCommitIndex shows the real lag.
         contact(from, request.epoch(), Math.max(request.commitIndex(), request.leaderCommitIndex()));
+        followerCommit.onAnnounced(request.syncedIndex());
         Message.AppendResult result = replicate(request, known);
         state.reviewMembership();
         return result;

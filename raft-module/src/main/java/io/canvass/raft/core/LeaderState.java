@@ -21,6 +21,8 @@ final class LeaderState {
     private final Map<String, Progress> peers = new LinkedHashMap<>();
     private long ownEpochStart;
     private long readSequence;
+    /** The highest index that was announced to any follower in this epoch. */
+    private long announcedIndex;
 
     LeaderState(ReplicaState state) {
         this.state = state;
@@ -58,6 +60,37 @@ final class LeaderState {
 
     void advanceReadSequence() {
         readSequence++;
+    }
+
+    // ---- announcements
+
+    /**
+     * Whether this peer may commit what both have synced; see {@link FollowerCommit}. The leader itself commits the
+     * first entry of its epoch and each change of members, including the one that records the last member's version.
+     */
+    boolean mayAnnounceTo(ReplicaKey peer) {
+        return hasCommittedInOwnEpoch()
+                && log.configurationIndex() <= log.commitIndex()
+                && isMajorityWith(peer)
+                && allHaveFollowerCommit();
+    }
+
+    private boolean allHaveFollowerCommit() {
+        for (Configuration.Member member : state.configuration().members()) {
+            if (member.maxVersion() < RaftConfig.FOLLOWER_COMMIT_VERSION) {
+                return false;
+            }
+        }
+        return state.config.hasFollowerCommit();
+    }
+
+    void announced(long index) {
+        announcedIndex = Math.max(announcedIndex, index);
+    }
+
+    /** The index that a read must wait for. No replica has committed a later entry in this epoch. */
+    long readIndex() {
+        return Math.max(log.commitIndex(), announcedIndex);
     }
 
     // ---- peers
@@ -143,6 +176,11 @@ final class LeaderState {
             }
         }
         return Quorum.reachedByMajority(values);
+    }
+
+    /** The directory must be the one that the leader tracks, because another does not know the member's votes. */
+    boolean isMajorityWith(ReplicaKey peer) {
+        return reachedByMajority(voter -> voter.key().equals(peer) ? 1 : 0, 1) == 1;
     }
 
     /** The send time of the newest request that a majority has answered. */

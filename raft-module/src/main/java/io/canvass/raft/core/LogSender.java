@@ -2,7 +2,10 @@ package io.canvass.raft.core;
 
 import java.util.List;
 
-/** Decides what the leader sends to each peer and when: probes, appends, heartbeats, commit notices and snapshots. */
+/**
+ * Decides what the leader sends to each peer and when: probes, appends, heartbeats, commit notices and snapshots. An
+ * announcement travels like a commit index, and replaces the commit notice for its entries.
+ */
 final class LogSender {
     private final ReplicaState state;
     private final ReplicaLog log;
@@ -67,18 +70,43 @@ final class LogSender {
     }
 
     private boolean lacksCommit(Progress peer) {
-        return peer.mode() == Progress.Mode.REPLICATE && peer.next() > log.base().index() && peer.commitSent() < committedAndSent(peer);
+        return peer.mode() == Progress.Mode.REPLICATE && peer.next() > log.base().index() && peer.commitSent() < committableAndSent(peer);
     }
 
-    private long committedAndSent(Progress peer) {
-        return Math.min(log.commitIndex(), peer.next() - 1);
+    private long committableAndSent(Progress peer) {
+        return Math.min(committableBy(peer), peer.next() - 1);
+    }
+
+    private long committableBy(Progress peer) {
+        return Math.max(log.commitIndex(), announcementFor(peer));
+    }
+
+    /**
+     * The index to announce to the peer, or 0. Reads must wait for it, so it is announced only if callers wait on the
+     * peer, and only as far as the entries were sent.
+     */
+    private long announcementFor(Progress peer) {
+        long synced = Math.min(log.durableIndex(), peer.next() - 1);
+        boolean useful = synced > log.commitIndex()
+                && peer.mode() == Progress.Mode.REPLICATE
+                && peer.takesAnnouncementsAt(state.now());
+        return useful && leader.mayAnnounceTo(peer.key()) ? synced : 0;
+    }
+
+    /** Announces the entries that the leader has just synced. */
+    void onSynced() {
+        for (Progress peer : leader.peers()) {
+            if (announcementFor(peer) > 0 && lacksCommit(peer)) {
+                noticeCommit(peer);
+            }
+        }
     }
 
     /** A read index request shows that callers wait on the peer. It gets commits without the delay for an election timeout. */
-    void onCallersWait(ReplicaKey on) {
+    void onCallersWait(ReplicaKey on, Message.ReadIndexRequest request) {
         Progress peer = leader.peer(on);
-        if (peer != null && config.commitDelayNanos() > 0) {
-            peer.promptUntil(state.now() + config.electionTimeoutNanos());
+        if (peer != null && (config.commitDelayNanos() > 0 || request.takesAnnouncements())) {
+            peer.promptUntil(state.now() + config.electionTimeoutNanos(), request);
             if (lacksCommit(peer)) {
                 noticeCommit(peer);
             }
@@ -92,7 +120,7 @@ final class LogSender {
      */
     private void noticeCommit(Progress peer) {
         boolean prompt = peer.isPromptAt(state.now());
-        if ((prompt || config.commitDelayNanos() == 0) && log.commitIndex() == log.lastIndex()) {
+        if ((prompt || config.commitDelayNanos() == 0) && committableBy(peer) == log.lastIndex()) {
             sendCommit(peer);
         } else if (prompt) {
             promptNoticeNanos = Math.min(promptNoticeNanos, state.now());
@@ -103,7 +131,7 @@ final class LogSender {
 
     /** The notice does not wait for the peer to acknowledge the entries. It then uses their lane, so that it cannot overtake them. */
     private void sendCommit(Progress peer) {
-        long index = committedAndSent(peer);
+        long index = committableAndSent(peer);
         if (index <= peer.match()) {
             heartbeat(peer);
         } else {
@@ -146,6 +174,9 @@ final class LogSender {
     private void append(Progress peer, Lane lane, LogPosition before, List<Entry> entries) {
         long reaches = before.index() + entries.size();
         long commit = Math.min(log.commitIndex(), reaches);
+        long synced = announcementFor(peer);
+        leader.announced(synced);
+        peer.commitSent(synced);
         state.sendNow(
                 peer.key(),
                 lane,
@@ -159,7 +190,8 @@ final class LogSender {
                         commit,
                         leader.readSequence(),
                         state.now(),
-                        log.commitIndex()));
+                        log.commitIndex(),
+                        synced));
     }
 
     void onLogRead(Input.LogRead read) {

@@ -52,6 +52,8 @@ public sealed interface Message {
      * @param commitIndex the leader's commit index, capped at the last index that this request covers
      * @param sentAtNanos the send time on the leader's clock; the receiver only echoes it
      * @param leaderCommitIndex the leader's uncapped commit index, used only to measure the receiver's lag
+     * @param syncedIndex an announcement, or 0: the leader has synced its log up to this index, and forms a majority
+     *     with the receiver. It may be beyond the entries that this request covers
      */
     record AppendRequest(
             UUID clusterId,
@@ -63,10 +65,27 @@ public sealed interface Message {
             long commitIndex,
             long readSequence,
             long sentAtNanos,
-            long leaderCommitIndex)
+            long leaderCommitIndex,
+            long syncedIndex)
             implements Request {
         public AppendRequest {
             entries = List.copyOf(entries);
+        }
+
+        /** Creates a request without an announcement. */
+        public AppendRequest(
+                UUID clusterId,
+                ReplicaKey to,
+                long epoch,
+                long session,
+                LogPosition prev,
+                List<Entry> entries,
+                long commitIndex,
+                long readSequence,
+                long sentAtNanos,
+                long leaderCommitIndex) {
+            this(clusterId, to, epoch, session, prev, entries, commitIndex, readSequence, sentAtNanos,
+                    leaderCommitIndex, 0);
         }
 
         /** Creates a request whose {@code leaderCommitIndex} equals {@code commitIndex}. */
@@ -185,10 +204,26 @@ public sealed interface Message {
      * Asks the leader for the index that a linearizable read must wait for.
      *
      * @param readId an ID chosen by the requester
+     * @param takesAnnouncements whether the requester understands a {@code syncedIndex}
      */
-    record ReadIndexRequest(UUID clusterId, ReplicaKey to, long epoch, long readId) implements Request {}
+    record ReadIndexRequest(UUID clusterId, ReplicaKey to, long epoch, long readId, boolean takesAnnouncements)
+            implements Request {
+        /** Creates the request of a replica that takes no announcements. */
+        public ReadIndexRequest(UUID clusterId, ReplicaKey to, long epoch, long readId) {
+            this(clusterId, to, epoch, readId, false);
+        }
+    }
 
-    /** @param readIndex the index to wait for, or 0 unless {@code confirmed} */
-    record ReadIndexResponse(long epoch, ReplicaKey leader, long readId, boolean confirmed, long readIndex)
-            implements Response {}
+    /**
+     * @param readIndex the committed index to wait for, or 0 unless {@code confirmed}
+     * @param syncedIndex an announcement as in {@link AppendRequest}, or 0. The read must wait for this index too
+     */
+    record ReadIndexResponse(
+            long epoch, ReplicaKey leader, long readId, boolean confirmed, long readIndex, long syncedIndex)
+            implements Response {
+        /** Creates a response without an announcement. */
+        public ReadIndexResponse(long epoch, ReplicaKey leader, long readId, boolean confirmed, long readIndex) {
+            this(epoch, leader, readId, confirmed, readIndex, 0);
+        }
+    }
 }

@@ -46,6 +46,7 @@ final class Progress {
     private boolean readingLog;
     private final Deque<Inflight> inflight = new ArrayDeque<>();
     private long inflightBytes;
+    /** The highest index that the peer was told to commit, at once or when it has synced the entry. */
     private long commitSent;
     private long snapshotBase;
     /** The leader's last index when the peer installed its snapshot. Compaction waits for the peer to reach it. */
@@ -69,6 +70,8 @@ final class Progress {
     private long readAcknowledged;
     /** Until this time, the peer gets a new commit index without the commit delay. */
     private long promptUntilNanos;
+    /** As of the peer's latest read index request. */
+    private boolean takesAnnouncements;
 
     Progress(Configuration.Member member, boolean voter, long next, long session, long now) {
         this.member = member;
@@ -186,8 +189,13 @@ final class Progress {
         return nanos < promptUntilNanos;
     }
 
-    void promptUntil(long nanos) {
+    boolean takesAnnouncementsAt(long nanos) {
+        return takesAnnouncements && isPromptAt(nanos);
+    }
+
+    void promptUntil(long nanos, Message.ReadIndexRequest request) {
         promptUntilNanos = nanos;
+        takesAnnouncements = request.takesAnnouncements();
     }
 
     long commitSent() {

@@ -65,8 +65,14 @@ public record RaftConfig(
      */
     public static final int LOCK_CLAIMS_VERSION = 7;
 
+    /**
+     * The protocol version in which a follower commits what it and the leader have synced. A leader allows that only if
+     * the configuration records this version for every member. Versions 8 to 12 do not change consensus.
+     */
+    public static final int FOLLOWER_COMMIT_VERSION = 13;
+
     /** The newest version that this library names. An application passes a later version of its own to the transport. */
-    public static final int NEWEST_VERSION = LOCK_CLAIMS_VERSION;
+    public static final int NEWEST_VERSION = FOLLOWER_COMMIT_VERSION;
 
     /** Creates settings without a leader lease. */
     public RaftConfig(
@@ -169,6 +175,10 @@ public record RaftConfig(
     /** How long this replica promises not to vote after hearing from its leader; 0 if lease reads are off. */
     long promiseNanos() {
         return leaseReads ? electionTimeoutNanos : 0;
+    }
+
+    boolean hasFollowerCommit() {
+        return protocolVersion >= FOLLOWER_COMMIT_VERSION;
     }
 
     boolean capped() {

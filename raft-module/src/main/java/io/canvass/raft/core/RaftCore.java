@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class RaftCore {
     private final ReplicaState state;
     private final Elections elections;
+    private final FollowerCommit followerCommit;
     private final LeaderRequests following;
     private final ForwardedReads forwardedReads;
     private final Resignation resignation;
@@ -29,8 +30,9 @@ public final class RaftCore {
     public RaftCore(RaftConfig config, StoredState stored, RandomGenerator random, long nowNanos) {
         state = new ReplicaState(config, stored, random, nowNanos);
         elections = new Elections(state);
-        following = new LeaderRequests(state, elections);
-        forwardedReads = new ForwardedReads(state);
+        followerCommit = new FollowerCommit(state);
+        following = new LeaderRequests(state, elections, followerCommit);
+        forwardedReads = new ForwardedReads(state, followerCommit);
         resignation = new Resignation(state);
         announced = new Effect.RoleChanged(RoleName.UNATTACHED, state.epoch(), ReplicaKey.NONE);
     }
@@ -122,6 +124,7 @@ public final class RaftCore {
     }
 
     private Outcome finish() {
+        followerCommit.advance();
         forwardedReads.review();
         Effect.RoleChanged is = new Effect.RoleChanged(state.role().name(), state.epoch(), state.leaderToUse());
         ResignReason resigned = resignation.takeReason();
@@ -178,6 +181,7 @@ public final class RaftCore {
         elections.onPersisted();
         if (state.role() instanceof Role.Leader leader) {
             leader.replication().advanceCommit();
+            leader.replication().sender().onSynced();
         }
     }
 
@@ -280,7 +284,7 @@ public final class RaftCore {
                 && request.epoch() == state.epoch();
         if (meant && state.role() instanceof Role.Leader leader) {
             leader.replication().reads().readFor(from, lane, correlation, request);
-            leader.replication().sender().onCallersWait(from);
+            leader.replication().sender().onCallersWait(from, request);
         } else {
             state.sendAfterEpoch(
                     from,

@@ -278,6 +278,7 @@ public final class Replication {
         if (firstOfEpoch) {
             reads.onFirstCommit();
         }
+        reads.onCommit();
         sender.pumpAll();
     }
 

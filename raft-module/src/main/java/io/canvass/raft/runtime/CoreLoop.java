@@ -61,7 +61,7 @@ final class CoreLoop {
     /** Token of the latest write. A message that reveals the current state must wait for it. */
     private long lastWrite;
     /** The earliest time for the next report to the leader that callers wait. */
-    private long reportWaitersNanos;
+    private volatile long reportWaitersNanos;
     private int fullDrains;
     private boolean stallReported;
     private boolean damaged;
@@ -149,14 +149,19 @@ final class CoreLoop {
     // ---- inputs
 
     /**
-     * A read index request lifts the commit delay for an election timeout, even if it serves no read. This runs before the drain,
-     * which may end a caller's wait, so that the next caller is not delayed too.
+     * A read index request lifts the commit delay and starts announcements for an election timeout, even if it serves
+     * no read. This runs before the drain, which may end a caller's wait, so that the next caller is not delayed too.
      */
     private void reportWaiters() {
-        if (core.role() instanceof Role.Follower && applier.machineHasWaiters() && now() >= reportWaitersNanos) {
+        if (core.role() instanceof Role.Follower && applier.machineHasWaiters() && isReportOfWaitersDue()) {
             reportWaitersNanos = now() + raft.electionTimeoutNanos() / 2;
             step(new Input.Read(now(), List.of()));
         }
+    }
+
+    /** May be called from any thread. */
+    boolean isReportOfWaitersDue() {
+        return now() >= reportWaitersNanos;
     }
 
     private void drain() {
@@ -205,6 +210,7 @@ final class CoreLoop {
             case Event.Flushed flushed -> upkeep.flushed(flushed.index(), now()).ifPresent(this::step);
             case Event.Proposed proposed -> clients.add(proposed);
             case Event.ReadAsked read -> clients.add(read);
+            case Event.CallersWait c -> reportWaiters();
             case Event.Durable durable -> {
                 outbox.durable(durable.token());
                 step(new Input.Persisted(now(), durable.token()));

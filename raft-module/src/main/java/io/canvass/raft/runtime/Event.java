@@ -31,6 +31,9 @@ sealed interface Event {
      */
     record ReadAsked(CompletableFuture<Long> applied, @Nullable CompletableFuture<Boolean> byLease) implements Event {}
 
+    /** See {@link RaftNode#reportWaiters}. */
+    record CallersWait() implements Event {}
+
     record Durable(Token token) implements Event {}
 
     record StoreFailed(Failure failure) implements Event {

@@ -75,6 +75,7 @@ final class Inbox {
             case Event.SnapshotEnded s -> {}
             case Event.Installed i -> {}
             case Event.Flushed f -> {}
+            case Event.CallersWait c -> {}
             case Event.Durable d -> {}
             case Event.StoreFailed s -> {}
             case Event.EntriesRead e -> {}

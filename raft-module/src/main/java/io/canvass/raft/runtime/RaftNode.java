@@ -287,6 +287,16 @@ public final class RaftNode<R> implements AutoCloseable {
     }
 
     /**
+     * Makes a follower check {@link StateMachine#hasWaiters} now, and not with the leader's next message. Call it when
+     * a command is forwarded, so that even the first one after a quiet time is committed without delay. Cheap.
+     */
+    public void reportWaiters() {
+        if (loop.isReportOfWaitersDue()) {
+            inbox.offer(new Event.CallersWait());
+        }
+    }
+
+    /**
      * Changes the membership. Only one change can be in progress. It takes effect when its entry is appended, and the
      * future completes with the entry's index when this replica has applied it.
      *

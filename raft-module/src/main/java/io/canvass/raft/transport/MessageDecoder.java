@@ -91,7 +91,8 @@ final class MessageDecoder {
                 natural(m.getCommitIndex(), "commit index"),
                 natural(m.getReadSequence(), "read sequence"),
                 m.getSentAtNanos(),
-                natural(m.getLeaderCommitIndex(), "leader's commit index"));
+                natural(m.getLeaderCommitIndex(), "leader's commit index"),
+                natural(m.getSyncedIndex(), "synced index"));
     }
 
     private static List<Entry> entries(AppendRequest m) throws MalformedFrameException {
@@ -199,7 +200,8 @@ final class MessageDecoder {
                 WireValues.uuid(m.getClusterId(), CLUSTER_ID),
                 WireValues.key(m.getTo(), TO),
                 natural(m.getEpoch(), EPOCH),
-                natural(m.getReadId(), "read id"));
+                natural(m.getReadId(), "read id"),
+                m.getTakesAnnouncements());
     }
 
     private static Message readIndexResponse(ReadIndexResponse m) throws MalformedFrameException {
@@ -208,6 +210,7 @@ final class MessageDecoder {
                 WireValues.keyOrNone(m.getLeader(), LEADER),
                 natural(m.getReadId(), "read id"),
                 m.getConfirmed(),
-                natural(m.getReadIndex(), "read index"));
+                natural(m.getReadIndex(), "read index"),
+                natural(m.getSyncedIndex(), "synced index"));
     }
 }

@@ -53,13 +53,15 @@ final class MessageEncoder {
                     .setClusterId(WireValues.uuid(m.clusterId()))
                     .setTo(WireValues.key(m.to()))
                     .setEpoch(m.epoch())
-                    .setReadId(m.readId()));
+                    .setReadId(m.readId())
+                    .setTakesAnnouncements(m.takesAnnouncements()));
             case Message.ReadIndexResponse m -> frame.setReadIndexResponse(ReadIndexResponse.newBuilder()
                     .setEpoch(m.epoch())
                     .setLeader(WireValues.key(m.leader()))
                     .setReadId(m.readId())
                     .setConfirmed(m.confirmed())
-                    .setReadIndex(m.readIndex()));
+                    .setReadIndex(m.readIndex())
+                    .setSyncedIndex(m.syncedIndex()));
         }
         return frame.build();
     }
@@ -98,7 +100,8 @@ final class MessageEncoder {
                 .setCommitIndex(m.commitIndex())
                 .setReadSequence(m.readSequence())
                 .setSentAtNanos(m.sentAtNanos())
-                .setLeaderCommitIndex(m.leaderCommitIndex());
+                .setLeaderCommitIndex(m.leaderCommitIndex())
+                .setSyncedIndex(m.syncedIndex());
         long index = m.prev().index();
         for (io.canvass.raft.core.Entry entry : m.entries()) {
             index++;

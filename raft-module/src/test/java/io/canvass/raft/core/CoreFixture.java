@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.ToIntFunction;
 
 /**
  * One replica, n1, whose disk, clock and random source the test controls. The election timeout is 1000 time units.
@@ -100,6 +102,11 @@ final class CoreFixture {
 
     static Configuration.Member member(ReplicaKey key) {
         return new Configuration.Member(key, key.nodeId() + ":7000");
+    }
+
+    static Configuration.Member member(ReplicaKey key, int version) {
+        return new Configuration.Member(
+                key, key.nodeId() + ":7000", "", Configuration.Promotion.AUTO, (short) 0, (short) version);
     }
 
     // ---- inputs
@@ -263,6 +270,7 @@ final class CoreFixture {
         private long applied;
         private long boot = 1;
         private boolean joined;
+        private Function<ReplicaKey, Configuration.Member> members = CoreFixture::member;
         private RaftConfig config = Configs.of().build();
         private final ScriptedRandom random = new ScriptedRandom(DRAW);
 
@@ -324,6 +332,12 @@ final class CoreFixture {
             return this;
         }
 
+        /** Sets the protocol version that the configuration records for each member. */
+        Builder recorded(ToIntFunction<ReplicaKey> versions) {
+            members = key -> member(key, versions.applyAsInt(key));
+            return this;
+        }
+
         Builder capped() {
             return configured(Configs.of().version(0));
         }
@@ -345,8 +359,7 @@ final class CoreFixture {
 
         CoreFixture start() {
             Configuration configuration = new Configuration(
-                    voters.stream().map(CoreFixture::member).toList(),
-                    observers.stream().map(CoreFixture::member).toList());
+                    voters.stream().map(members).toList(), observers.stream().map(members).toList());
             List<StoredState.EpochStart> starts = new ArrayList<>();
             for (int i = 0; i < log.length; i++) {
                 if (i == 0 || log[i] != log[i - 1]) {

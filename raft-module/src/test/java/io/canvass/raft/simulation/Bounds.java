@@ -6,13 +6,14 @@ import java.util.Map;
 import io.canvass.raft.core.Input;
 import io.canvass.raft.core.Message;
 import io.canvass.raft.core.Outcome;
+import io.canvass.raft.core.Role;
 
 /** Checks that replicas handle their deadlines and do not wake in a busy loop. */
 final class Bounds implements Observer {
     /** A leader sends ten heartbeats per election timeout. The limit is higher to allow for elections and reads. */
     static final int MAX_TIMER_STEPS_PER_TIMEOUT = 60;
 
-    /** Each commit can cause a delayed commit notice, and a second one for slow peers. */
+    /** Each commit, and each sync of a leader, can cause a delayed notice, and a second one for slow peers. */
     static final int MORE_FOR_EACH_COMMIT = 2;
 
     private final Map<Integer, Long> commits = new HashMap<>();
@@ -23,7 +24,7 @@ final class Bounds implements Observer {
 
     @Override
     public void stepped(Step step) {
-        if (commitRose(step)) {
+        if (commitRose(step) || (step.input() instanceof Input.Persisted && step.after() instanceof Role.Leader)) {
             count(step, 0, MORE_FOR_EACH_COMMIT);
         }
         if (step.input() instanceof Input.TimeReached) {

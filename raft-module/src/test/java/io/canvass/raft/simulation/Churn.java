@@ -54,7 +54,7 @@ final class Churn {
         ReplicaKey key = simulation.options().cluster().knowsDirectories() || about.isForeign()
                 ? about.key()
                 : ReplicaKey.ofNode(about.key().nodeId());
-        Configuration.Member member = new Configuration.Member(key, key.nodeId() + ":7000");
+        Configuration.Member member = simulation.options().memberOf(about.number(), key);
         Configuration.Member known = find(configuration.members(), key);
         if (known == null) {
             return new MemberChange.Add(member);
@@ -63,7 +63,7 @@ final class Churn {
             return new MemberChange.Replace(known.key(), member);
         }
         if (!known.key().equals(about.key()) && random.nextInt(4) == 0) {
-            return new MemberChange.Update(new Configuration.Member(about.key(), member.address()));
+            return new MemberChange.Update(member.as(about.key()));
         }
         if (!configuration.isVoter(key)) {
             return random.nextInt(4) == 0

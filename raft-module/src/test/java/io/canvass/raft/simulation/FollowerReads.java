@@ -54,7 +54,7 @@ final class FollowerReads implements Observer {
         if (leader.core().configurationAt().index() > leader.core().status().commitIndex()) {
             simulation.tally().count(Tally.Count.READ_WITHOUT_A_ROUND_DURING_A_CHANGE);
         }
-        if (simulation.options().isOld(leader.number()) != simulation.options().isOld(asker.number())) {
+        if (leader.config().protocolVersion() != asker.config().protocolVersion()) {
             simulation.tally().count(Tally.Count.READ_WITHOUT_A_ROUND_ACROSS_VERSIONS);
         }
     }

@@ -8,11 +8,13 @@ import java.util.Map;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.Effect;
 import io.canvass.raft.core.Entry;
+import io.canvass.raft.core.EntryKind;
 import io.canvass.raft.core.Input;
 import io.canvass.raft.core.LogPosition;
 import io.canvass.raft.core.Message;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.core.Role;
+import io.canvass.raft.core.RoleName;
 
 /**
  * Checks log safety. Logs that share an entry are identical up to that entry. A committed entry is durable on a
@@ -62,6 +64,7 @@ final class LogSafety implements Observer {
                 || (input instanceof Input.Received received
                         && (received.message() instanceof Message.AppendRequest
                                 || received.message() instanceof Message.SnapshotRequest
+                                || received.message() instanceof Message.ReadIndexResponse
                                 || received.message() instanceof Message.AppendResponse));
     }
 
@@ -113,7 +116,10 @@ final class LogSafety implements Observer {
     }
 
     private void committedFirst(SimulatedReplica replica, Entry entry) {
-        Configuration configuration = replica.core().configuration();
+        // A follower's log may already have a change that the leader made after its announcement.
+        Configuration configuration = replica.leads() || replica.role() == RoleName.RESIGNED
+                ? replica.core().configuration()
+                : inForceAt(replica, entry.index());
         List<ReplicaKey> durable = configuration.voters().stream()
                 .map(Configuration.Member::key)
                 .filter(voter -> simulation.replica(voter.nodeId()).everHeld(voter, entry))
@@ -124,6 +130,20 @@ final class LogSafety implements Observer {
         }
         committed.add(entry);
         committedIn.add(replica.core().hardState().epoch());
+        // A follower can commit after the next leader was elected.
+        for (SimulatedReplica other : simulation.replicas()) {
+            if (other.leads() && other.hardState().epoch() > replica.hardState().epoch()) {
+                elected(other);
+            }
+        }
+    }
+
+    private static Configuration inForceAt(SimulatedReplica replica, long index) {
+        return replica.memory().subList(0, (int) index).reversed().stream()
+                .filter(entry -> entry.kind() == EntryKind.CONFIGURATION)
+                .map(entry -> Configuration.decode(entry.data()))
+                .findFirst()
+                .orElseThrow();
     }
 
     @Override

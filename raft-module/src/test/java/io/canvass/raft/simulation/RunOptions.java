@@ -8,6 +8,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
 
+import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.RaftConfig;
 import io.canvass.raft.core.ReplicaKey;
 
@@ -62,7 +63,23 @@ record RunOptions(
             Set<Integer> oldPeers,
             boolean leaseReads,
             Set<Integer> leaseless,
-            boolean knowsDirectories) {
+            boolean knowsDirectories,
+            Releases releases) {
+        Cluster(
+                int voters,
+                int observers,
+                int spares,
+                Set<Integer> oldPeers,
+                boolean leaseReads,
+                Set<Integer> leaseless,
+                boolean knowsDirectories) {
+            this(voters, observers, spares, oldPeers, leaseReads, leaseless, knowsDirectories, Releases.NEWEST);
+        }
+
+        Cluster with(Releases other) {
+            return new Cluster(voters, observers, spares, oldPeers, leaseReads, leaseless, knowsDirectories, other);
+        }
+
         int servers() {
             return voters + observers + spares;
         }
@@ -272,7 +289,19 @@ record RunOptions(
 
     // ---- settings per replica
 
-    RaftConfig configOf(int number, ReplicaKey key) {
+    /** The server as the configuration records it. */
+    Configuration.Member memberOf(int number, ReplicaKey key) {
+        int version = cluster.releases().rolledBack() ? RaftConfig.NEWEST_VERSION : versionOf(number, 1);
+        return new Configuration.Member(
+                key, key.nodeId() + ":7000", "", Configuration.Promotion.AUTO, (short) 0, (short) version);
+    }
+
+    private int versionOf(int number, long life) {
+        return isOld(number) ? 0 : cluster.releases().running(number, life);
+    }
+
+    /** @param life the number of the server's start */
+    RaftConfig configOf(int number, ReplicaKey key, long life) {
         RaftConfig config = new RaftConfig(
                 CLUSTER,
                 key,
@@ -285,7 +314,7 @@ record RunOptions(
                 bounds.maxUncommittedBytes(),
                 bounds.maxPendingReads(),
                 bounds.maxTailBytes(),
-                isOld(number) ? 0 : RaftConfig.PRE_VOTE_VERSION,
+                versionOf(number, life),
                 false);
         return cluster.leaseReads() && !cluster.leaseless().contains(number) ? config.withLease(leaseNanos()) : config;
     }

@@ -58,7 +58,7 @@ final class SimulatedReplica {
         this.application = new SimulatedApplication(simulation);
         this.random = random;
         this.bootstrap = bootstrap;
-        this.config = simulation.options().configOf(number, Simulation.keyOf(number, directory));
+        this.config = simulation.options().configOf(number, Simulation.keyOf(number, directory), life);
         this.disk = new SimulatedDisk(simulation, random, bootstrap);
         this.clock = new MachineClock(simulation.agenda(), simulation.options().drawClockRate(random));
     }
@@ -257,6 +257,7 @@ final class SimulatedReplica {
         // Threads that a repair has woken run first. The checks of their steps would ask for the new node's core too early.
         simulation.settle();
         life++;
+        config = simulation.options().configOf(number, key(), life);
         clock.boot(random, simulation.options().planted().startedAgoNanos());
         List<Entry> log = afterCrash();
         trace("starts, life " + life + ", holds " + log.size() + " entries, " + disk.hardState());
@@ -322,7 +323,7 @@ final class SimulatedReplica {
         trace("loses its disk");
         lostLogs.put(key(), List.copyOf(afterCrash()));
         directory++;
-        config = simulation.options().configOf(number, Simulation.keyOf(number, directory));
+        config = simulation.options().configOf(number, Simulation.keyOf(number, directory), life);
         flushed = 0;
         lost = true;
     }

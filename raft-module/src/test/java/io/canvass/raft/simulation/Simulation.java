@@ -73,6 +73,7 @@ final class Simulation {
                 new MembershipSafety(),
                 new HandoverSafety(),
                 new FollowerReads(this),
+                new Announcements(this),
                 new SaidIsDurable(),
                 failover,
                 new StableLeadership(this, failover),
@@ -92,7 +93,7 @@ final class Simulation {
         for (int number = 0; number < options.voters() + options.cluster().observers(); number++) {
             ReplicaKey key = keyOf(number, 0);
             ReplicaKey named = options.cluster().knowsDirectories() ? key : ReplicaKey.ofNode(key.nodeId());
-            members.add(new Configuration.Member(named, key.nodeId() + ":7000"));
+            members.add(options.memberOf(number, named));
         }
         Configuration configuration = new Configuration(
                 members.subList(0, options.voters()), members.subList(options.voters(), members.size()));

@@ -40,7 +40,7 @@ public final class TraceText {
                         + (m.preVote() ? " pre-vote" : " vote") + epoch + m.round() + leader(m);
             case Message.AppendRequest m ->
                 "Append" + epoch + "s" + m.session() + " after " + m.prev() + " +" + m.entries().size() + " commit "
-                        + m.commitIndex() + " reads " + m.readSequence();
+                        + m.commitIndex() + " reads " + m.readSequence() + synced(m.syncedIndex());
             case Message.AppendResponse m -> m.result() + epoch + "s" + m.session() + " reads " + m.readSequence() + leader(m);
             case Message.ResigningRequest m -> "Resigning" + epoch + "for "
                     + m.successors().stream().map(key -> key.nodeId()).toList();
@@ -51,8 +51,13 @@ public final class TraceText {
                     + (m.last() ? ", last part" : "");
             case Message.SnapshotResponse m -> "snapshot " + m.result() + epoch + "s" + m.session() + leader(m);
             case Message.ReadIndexRequest m -> "ReadIndex" + epoch + "#" + m.readId();
-            case Message.ReadIndexResponse m -> "readIndex" + epoch + "#" + m.readId() + " " + m.confirmed() + " " + m.readIndex();
+            case Message.ReadIndexResponse m -> "readIndex" + epoch + "#" + m.readId() + " " + m.confirmed() + " " + m.readIndex()
+                    + synced(m.syncedIndex());
         };
+    }
+
+    private static String synced(long index) {
+        return index == 0 ? "" : " synced " + index;
     }
 
     private static String leader(Message.Response response) {

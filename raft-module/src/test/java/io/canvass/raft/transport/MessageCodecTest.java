@@ -239,8 +239,9 @@ class MessageCodecTest {
                 Combinators.combine(uuids(), keys(), naturals(), naturals()).as(Message.TransferRequest::new),
                 Combinators.combine(naturals(), leaders(), Arbitraries.of(true, false))
                         .as(Message.TransferResponse::new),
-                Combinators.combine(uuids(), keys(), naturals(), naturals()).as(Message.ReadIndexRequest::new),
-                Combinators.combine(naturals(), leaders(), naturals(), Arbitraries.of(true, false), naturals())
+                Combinators.combine(uuids(), keys(), naturals(), naturals(), Arbitraries.of(true, false))
+                        .as(Message.ReadIndexRequest::new),
+                Combinators.combine(naturals(), leaders(), naturals(), Arbitraries.of(true, false), naturals(), naturals())
                         .as(Message.ReadIndexResponse::new));
     }
 
@@ -312,7 +313,7 @@ class MessageCodecTest {
                         Arbitraries.longs(),
                         Arbitraries.bytes().array(byte[].class).ofMaxSize(64))
                 .as((epoch, kind, time, data) -> new Entry(1, epoch, kind, time, Bytes.wrap(data)));
-        Arbitrary<List<Long>> numbers = naturals().list().ofSize(5);
+        Arbitrary<List<Long>> numbers = naturals().list().ofSize(6);
         return Combinators.combine(
                         uuids(), keys(), positions(), loose.list().ofMaxSize(8), numbers, Arbitraries.longs())
                 .as((cluster, to, prev, entries, numbersOf, sentAt) -> new Message.AppendRequest(
@@ -325,7 +326,8 @@ class MessageCodecTest {
                         numbersOf.get(2),
                         numbersOf.get(3),
                         sentAt,
-                        numbersOf.get(4)));
+                        numbersOf.get(4),
+                        numbersOf.get(5)));
     }
 
     private static List<Entry> placedAfter(LogPosition prev, List<Entry> loose) {
