@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.replica.Replication;
@@ -29,13 +30,17 @@ import io.canvass.proto.kv.v1.Refused;
 import io.canvass.proto.kv.v1.Result;
 
 /**
- * Renews leases in batches. Each principal has one batch in flight, and the renewals that arrive meanwhile share the next one. A
- * renewal never joins a batch that was already sent, because its TTL must start after its arrival. Thread-safe.
+ * Renews leases in batches. Each principal has a few batches in flight, and the renewals that find them all busy share
+ * the next one. A renewal never joins a batch that was already sent, because its TTL must start after its arrival.
+ * Batches may overtake each other, which is safe because no renewal brings a deadline forward. Thread-safe.
  */
 public final class Renewals {
     public static final int PER_BATCH = ApplyLimits.MAX_RENEWED_LEASES;
 
     static final int MAX_WAITING = 100_000;
+
+    /** For each principal. With more, a busy node's batches would be small, and each costs a read. */
+    static final int MAX_BATCHES = 4;
 
     private static final long RETRY_NANOS = Duration.ofMillis(100).toNanos();
 
@@ -65,6 +70,9 @@ public final class Renewals {
         final Command principal;
 
         final Deque<Renewal> waiting = new ArrayDeque<>();
+
+        /** The batches in flight, and the failed ones whose pause has not ended. */
+        int batches;
 
         Lane(Command principal) {
             this.principal = principal;
@@ -109,39 +117,41 @@ public final class Renewals {
 
     private void enqueue(Command principal, List<Renewal> renewals) {
         Lane lane;
-        List<Renewal> batch;
+        List<List<Renewal>> batches;
         synchronized (this) {
-            boolean idle = !lanes.containsKey(principal);
             lane = lanes.computeIfAbsent(principal, Lane::new);
             lane.waiting.addAll(renewals);
-            if (!idle) {
-                return;
-            }
-            batch = take(lane);
+            batches = take(lane);
         }
-        send(lane, batch);
+        batches.forEach(batch -> send(lane, batch));
     }
 
-    /** Ends the lane if nothing is waiting. Call it with the lock. */
-    private List<Renewal> take(Lane lane) {
-        List<Renewal> batch = new ArrayList<>();
-        while (batch.size() < PER_BATCH && !lane.waiting.isEmpty()) {
-            batch.add(lane.waiting.remove());
+    /** Returns the batches that may be sent now, and ends an idle lane. Call it with the lock. */
+    private List<List<Renewal>> take(Lane lane) {
+        List<List<Renewal>> batches = new ArrayList<>(1);
+        while (lane.batches < MAX_BATCHES && !lane.waiting.isEmpty()) {
+            List<Renewal> batch = new ArrayList<>();
+            while (batch.size() < PER_BATCH && !lane.waiting.isEmpty()) {
+                batch.add(lane.waiting.remove());
+            }
+            batches.add(batch);
+            lane.batches++;
         }
-        if (batch.isEmpty()) {
+        if (lane.batches == 0) {
             lanes.remove(lane.principal);
         }
-        return batch;
+        return batches;
     }
 
     private void send(Lane lane, List<Renewal> batch) {
-        if (batch.isEmpty()) {
-            return;
-        }
         Map<Long, Integer> positions = new LinkedHashMap<>();
-        batch.forEach(renewal -> positions.putIfAbsent(renewal.lease(), positions.size()));
+        long now = timers.host().nanoTime();
+        long leftNanos = Long.MAX_VALUE;
+        for (Renewal renewal : batch) {
+            positions.putIfAbsent(renewal.lease(), positions.size());
+            leftNanos = Math.min(leftNanos, Math.max(renewal.deadlineNanos() - now, RETRY_NANOS));
+        }
         Command.Builder command = command(positions.keySet()).toBuilder().mergeFrom(lane.principal);
-        long leftNanos = Math.max(batch.getFirst().deadlineNanos() - timers.host().nanoTime(), RETRY_NANOS);
         // The result arrives on a replica thread, which must not send the responses.
         CompletableFuture<?> _ = propose(command.build(), Duration.ofNanos(leftNanos)).whenCompleteAsync((result, failure) -> {
             if (failure == null) {
@@ -192,9 +202,10 @@ public final class Renewals {
                 over.addAll(batch);
             }
             long now = timers.host().nanoTime();
-            while (!lane.waiting.isEmpty() && lane.waiting.getFirst().deadlineNanos() - now <= 0) {
-                over.add(lane.waiting.remove());
-            }
+            // Batches fail in any order, so the oldest renewal need not be the first.
+            Predicate<Renewal> expired = renewal -> renewal.deadlineNanos() - now <= 0;
+            lane.waiting.stream().filter(expired).forEach(over::add);
+            lane.waiting.removeIf(expired);
         }
         // A failure that is reported at once must not spin.
         Future<?> _ = timers.after(RETRY_NANOS, () -> timers.host().execute(() -> proceed(lane)));
@@ -208,12 +219,14 @@ public final class Renewals {
         renewals.forEach(renewal -> renewal.answer().completeExceptionally(failure));
     }
 
+    /** Called once for each batch that was sent. */
     private void proceed(Lane lane) {
-        List<Renewal> batch;
+        List<List<Renewal>> batches;
         synchronized (this) {
-            batch = take(lane);
+            lane.batches--;
+            batches = take(lane);
         }
-        send(lane, batch);
+        batches.forEach(batch -> send(lane, batch));
     }
 
     private static Command command(Iterable<Long> leases) {

@@ -1,10 +1,11 @@
 package io.canvass.kv.service;
 
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 import io.canvass.kv.api.Rights;
 import io.canvass.kv.api.TestServer;
@@ -49,27 +50,54 @@ class RenewalsTest extends ServiceTest {
         return store.commands().stream().map(command -> command.getLeaseKeepAlives().getLeaseList()).toList();
     }
 
-    /** Leaves the next write unanswered, and applies later ones. */
-    private CompletableFuture<Result> holdNextWrite() {
-        CompletableFuture<Result> held = new CompletableFuture<>();
-        AtomicInteger writes = new AtomicInteger();
-        store.answerWritesBy(() -> writes.getAndIncrement() == 0 ? held : applyLast());
+    /** Leaves as many batches of the admin unanswered as may be in flight, and applies later writes. */
+    private List<CompletableFuture<Result>> fillLane(long lease) {
+        List<CompletableFuture<Result>> held =
+                Stream.generate(CompletableFuture<Result>::new).limit(Renewals.MAX_BATCHES).toList();
+        Iterator<CompletableFuture<Result>> next = held.iterator();
+        store.answerWritesBy(next::next);
+        held.forEach(_ -> renew(admin(), List.of(lease)));
+        assertThat(next).isExhausted();
+        store.answerWritesBy(this::applyLast);
         return held;
     }
 
     @Test
-    void renewalsThatArriveDuringAnEntryShareTheNextAndNameEachLeaseOnce() {
+    void aRenewalDoesNotWaitForTheOneBefore() {
+        grant(1, 1000);
+        store.answerWritesBy(CompletableFuture::new);
+        List<CompletableFuture<Renewed>> slow = renew(admin(), List.of(1L));
+        store.answerWritesBy(this::applyLast);
+
+        assertThat(ttls(renew(admin(), List.of(1L)))).containsExactly(1000L);
+        assertThat(slow.getFirst()).isNotDone();
+    }
+
+    @Test
+    void aFailedBatchKeepsItsPlaceDuringThePause() {
+        timers.close();
+        store.answerWritesBy(() -> failure(Reason.STARTING));
+        for (int i = 0; i < Renewals.MAX_BATCHES; i++) {
+            assertThatThrownBy(() -> ttls(renew(admin(), List.of(1L)))).hasCauseInstanceOf(Refusal.class);
+        }
+
+        renew(admin(), List.of(1L));
+
+        assertThat(entries()).hasSize(Renewals.MAX_BATCHES);
+    }
+
+    @Test
+    void renewalsThatFindAllBatchesBusyShareTheNextAndNameEachLeaseOnce() {
         grant(1, 1000);
         grant(-2, 2000);
-        CompletableFuture<Result> held = holdNextWrite();
-        renew(admin(), List.of(1L));
+        CompletableFuture<Result> held = fillLane(1).getLast();
         List<CompletableFuture<Renewed>> one = renew(admin(), List.of(-2L, 9L, 0L));
         List<CompletableFuture<Renewed>> other = renew(admin(), List.of(1L, -2L));
         held.complete(applyLast().join());
 
         assertThat(ttls(one)).containsExactly(2000L, 0L, 0L);
         assertThat(ttls(other)).containsExactly(1000L, 2000L);
-        assertThat(entries()).containsExactly(List.of(1L), List.of(-2L, 9L, 1L));
+        assertThat(entries()).hasSize(Renewals.MAX_BATCHES + 1).last().isEqualTo(List.of(-2L, 9L, 1L));
     }
 
     @Test
@@ -116,7 +144,7 @@ class RenewalsTest extends ServiceTest {
 
     @Test
     void theNumberOfWaitingRenewalsIsLimited() {
-        CompletableFuture<Result> _ = holdNextWrite();
+        store.answerWritesBy(CompletableFuture::new);
         renew(admin(), Collections.nCopies(Renewals.MAX_WAITING, 1L));
         assertThatThrownBy(() -> renew(admin(), List.of(1L)))
                 .isInstanceOfSatisfying(Refusal.class, refusal -> assertThat(refusal.kind()).isEqualTo(Refusal.Kind.OVERLOADED));
@@ -128,8 +156,7 @@ class RenewalsTest extends ServiceTest {
         Admitted other = request(rights.token("other", Rights.grant(Right.WRITE, "a")));
         Admitted reader = request(rights.token("reader", Rights.grant(Right.READ, "a")));
         owner.run(() -> SERVER.bean(LeaseOperations.class).grant(1000, 7));
-        CompletableFuture<Result> _ = holdNextWrite();
-        renew(admin(), List.of(7L));
+        fillLane(7);
 
         assertThat(ttls(renew(owner, List.of(7L)))).containsExactly(1000L);
         assertThat(ttls(renew(other, List.of(7L)))).containsExactly(0L);

@@ -37,6 +37,9 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
     /** Used only by steps. */
     private final Deque<Started> started = new ArrayDeque<>();
 
+    /** The highest that was answered, because renewals can complete out of order. Used only by steps. */
+    private long revision;
+
     private record Started(long lease, CompletableFuture<Renewed> answer) {}
 
     KeepAliveStream(
@@ -117,8 +120,9 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
                 return;
             }
             Renewed renewed = started.remove().answer().resultNow();
+            revision = Math.max(revision, renewed.revision());
             stream.send(LeaseKeepAliveResponse.newBuilder()
-                    .setHeader(renewed.revision() == 0 ? headers.now() : headers.at(renewed.revision()))
+                    .setHeader(renewed.revision() == 0 ? headers.now() : headers.at(revision))
                     .setID(next.lease())
                     .setTTL(EtcdLeases.ttlSeconds(renewed.ttlMillis()))
                     .build());

@@ -65,8 +65,19 @@ class KeepAliveStreamTest {
         assertThat(client.end).contains(Status.UNAVAILABLE);
     }
 
+    @Test
+    void theRevisionDoesNotFallIfARenewalOvertakesAnother() {
+        send(1, 2);
+        renewals.get(1).complete(new Renewed(4, 1000));
+        renewals.get(0).complete(new Renewed(5, 1000));
+
+        assertThat(client.answered).containsExactly(1L, 2L);
+        assertThat(client.revisions).containsExactly(5L, 5L);
+    }
+
     private static final class Client implements Calls.Stream<LeaseKeepAliveResponse> {
         final List<Long> answered = new ArrayList<>();
+        final List<Long> revisions = new ArrayList<>();
         Optional<Status> end = Optional.empty();
         Runnable onReady = () -> {};
         boolean ready = true;
@@ -95,6 +106,7 @@ class KeepAliveStreamTest {
         @Override
         public void send(LeaseKeepAliveResponse message) {
             answered.add(message.getID());
+            revisions.add(message.getHeader().getRevision());
         }
 
         @Override
