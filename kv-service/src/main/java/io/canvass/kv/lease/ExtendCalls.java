@@ -1,58 +1,128 @@
 package io.canvass.kv.lease;
 
-import java.time.Duration;
+import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.replica.PeerAccess;
-import io.canvass.kv.replica.PeerReply;
 import io.canvass.kv.replica.Uuids;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.ExtendRequest;
 import io.canvass.proto.kv.v1.ExtendResponse;
 import io.canvass.proto.kv.v1.LeasesGrpc;
 import io.canvass.raft.runtime.Leadership;
+import io.grpc.Channel;
 import io.grpc.Status;
+import io.grpc.SynchronizationContext;
+import io.grpc.stub.StreamObserver;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Asks the leader's {@link LeaseService} to restart TTLs. A call that fails or is not made counts as declined. Thread-safe. */
+/**
+ * Asks the leader's {@link LeaseService} to restart TTLs. It keeps one stream for each epoch, because a gRPC call for
+ * each request would cost more than the rest of the renewal. A request that fails or is not sent counts as declined.
+ *
+ * <p>Thread-safe without a lock, for which the peer port's thread would have to wait behind virtual threads.
+ */
 final class ExtendCalls implements LeaseRenewer.RemoteLeader {
-    /** With {@link #TIMEOUT}, this keeps the calls to a paused leader below the peer port's limits on open and cancelled calls. */
+    /** Limits the memory for requests to a paused leader. */
     static final int MAX_OPEN = 256;
 
-    static final Duration TIMEOUT = Duration.ofSeconds(3);
+    private static final Logger LOG = LoggerFactory.getLogger(ExtendCalls.class);
+    private static final ExtendResponse DECLINED = ExtendResponse.getDefaultInstance();
 
     private final PeerAccess peers;
     private final ByteString clusterId;
-    private final Duration timeout;
-    private final Semaphore places = new Semaphore(MAX_OPEN);
-    /** An epoch whose leader runs an earlier release. */
-    private volatile long unsupportedEpoch;
 
-    ExtendCalls(PeerAccess peers, UUID clusterId, Duration timeout) {
+    /** Runs a task at once, or leaves it to the thread that is running one. */
+    private final Executor serial = new SynchronizationContext((_, bug) -> LOG.error("Renewing leases failed", bug));
+    // Only its tasks use these fields.
+    private long epoch;
+    /** An epoch whose leader runs an earlier release. */
+    private long unsupportedEpoch = -1;
+    private @Nullable Connection current;
+
+    ExtendCalls(PeerAccess peers, UUID clusterId) {
         this.peers = peers;
         this.clusterId = Uuids.bytes(clusterId);
-        this.timeout = timeout;
     }
 
     @Override
     public CompletableFuture<ExtendResponse> extend(Leadership leadership, Command command) {
-        if (leadership.epoch() == unsupportedEpoch || !places.tryAcquire()) {
-            return CompletableFuture.completedFuture(ExtendResponse.getDefaultInstance());
-        }
-        ExtendRequest request = ExtendRequest.newBuilder().setClusterId(clusterId).setCommand(command.toByteString()).build();
-        return peers.ask(leadership.leader().nodeId(), LeasesGrpc.getExtendMethod(), request, timeout).reply().thenApply(reply -> {
-            places.release();
-            return switch (reply) {
-                case PeerReply.Answered<ExtendResponse> answered -> answered.response();
-                case PeerReply.Failed<ExtendResponse> failed -> {
-                    if (failed.status().getCode() == Status.Code.UNIMPLEMENTED) {
-                        unsupportedEpoch = leadership.epoch();
-                    }
-                    yield ExtendResponse.getDefaultInstance();
-                }
-            };
+        ExtendRequest request =
+                ExtendRequest.newBuilder().setClusterId(clusterId).setCommand(command.toByteString()).build();
+        CompletableFuture<ExtendResponse> answer = new CompletableFuture<>();
+        serial.execute(() -> {
+            Connection connection = connectionTo(leadership);
+            if (connection == null || connection.unanswered.size() >= MAX_OPEN) {
+                answer.complete(DECLINED);
+            } else {
+                connection.unanswered.add(answer);
+                connection.requests.onNext(request);
+            }
         });
+        return answer;
+    }
+
+    private @Nullable Connection connectionTo(Leadership leadership) {
+        if (leadership.epoch() < epoch || leadership.epoch() == unsupportedEpoch) {
+            return null;
+        }
+        if (current != null && leadership.epoch() > epoch) {
+            current.requests.onError(Status.CANCELLED.withDescription("The leader has changed").asException());
+            current = null;
+        }
+        epoch = leadership.epoch();
+        if (current == null) {
+            try {
+                current = new Connection(peers.channelTo(leadership.leader().nodeId()));
+            } catch (IllegalArgumentException _) {
+                // The leader is not a known member.
+            }
+        }
+        return current;
+    }
+
+    /** One gRPC stream. Answers have no ID, so nothing but an answer or the stream's end may remove a request. */
+    private final class Connection implements StreamObserver<ExtendResponse> {
+        private final Queue<CompletableFuture<ExtendResponse>> unanswered = new ConcurrentLinkedQueue<>();
+        private final StreamObserver<ExtendRequest> requests;
+
+        Connection(Channel leader) {
+            requests = LeasesGrpc.newStub(leader).extendEach(this);
+        }
+
+        @Override
+        public void onNext(ExtendResponse response) {
+            unanswered.remove().complete(response);
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            ended(Status.fromThrowable(failure));
+        }
+
+        @Override
+        public void onCompleted() {
+            ended(Status.OK);
+        }
+
+        private void ended(Status status) {
+            serial.execute(() -> {
+                if (equals(current)) {
+                    current = null;
+                    if (status.getCode() == Status.Code.UNIMPLEMENTED) {
+                        unsupportedEpoch = epoch;
+                    }
+                }
+                while (!unanswered.isEmpty()) {
+                    unanswered.remove().complete(DECLINED);
+                }
+            });
+        }
     }
 }

@@ -15,6 +15,7 @@ import io.canvass.proto.kv.v1.RemainingRequest;
 import io.canvass.proto.kv.v1.RemainingResponse;
 import io.canvass.raft.core.Bytes;
 import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 
 /** Reports and restarts the remaining time of leases for other nodes while this node is the leader. */
@@ -32,19 +33,31 @@ public final class LeaseService extends LeasesGrpc.LeasesImplBase {
     }
 
     @Override
+    public StreamObserver<ExtendRequest> extendEach(StreamObserver<ExtendResponse> responses) {
+        return new Extensions((ServerCallStreamObserver<ExtendResponse>) responses).start();
+    }
+
+    @Override
     public void extend(ExtendRequest request, StreamObserver<ExtendResponse> responses) {
+        if (answer(request, responses)) {
+            responses.onCompleted();
+        }
+    }
+
+    /** Returns false if it has failed the call instead. */
+    private boolean answer(ExtendRequest request, StreamObserver<ExtendResponse> responses) {
         if (gate.admit(request.getClusterId(), responses).isEmpty()) {
-            return;
+            return false;
         }
         Command command;
         try {
             command = Commands.parse(Bytes.wrap(request.getCommand().toByteArray()));
         } catch (IllegalArgumentException e) {
             responses.onError(Status.INVALID_ARGUMENT.withDescription(e.getMessage()).asRuntimeException());
-            return;
+            return false;
         }
         responses.onNext(LeaseRenewer.extend(times, command));
-        responses.onCompleted();
+        return true;
     }
 
     @Override
@@ -69,5 +82,49 @@ public final class LeaseService extends LeasesGrpc.LeasesImplBase {
         }
         responses.onNext(response.build());
         responses.onCompleted();
+    }
+
+    /** One caller's stream. It takes the next request only while the caller reads. gRPC calls one method at a time. */
+    private final class Extensions implements StreamObserver<ExtendRequest> {
+        private final ServerCallStreamObserver<ExtendResponse> responses;
+        private boolean mayTakeNext = true;
+        private boolean failed;
+
+        Extensions(ServerCallStreamObserver<ExtendResponse> responses) {
+            this.responses = responses;
+        }
+
+        Extensions start() {
+            responses.disableAutoRequest();
+            // Without a handler, sending after a cancellation throws.
+            responses.setOnCancelHandler(() -> {});
+            responses.setOnReadyHandler(this::takeNext);
+            takeNext();
+            return this;
+        }
+
+        private void takeNext() {
+            if (mayTakeNext && responses.isReady()) {
+                mayTakeNext = false;
+                responses.request(1);
+            }
+        }
+
+        @Override
+        public void onNext(ExtendRequest request) {
+            failed = !answer(request, responses);
+            mayTakeNext = !failed;
+            takeNext();
+        }
+
+        @Override
+        public void onError(Throwable failure) {}
+
+        @Override
+        public void onCompleted() {
+            if (!failed) {
+                responses.onCompleted();
+            }
+        }
     }
 }

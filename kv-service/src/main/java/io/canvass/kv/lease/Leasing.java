@@ -43,7 +43,7 @@ public final class Leasing {
     }
 
     public UnloggedRenewals renewer(Replica replica) {
-        ExtendCalls calls = new ExtendCalls(replica, replica.status().clusterId(), ExtendCalls.TIMEOUT);
+        ExtendCalls calls = new ExtendCalls(replica, replica.status().clusterId());
         return new LeaseRenewer(times, replica, calls);
     }
 

@@ -18,6 +18,7 @@ public record CountedLeases(LeaseService service, UnloggedRenewals renewer) {
         }
         LeaseService service = new LeaseService(times);
         service.attach(raft.status().clusterId());
-        return new CountedLeases(service, new LeaseConfiguration().leaseRenewer(times, raft, peers));
+        ExtendCalls calls = new ExtendCalls(peers, raft.status().clusterId());
+        return new CountedLeases(service, new LeaseRenewer(times, raft, calls));
     }
 }

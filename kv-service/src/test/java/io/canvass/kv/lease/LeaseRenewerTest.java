@@ -1,7 +1,6 @@
 package io.canvass.kv.lease;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +13,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -21,6 +21,7 @@ import com.google.protobuf.ByteString;
 import io.canvass.kv.replica.FakeRaft;
 import io.canvass.kv.replica.LoopbackPeers;
 import io.canvass.kv.replica.Statuses;
+import io.canvass.kv.replica.Uuids;
 import io.canvass.kv.store.KvStore;
 import io.canvass.kv.store.LeaseChange;
 import io.canvass.kv.store.model.ApplyLimits;
@@ -63,7 +64,7 @@ class LeaseRenewerTest {
     private final AtomicLong millis = new AtomicLong();
     private final LoopbackPeers peers = new LoopbackPeers();
     private final FakeRaft raft = new FakeRaft(Statuses.follower().get());
-    private final ExtendCalls calls = new ExtendCalls(peers, Statuses.CLUSTER, Duration.ofMinutes(1));
+    private final ExtendCalls calls = new ExtendCalls(peers, Statuses.CLUSTER);
     private Node leader;
     private Node follower;
 
@@ -232,7 +233,8 @@ class LeaseRenewerTest {
     void anInvalidCallChangesNothing() {
         assertThat(calls.extend(raft.leadership(), Command.getDefaultInstance()).join().getEpoch()).isZero();
         assertThat(calls.extend(raft.leadership(), LeaseMachine.revoke(1)).join().getEpoch()).isZero();
-        assertThat(new ExtendCalls(peers, new UUID(9, 9), Duration.ofMinutes(1)).extend(raft.leadership(), RENEWAL).join().getEpoch()).isZero();
+        ExtendCalls foreign = new ExtendCalls(peers, new UUID(9, 9));
+        assertThat(foreign.extend(raft.leadership(), RENEWAL).join().getEpoch()).isZero();
         assertThat(leftMillis(1)).isEqualTo(1000);
     }
 
@@ -241,9 +243,9 @@ class LeaseRenewerTest {
         AtomicInteger asked = new AtomicInteger();
         peers.serve("kv-2", new LeasesGrpc.LeasesImplBase() {
             @Override
-            public void extend(ExtendRequest request, StreamObserver<ExtendResponse> responses) {
+            public StreamObserver<ExtendRequest> extendEach(StreamObserver<ExtendResponse> responses) {
                 asked.incrementAndGet();
-                super.extend(request, responses);
+                return super.extendEach(responses);
             }
         });
 
@@ -254,23 +256,75 @@ class LeaseRenewerTest {
     }
 
     @Test
-    void theCallsToASilentLeaderAreLimited() throws InterruptedException {
-        BlockingQueue<StreamObserver<ExtendResponse>> held = new LinkedBlockingQueue<>();
-        peers.serve("kv-2", new LeasesGrpc.LeasesImplBase() {
-            @Override
-            public void extend(ExtendRequest request, StreamObserver<ExtendResponse> responses) {
-                held.add(responses);
-            }
-        });
+    void anOlderFollowerRenewsWithOneCall() {
+        ExtendRequest request = ExtendRequest.newBuilder()
+                .setClusterId(Uuids.bytes(Statuses.CLUSTER))
+                .setCommand(RENEWAL.toByteString())
+                .build();
+
+        assertThat(LeasesGrpc.newBlockingStub(peers.channelTo("kv-0")).extend(request).getEpoch()).isEqualTo(EPOCH);
+        assertThat(leftMillis(1)).isEqualTo(TTL_MILLIS);
+    }
+
+    @Test
+    void requestsInFlightGetTheirOwnAnswers() {
+        List<CompletableFuture<ExtendResponse>> answers = IntStream.range(0, ExtendCalls.MAX_OPEN)
+                .mapToObj(i -> calls.extend(raft.leadership(), LeaseMachine.renewal(List.of(i % 3 == 0 ? 1L : 9L))))
+                .toList();
+
+        for (int i = 0; i < answers.size(); i++) {
+            assertThat(answers.get(i).join().getEpoch()).isEqualTo(i % 3 == 0 ? EPOCH : 0);
+        }
+    }
+
+    @Test
+    void theRequestsToASilentLeaderAreLimitedAndEndWithTheirStream() throws InterruptedException {
+        BlockingQueue<StreamObserver<ExtendResponse>> streams = serveSilently("kv-2");
         Leadership silent = new Leadership(ReplicaKey.ofNode("kv-2"), 1, false);
-        List<CompletableFuture<ExtendResponse>> open = Stream.generate(() -> calls.extend(silent, RENEWAL)).limit(ExtendCalls.MAX_OPEN).toList();
+        List<CompletableFuture<ExtendResponse>> open =
+                Stream.generate(() -> calls.extend(silent, RENEWAL)).limit(ExtendCalls.MAX_OPEN).toList();
 
         assertThat(open).noneMatch(CompletableFuture::isDone);
         assertThat(calls.extend(silent, RENEWAL)).isCompletedWithValue(ExtendResponse.getDefaultInstance());
 
-        held.take().onError(Status.UNAVAILABLE.asException());
-        CompletableFuture.anyOf(open.toArray(CompletableFuture<?>[]::new)).join();
+        streams.take().onError(Status.UNAVAILABLE.asException());
+        assertThat(open).allMatch(answer -> answer.join().getEpoch() == 0);
+
+        CompletableFuture<ExtendResponse> next = calls.extend(silent, RENEWAL);
+        streams.take().onNext(ExtendResponse.newBuilder().setEpoch(1).build());
+        assertThat(next.join().getEpoch()).isOne();
+    }
+
+    @Test
+    void aSilentFormerLeaderHoldsUpNoRenewal() {
+        serveSilently("kv-2");
+        Leadership former = new Leadership(ReplicaKey.ofNode("kv-2"), raft.leadership().epoch() - 1, false);
+        CompletableFuture<ExtendResponse> open = calls.extend(former, RENEWAL);
+
         assertThat(renew(RENEWAL)).isPresent();
+        assertThat(open.join().getEpoch()).isZero();
+        assertThat(calls.extend(former, RENEWAL).join().getEpoch()).as("a late caller").isZero();
+    }
+
+    private BlockingQueue<StreamObserver<ExtendResponse>> serveSilently(String node) {
+        BlockingQueue<StreamObserver<ExtendResponse>> streams = new LinkedBlockingQueue<>();
+        peers.serve(node, new LeasesGrpc.LeasesImplBase() {
+            @Override
+            public StreamObserver<ExtendRequest> extendEach(StreamObserver<ExtendResponse> responses) {
+                streams.add(responses);
+                return new StreamObserver<>() {
+                    @Override
+                    public void onNext(ExtendRequest request) {}
+
+                    @Override
+                    public void onError(Throwable failure) {}
+
+                    @Override
+                    public void onCompleted() {}
+                };
+            }
+        });
+        return streams;
     }
 
     private Authority principal(String name, Right right) {
