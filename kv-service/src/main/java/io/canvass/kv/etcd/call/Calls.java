@@ -72,7 +72,7 @@ public interface Calls {
         /** Whether {@link #send} would not pile up bytes. */
         boolean isReady();
 
-        /** Sets what runs, without blocking, each time {@link #isReady} becomes true. */
+        /** Sets what runs, without blocking, when the stream is ready: at first, and after a false {@link #isReady}. */
         void onReady(Runnable action);
 
         /** Blocks only for a {@link PagedResponse}; a stream that has those sends only in its steps. Does nothing after the end. */

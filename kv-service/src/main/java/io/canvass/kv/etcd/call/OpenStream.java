@@ -6,6 +6,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.canvass.kv.service.Admitted;
 import io.canvass.kv.service.Client;
@@ -24,6 +25,8 @@ final class OpenStream<R> implements Calls.Stream<R> {
     private final Admitted request;
     private final Object sending = new Object();
     private volatile Runnable onReady = () -> {};
+    /** The transport is ready again after each message. Without this, every message would cost a second step. */
+    private final AtomicBoolean awaitsReady = new AtomicBoolean(true);
 
     // Guarded by this.
     private final Deque<Runnable> steps = new ArrayDeque<>(2);
@@ -121,6 +124,11 @@ final class OpenStream<R> implements Calls.Stream<R> {
 
     @Override
     public boolean isReady() {
+        if (exchange.isReady()) {
+            return true;
+        }
+        awaitsReady.set(true);
+        // The transport may have become ready before it could see the flag.
         return exchange.isReady();
     }
 
@@ -130,7 +138,9 @@ final class OpenStream<R> implements Calls.Stream<R> {
     }
 
     void ready() {
-        onReady.run();
+        if (awaitsReady.getAndSet(false)) {
+            onReady.run();
+        }
     }
 
     @Override
