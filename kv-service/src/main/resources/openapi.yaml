@@ -254,6 +254,26 @@ paths:
             application/json: {schema: {$ref: '#/components/schemas/Deleted'}}
         "307": {description: "Redirect to the leader, if Kv-Routing requested it"}
         default: {$ref: '#/components/responses/Problem'}
+  /v1/changes:
+    get:
+      tags: [keys]
+      summary: List the newest changes in a range, without their values
+      description: To follow later changes, watch from the response's revision plus 1.
+      operationId: getChanges
+      parameters:
+        - {$ref: '#/components/parameters/prefix'}
+        - {$ref: '#/components/parameters/prefix64'}
+        - {$ref: '#/components/parameters/start'}
+        - {$ref: '#/components/parameters/start64'}
+        - {$ref: '#/components/parameters/end'}
+        - {$ref: '#/components/parameters/end64'}
+        - {$ref: '#/components/parameters/limit'}
+      responses:
+        "200":
+          description: The changes after the compact revision, newest first
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Changes'}}
+        default: {$ref: '#/components/responses/Failure'}
   /v1/txn:
     post:
       tags: [transactions]
@@ -1104,6 +1124,7 @@ paths:
     get:
       tags: [watching]
       summary: Watch the changes to a key or range, in order
+      description: A change event has the optional fields author and time of a History's items, next to its revision.
       operationId: watch
       parameters:
         - {$ref: '#/components/parameters/key-q'}
@@ -1869,8 +1890,38 @@ components:
       properties:
         revision: {type: integer, format: int64}
         compactRevision: {type: integer, format: int64}
-        items: {type: array, items: {type: object}}
+        items:
+          type: array
+          description: >-
+            An Entry without its key, or a revision with deleted=true. Each may have the author and time of a Change
+          items: {type: object}
         more: {type: boolean}
+    Changes:
+      type: object
+      additionalProperties: true
+      required: [revision, compactRevision, items, more]
+      properties:
+        revision: {type: integer, format: int64}
+        compactRevision: {type: integer, format: int64}
+        items: {type: array, items: {$ref: '#/components/schemas/Change'}}
+        more: {type: boolean, description: 'Earlier changes may be missing, because the list or the search reached its limit'}
+    Change:
+      type: object
+      additionalProperties: true
+      required: [type, revision]
+      properties:
+        type: {type: string, description: put or delete}
+        key: {type: string}
+        key64: {type: string, contentEncoding: base64url}
+        revision: {type: integer, format: int64}
+        version: {type: integer, format: int64, description: 'Only for a put, and 1 if it created the key'}
+        author: {type: string, description: "The principal's name. Absent without authentication, and for an expiry"}
+        time:
+          type: string
+          description: >-
+            By the clock of the node that received the write, in UTC. A write in a cluster with an older member has
+            neither author nor time
+          examples: ['2030-01-31T09:30:00.000Z']
     Page:
       type: object
       additionalProperties: true

@@ -1,6 +1,7 @@
 package io.canvass.client;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -107,7 +108,9 @@ final class Ranges {
 
     private static KeyVersion version(String key, JsonObject item) {
         long revision = item.number("revision");
-        return new KeyVersion(revision, item.isTrue("deleted") ? Optional.empty() : Optional.of(Entry.of(item.with("key", key), revision)));
+        Optional<Entry> value =
+                item.isTrue("deleted") ? Optional.empty() : Optional.of(Entry.of(item.with("key", key), revision));
+        return new KeyVersion(revision, value, item.string("author"), item.string("time").map(Instant::parse));
     }
 
     static CompletableFuture<Long> delete(Calls calls, KeyRange range) {

@@ -8,6 +8,7 @@ import java.util.function.LongSupplier;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
 
 /**
  * Records changes and denied requests on this node. Each becomes a structured event of the logger {@value #LOGGER}, and
@@ -71,7 +72,8 @@ public final class AuditLog {
             String path,
             int status,
             String requestId,
-            String detail) {}
+            String detail,
+            WrittenKeys.Summary written) {}
 
     /**
      * @param entries in ascending order
@@ -130,7 +132,7 @@ public final class AuditLog {
         sequence++;
         Entry entry = new Entry(
                 sequence, clockMillis.getAsLong(), event, call.caller().name(), call.remote(), call.method(),
-                shortened(call.path()), status, call.id(), detail);
+                shortened(call.path()), status, call.id(), detail, call.written().summary());
         if (newest.size() >= capacity) {
             newest.removeFirst();
         }
@@ -140,7 +142,7 @@ public final class AuditLog {
 
     private static void tell(Entry entry) {
         String event = entry.event().word();
-        LOG.atInfo()
+        LoggingEventBuilder line = LOG.atInfo()
                 .addKeyValue("event", event)
                 .addKeyValue("sequence", entry.sequence())
                 .addKeyValue("principal", entry.principal())
@@ -148,10 +150,21 @@ public final class AuditLog {
                 .addKeyValue("method", entry.method())
                 .addKeyValue("path", entry.path())
                 .addKeyValue("status", entry.status())
-                .addKeyValue("requestId", entry.requestId())
-                .log("{} {} {} by {} from {}: {}", event, entry.method(), entry.path(), entry.principal(),
-                        entry.remote(),
-                        entry.event() == Event.REFUSED ? oneLine(entry.detail()) : Integer.toString(entry.status()));
+                .addKeyValue("requestId", entry.requestId());
+        String outcome = entry.event() == Event.REFUSED ? oneLine(entry.detail()) : Integer.toString(entry.status());
+        WrittenKeys.Summary written = entry.written();
+        if (written.count() > 0) {
+            String keys = String.join(" ", written.names());
+            long others = written.count() - written.names().size();
+            line = line.addKeyValue("keys", keys).addKeyValue("keyCount", written.count());
+            outcome += ", keys " + keys + (others > 0 ? " and " + others + " more" : "");
+        }
+        if (written.revision() > 0) {
+            line = line.addKeyValue("revision", written.revision());
+            outcome += ", revision " + written.revision();
+        }
+        line.log("{} {} {} by {} from {}: {}",
+                event, entry.method(), entry.path(), entry.principal(), entry.remote(), outcome);
     }
 
     /** The path is still percent-encoded, so it cannot contain a line break. */

@@ -21,6 +21,7 @@ import io.canvass.kv.store.model.Principal;
 import io.canvass.kv.store.model.RequiredPermission;
 import io.canvass.kv.store.model.Right;
 import io.canvass.proto.kv.v1.Authority;
+import io.canvass.proto.kv.v1.Authorship;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.raft.core.Bytes;
 
@@ -302,6 +303,22 @@ public final class Security {
                 : trusted(command);
         CommandNeeds.of(signed).forEach(need -> require(call, need));
         return signed;
+    }
+
+    /** Where to report the keys that the current request writes; empty unless writes are audited. */
+    public Optional<WrittenKeys> writtenKeys() {
+        return audit.tellsWrites() ? Optional.of(current().written()) : Optional.empty();
+    }
+
+    /** The current caller and time. */
+    public Authorship authorship() {
+        Caller caller = current().caller();
+        String author = switch (caller) {
+            case Caller.Known known -> known.principal();
+            case Caller.FileAdmin _ -> caller.name();
+            case Caller.Anybody _, Caller.Nobody _ -> "";
+        };
+        return Authorship.newBuilder().setAuthor(author).setTimeMillis(clockMillis.getAsLong()).build();
     }
 
     /** Whether the caller may join grants, and the command needs that. */

@@ -123,6 +123,12 @@ public final class GuardedQueries implements KvQueries {
         return scan(() -> queries.history(key, before, limit, maxBytes), ResultBytes::of);
     }
 
+    @Override
+    public RecentChanges recentChanges(KeySpan span, int limit, long maxBytes) {
+        require(RequiredPermission.on(Right.READ, span));
+        return scan(() -> queries.recentChanges(span, limit, maxBytes), ResultBytes::of);
+    }
+
     /**
      * Requires the read right on all keys. Watches read the feed through the watch hub instead, and check the right on their
      * own range.

@@ -26,6 +26,10 @@ final class ResultBytes {
         return history.versions().stream().mapToLong(version -> version.value().map(ResultBytes::of).orElse(ITEM_BYTES)).sum();
     }
 
+    static long of(KvQueries.RecentChanges recent) {
+        return recent.changes().stream().mapToLong(change -> 2 * ITEM_BYTES + change.key().size()).sum();
+    }
+
     static long of(KvQueries.LeasePage page) {
         return page.leases().size() * ITEM_BYTES;
     }

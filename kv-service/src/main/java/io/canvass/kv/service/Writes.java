@@ -3,6 +3,7 @@ package io.canvass.kv.service;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 
 import com.google.protobuf.ByteString;
@@ -14,6 +15,7 @@ import io.canvass.kv.replica.ReplicationException.Reason;
 import io.canvass.kv.security.Caller;
 import io.canvass.kv.security.DeniedException;
 import io.canvass.kv.security.Security;
+import io.canvass.kv.security.WrittenKeys;
 import io.canvass.kv.service.ClusterRefusals.Attempt;
 import io.canvass.kv.store.ResultSizes;
 import io.canvass.kv.store.model.Commands;
@@ -166,7 +168,21 @@ public final class Writes {
         request.ifPresent(holder -> holder.holdWrite(authorized::getSerializedSize, resultBytes));
         Pending<Result> write = replicate(authorized, repeat);
         request.ifPresent(holder -> holder.releaseLogAfter(write.done()));
-        return write;
+        return security.writtenKeys().map(written -> audited(command, write, written)).orElse(write);
+    }
+
+    private static Pending<Result> audited(Command command, Pending<Result> write, WrittenKeys written) {
+        written.begun(command);
+        return new Pending<>(write.done(), () -> {
+            try {
+                Result result = write.get();
+                written.applied(command, result);
+                return result;
+            } catch (Refusal e) {
+                written.failed(command);
+                throw e;
+            }
+        });
     }
 
     /** Refuses an unconditional write to a protected key early, before its value is read. */
@@ -252,7 +268,31 @@ public final class Writes {
         return new Pending<>(begun, () -> await(begun, repeat == Repeat.SAFE ? Attempt.REPEATABLE_WRITE : Attempt.WRITE));
     }
 
+    /** The authorship is added last, because it differs between the attempts that share an idempotency digest. */
     private CompletableFuture<Result> propose(Command command, Duration within) {
+        if (!writesVersions(command) || !replication.supports(Commands.AUTHORS_VERSION)) {
+            return send(command, within);
+        }
+        // During an upgrade, the leader may know of an older member although this node does not.
+        return send(command.toBuilder().setAuthorship(security.authorship()).build(), within)
+                .exceptionallyCompose(failure -> isUnsupported(failure)
+                        ? send(command, within)
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    private static boolean writesVersions(Command command) {
+        return switch (command.getKindCase()) {
+            case PUT, DELETE, DELETE_RANGE, TXN, ADD, LEASE_REVOKE -> true;
+            default -> false;
+        };
+    }
+
+    private static boolean isUnsupported(Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        return cause instanceof ReplicationException refused && refused.reason() == Reason.UNSUPPORTED;
+    }
+
+    private CompletableFuture<Result> send(Command command, Duration within) {
         try {
             return replication.write(command, within);
         } catch (ReplicationException e) {

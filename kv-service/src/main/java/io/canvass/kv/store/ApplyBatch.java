@@ -18,6 +18,7 @@ import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.KeyState;
 import io.canvass.kv.store.model.LockName;
 import io.canvass.kv.store.model.StoreState;
+import io.canvass.proto.kv.v1.Command;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDBException;
@@ -43,6 +44,8 @@ final class ApplyBatch implements AutoCloseable {
             return state.exists();
         }
     }
+
+    private static final byte[] NO_AUTHORSHIP = new byte[0];
 
     private final Database database;
     private final WriteBatch writes = new WriteBatch();
@@ -71,6 +74,9 @@ final class ApplyBatch implements AutoCloseable {
     private boolean migrating;
     private boolean endsMigration;
     private boolean discards;
+
+    /** Encoded; that of the current command. */
+    private byte[] authorship = NO_AUTHORSHIP;
 
     ApplyBatch(Database database, StoreState before) {
         this.database = database;
@@ -138,6 +144,11 @@ final class ApplyBatch implements AutoCloseable {
         fold(HashChain.Event.COMPACTED, new byte[0], to, 0);
     }
 
+    /** The following versions are this command's. */
+    void writeAs(Command command) {
+        authorship = command.hasAuthorship() ? KeyLayout.authorship(command.getAuthorship()) : NO_AUTHORSHIP;
+    }
+
     /** Advances log time. It never goes back, even if a leader's clock does. */
     void reach(long timeMillis) {
         if (hasSystemRows) {
@@ -185,11 +196,11 @@ final class ApplyBatch implements AutoCloseable {
 
     /** Writes the key at its own revision, and records no change. */
     void load(byte[] key, KeyState before, KeyState after, ByteString value) throws RocksDBException {
-        byte[] record = KeyLayout.putRecord(after, value);
+        byte[] record = KeyLayout.putRecord(after, authorship, value);
         writes.put(database.index(), key, after.encode());
         writes.put(database.versions(), KeyLayout.versionKey(key, after.modRevision()), record);
         keyCount += before.exists() ? 0 : 1;
-        stateHash = HashChain.put(stateHash, key, after, record, KeyLayout.VALUE_OFFSET);
+        stateHash = HashChain.put(stateHash, key, after, record, record.length - value.size());
         keys.compute(key, (_, earlier) -> new PendingKey(after, value, after.modRevision(), earlier));
     }
 
@@ -207,7 +218,7 @@ final class ApplyBatch implements AutoCloseable {
     /** Like {@link #load}, for a deletion. */
     void deleteAt(byte[] key, long at) throws RocksDBException {
         writes.delete(database.index(), key);
-        writes.put(database.versions(), KeyLayout.versionKey(key, at), KeyLayout.deleteRecord());
+        writes.put(database.versions(), KeyLayout.versionKey(key, at), KeyLayout.deleteRecord(authorship));
         keyCount--;
         stateHash = HashChain.delete(stateHash, key, at);
         keys.compute(key, (_, earlier) -> new PendingKey(KeyState.ABSENT, ByteString.EMPTY, at, earlier));
@@ -279,6 +290,14 @@ final class ApplyBatch implements AutoCloseable {
         }
         writes.put(database.changes(), KeyLayout.number(revision), changes.size() == 1 ? changes.getFirst() : joined());
         changes.clear();
+        if (authorship.length > 0) {
+            fold(HashChain.Event.AUTHORED, authorship, revision, 0);
+        }
+        sample();
+    }
+
+    /** Records the current revision under the log time, unless the last sample is recent. */
+    void sample() throws RocksDBException {
         if (hasSystemRows && system.timeMillis >= system.sampledMillis + SAMPLE_MILLIS) {
             system.sampledMillis = system.timeMillis;
             putRow(SystemLayout.sample(system.timeMillis), KeyLayout.number(revision));

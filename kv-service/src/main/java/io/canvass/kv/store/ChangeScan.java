@@ -72,6 +72,17 @@ public final class ChangeScan {
         return next < known.revisions().length ? known.revisions()[next] : wanted.through() + 1;
     }
 
+    /** Like {@link #next}, but backwards, for a revision that the scan {@link #includes}. */
+    long previous(long revision) {
+        Result known = result;
+        if (known == null || revision < known.first()) {
+            return revision;
+        }
+        int at = Arrays.binarySearch(known.revisions(), revision);
+        int previous = at >= 0 ? at : -at - 2;
+        return previous >= 0 ? known.revisions()[previous] : known.first() - 1;
+    }
+
     /** The heap of the revisions found so far. */
     public synchronized long bytes() {
         return (long) found.length * Long.BYTES;
@@ -108,7 +119,7 @@ public final class ChangeScan {
                 cost += 1 + (row.length + rows.value(kind)) / BYTES_PER_COST;
                 long revision = KeyLayout.revisionOf(row);
                 if (revision >= first) {
-                    visit(row, revision, kind[0]);
+                    visit(row, revision, KeyLayout.kindOf(kind[0]));
                     rows.next();
                 } else if (tooOld != null && KeyLayout.sameKey(tooOld, row)) {
                     rows.seek(KeyLayout.versionsEnd(KeyLayout.keyOf(row)));

@@ -177,6 +177,9 @@ final class CommandBatch implements AutoCloseable {
             if (version >= Commands.CHECKPOINTS_VERSION) {
                 batch.raiseFormat(KeyLayout.CHECKPOINTS_FORMAT);
             }
+            if (version >= Commands.AUTHORS_VERSION) {
+                batch.raiseFormat(KeyLayout.AUTHORS_FORMAT);
+            }
         } else if (version >= RaftConfig.LOCK_CLAIMS_VERSION) {
             batch.raiseFormat(KeyLayout.CLAIMS_FORMAT);
         } else if (version >= RaftConfig.PRINCIPALS_VERSION) {
@@ -196,6 +199,11 @@ final class CommandBatch implements AutoCloseable {
             return answer(Result.newBuilder().setRefused(problem.get()));
         }
         leases.at(entry.index(), auth.leaseAuthor(command));
+        batch.writeAs(command);
+        if (command.hasCompact() && command.hasAuthorship()) {
+            // The last writes before a pause may have no sample, so their age would be unknown after a restart.
+            batch.sample();
+        }
         if (!command.hasIdempotency()) {
             return answer(perform(command, entry));
         }

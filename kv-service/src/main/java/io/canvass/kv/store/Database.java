@@ -332,9 +332,9 @@ final class Database implements AutoCloseable {
     }
 
     /** The length of a row's value; negative if there is no such row. */
-    int length(ColumnFamilyHandle family, ReadOptions options, byte[] key) {
+    int length(ColumnFamilyHandle family, ReadOptions options, byte[] key, byte[] beginning) {
         try {
-            return rocks.get(family, options, key, new byte[1]);
+            return rocks.get(family, options, key, beginning);
         } catch (RocksDBException e) {
             throw cannotRead(e);
         }

@@ -58,7 +58,8 @@ final class HashChain {
         SERIES_RENEWED(19),
         LARGE_RESULT_DROPPED(20),
         MIGRATION_CHANGED(21),
-        AUTH_REQUIRED(30);
+        AUTH_REQUIRED(30),
+        AUTHORED(31);
 
         private final int code;
 

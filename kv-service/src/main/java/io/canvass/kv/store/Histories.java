@@ -17,10 +17,12 @@ import io.canvass.kv.store.KvQueries.History;
 import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.store.KvQueries.RevisionChanges;
 import io.canvass.kv.store.KvQueries.Version;
+import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.RevisionCompactedException;
 import io.canvass.kv.store.model.StoreException;
 import io.canvass.kv.store.model.StoreState;
 import io.canvass.kv.store.model.StoredValue;
+import io.canvass.proto.kv.v1.Authorship;
 import io.canvass.proto.kv.v1.LockSpace;
 import io.canvass.raft.core.Bytes;
 
@@ -35,28 +37,29 @@ final class Histories {
             Database database, ReadView view, Bytes key, OptionalLong before, int limit, long maxBytes) {
         StoreState state = view.state();
         long newest = Math.min(before.orElse(Long.MAX_VALUE) - 1, state.revision());
-        if (before.isPresent() && newest < state.compactRevision()) {
-            throw new RevisionCompactedException(newest, state.compactRevision());
-        }
+        // Of the versions below the compact revision, only the one that the key had at that revision is kept.
+        KeySpan span = KeyLayout.versionsUpTo(key.array(), Math.max(newest, state.compactRevision()));
         List<Version> found = new ArrayList<>();
         long bytes = 0;
-        try (Cursor rows = database.cursor(database.versions(), view.options(), KeyLayout.versionsUpTo(key.array(), newest))) {
+        try (Cursor rows = database.cursor(database.versions(), view.options(), span)) {
             for (rows.first(); rows.isValid(); rows.next()) {
-                long revision = KeyLayout.revisionOf(rows.key());
-                Optional<StoredValue> value = KeyLayout.stored(key, revision, rows.value());
-                boolean atTheEnd = revision <= state.compactRevision();
-                if (atTheEnd && value.isEmpty()) {
+                Version version = Reads.decode(key, KeyLayout.revisionOf(rows.key()), rows.value());
+                boolean atTheEnd = version.revision() <= state.compactRevision();
+                if (atTheEnd && (version.value().isEmpty() || version.revision() > newest)) {
                     break;
                 }
-                bytes += value.map(stored -> stored.value().size()).orElse(0);
+                bytes += version.value().map(stored -> stored.value().size()).orElse(0);
                 if (found.size() == limit || (bytes > maxBytes && !found.isEmpty())) {
                     return new History(state.revision(), state.compactRevision(), found, true);
                 }
-                found.add(new Version(revision, value));
+                found.add(version);
                 if (atTheEnd) {
                     break;
                 }
             }
+        }
+        if (found.isEmpty() && newest < state.compactRevision()) {
+            throw new RevisionCompactedException(newest, state.compactRevision());
         }
         return new History(state.revision(), state.compactRevision(), found, false);
     }
@@ -89,6 +92,10 @@ final class Histories {
         private int skipped;
         private int count;
         private long bytes;
+
+        /** The changes of a revision share one authorship, which is read once. */
+        private long authoredRevision;
+        private Authorship authorship = Authorship.getDefaultInstance();
 
         Feed(Database database, ReadView view, int maxChanges, long maxBytes, Previous previous) {
             this.database = database;
@@ -214,15 +221,36 @@ final class Histories {
         private Change change(long revision, KeyLayout.Changed changed) {
             Bytes key = Bytes.wrap(changed.key());
             return switch (changed.kind()) {
-                case KeyLayout.PUT -> new Change.Put(
-                        Reads.version(database, view.options(), key, revision), before(key, revision));
-                case KeyLayout.DELETE -> new Change.Delete(key, before(key, revision));
+                case KeyLayout.PUT -> put(key, revision);
+                case KeyLayout.DELETE -> new Change.Delete(key, before(key, revision), ofDeletion(key, revision));
                 case KeyLayout.LOCK -> new Change.Lock(
                         LockSpace.forNumber(changed.key()[0]),
                         Bytes.wrap(Arrays.copyOfRange(changed.key(), 1, changed.key().length)));
                 default -> throw StoreException.damaged("a change at revision " + revision + " has the unknown kind "
                         + changed.kind());
             };
+        }
+
+        private Change put(Bytes key, long revision) {
+            Version version = Reads.authored(database, view.options(), key, revision);
+            StoredValue entry = version.value().orElseThrow(() -> Reads.missing(key, revision));
+            if (authoredRevision != revision) {
+                authoredRevision = revision;
+                authorship = version.authorship();
+            }
+            return new Change.Put(entry, before(key, revision), authorship);
+        }
+
+        /** A compaction removes the record of a deletion at the oldest revision. */
+        private Authorship ofDeletion(Bytes key, long revision) {
+            if (authoredRevision != revision) {
+                if (revision <= oldest) {
+                    return Authorship.getDefaultInstance();
+                }
+                authoredRevision = revision;
+                authorship = Reads.authored(database, view.options(), key, revision).authorship();
+            }
+            return authorship;
         }
 
         /** A change at the oldest revision has no previous value, even if that value is still on disk. */

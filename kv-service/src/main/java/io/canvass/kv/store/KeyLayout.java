@@ -9,12 +9,14 @@ import java.util.List;
 import java.util.Optional;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.kv.store.model.Commands;
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.KeyState;
 import io.canvass.kv.store.model.StoreException;
 import io.canvass.kv.store.model.StoreState;
 import io.canvass.kv.store.model.StoredValue;
+import io.canvass.proto.kv.v1.Authorship;
 import io.canvass.raft.core.Bytes;
 
 /**
@@ -37,7 +39,8 @@ import io.canvass.raft.core.Bytes;
  *       revision, version, lease</td></tr>
  *   <tr><td>{@code versions}</td><td>the user key, escaped and terminated, then the complement of the
  *       revision</td><td>the kind (1 byte); for {@link #PUT}, followed by create revision, version, lease and
- *       value</td></tr>
+ *       value. From format 10, {@link #AUTHORED_PUT} has an authorship before the value, and {@link #AUTHORED_DELETE}
+ *       after the kind: the name's length (1 byte), the time, the name</td></tr>
  *   <tr><td>{@code changes}</td><td>the revision</td><td>for each change: kind (1 byte), length (4 bytes), user
  *       key</td></tr>
  * </table>
@@ -48,7 +51,7 @@ import io.canvass.raft.core.Bytes;
  */
 final class KeyLayout {
     /** The newest format that this release supports. */
-    static final long FORMAT = 9;
+    static final long FORMAT = 10;
 
     /** The store is upgraded to this format by the first command that needs {@link SystemLayout} rows. */
     static final long SYSTEM_FORMAT = 2;
@@ -74,6 +77,9 @@ final class KeyLayout {
     /** The store is upgraded to this format by the first command that needs protocol version 12. */
     static final long CHECKPOINTS_FORMAT = 9;
 
+    /** The store is upgraded to this format by the first command that has an author or a time. */
+    static final long AUTHORS_FORMAT = 10;
+
     /** The format of a new store. */
     static final long OLDEST_FORMAT = 1;
 
@@ -92,8 +98,20 @@ final class KeyLayout {
     /** Used only in {@code changes}, alone and with an empty key. A migration copied this revision's keys, but not its events. */
     static final byte UNKNOWN = 4;
 
-    /** Where the value begins in a {@link #PUT} record. */
-    static final int VALUE_OFFSET = 1 + 3 * Long.BYTES;
+    /** Used only in {@code versions}. */
+    private static final byte AUTHORED_PUT = 5;
+
+    /** Used only in {@code versions}. */
+    private static final byte AUTHORED_DELETE = 6;
+
+    /** The length of a put's kind and key state. */
+    private static final int STATE_BYTES = 1 + 3 * Long.BYTES;
+
+    /** The length of an authorship without its name. */
+    private static final int AUTHORSHIP_BYTES = 1 + Long.BYTES;
+
+    /** The first bytes of a record of {@code versions}, its <em>head</em>, contain everything but the value. */
+    static final int HEAD_BYTES = STATE_BYTES + AUTHORSHIP_BYTES + ApplyLimits.MAX_AUTH_NAME_BYTES;
 
     private static final byte ESCAPED = 0x00;
     private static final byte ZERO = (byte) 0xff;
@@ -105,6 +123,9 @@ final class KeyLayout {
 
     /** See {@link KvStore#versionInUse}. */
     static int versionInUse(long format) {
+        if (format >= AUTHORS_FORMAT) {
+            return Commands.AUTHORS_VERSION;
+        }
         if (format >= ETCD_USERS_FORMAT) {
             return format >= CHECKPOINTS_FORMAT ? Commands.CHECKPOINTS_VERSION : Commands.ETCD_USERS_VERSION;
         }
@@ -208,27 +229,63 @@ final class KeyLayout {
         return ~ByteBuffer.wrap(row).getLong(row.length - Long.BYTES);
     }
 
-    static byte[] putRecord(KeyState state, ByteString value) {
-        byte[] record = new byte[VALUE_OFFSET + value.size()];
+    /** Encodes an authorship for {@link #putRecord} and {@link #deleteRecord}, which take no bytes for none. */
+    static byte[] authorship(Authorship by) {
+        byte[] name = by.getAuthorBytes().toByteArray();
+        return ByteBuffer.allocate(AUTHORSHIP_BYTES + name.length)
+                .put((byte) name.length)
+                .putLong(by.getTimeMillis())
+                .put(name)
+                .array();
+    }
+
+    static byte[] putRecord(KeyState state, byte[] authorship, ByteString value) {
+        byte[] record = new byte[STATE_BYTES + authorship.length + value.size()];
         ByteBuffer.wrap(record)
-                .put(PUT)
+                .put(authorship.length == 0 ? PUT : AUTHORED_PUT)
                 .putLong(state.createRevision())
                 .putLong(state.version())
-                .putLong(state.lease());
-        value.copyTo(record, VALUE_OFFSET);
+                .putLong(state.lease())
+                .put(authorship);
+        value.copyTo(record, record.length - value.size());
         return record;
     }
 
-    static byte[] deleteRecord() {
-        return new byte[] {DELETE};
+    static byte[] deleteRecord(byte[] authorship) {
+        return ByteBuffer.allocate(1 + authorship.length)
+                .put(authorship.length == 0 ? DELETE : AUTHORED_DELETE)
+                .put(authorship)
+                .array();
+    }
+
+    /** {@link #PUT} or {@link #DELETE}, for the first byte of a record of {@code versions}. */
+    static byte kindOf(byte first) {
+        return switch (first) {
+            case AUTHORED_PUT -> PUT;
+            case AUTHORED_DELETE -> DELETE;
+            default -> first;
+        };
+    }
+
+    /** Whether the head is that of an intact deletion record. */
+    static boolean isDeletion(byte[] head, int recordBytes) {
+        if (recordBytes <= 1 || recordBytes > HEAD_BYTES) {
+            return recordBytes == 1 && head[0] == DELETE;
+        }
+        return head[0] == AUTHORED_DELETE && recordBytes == endOfAuthorship(head, 1);
+    }
+
+    private static int endOfAuthorship(byte[] head, int start) {
+        return start + AUTHORSHIP_BYTES + Byte.toUnsignedInt(head[start]);
     }
 
     /** Decodes a record of {@code versions}; empty for a deletion. */
     static Optional<StoredValue> stored(Bytes key, long revision, byte[] record) {
-        if (record.length == 1 && record[0] == DELETE) {
+        if (isDeletion(record, record.length)) {
             return Optional.empty();
         }
-        if (record.length < VALUE_OFFSET || record[0] != PUT) {
+        int offset = valueOffset(record, record.length);
+        if (offset < 0) {
             throw StoreException.damaged("the stored version of a key (length " + key.size() + " bytes) at revision "
                     + revision + " cannot be read");
         }
@@ -236,17 +293,39 @@ final class KeyLayout {
         long createRevision = in.getLong();
         long version = in.getLong();
         long lease = in.getLong();
-        Bytes value = Bytes.wrap(Arrays.copyOfRange(record, VALUE_OFFSET, record.length));
+        Bytes value = Bytes.wrap(Arrays.copyOfRange(record, offset, record.length));
         return Optional.of(new StoredValue(key, value, createRevision, revision, version, lease));
     }
 
-    /** Decodes the first {@link #VALUE_OFFSET} bytes of a {@link #PUT} record that is {@code recordBytes} long. */
+    /** Where the value begins; negative unless the head is that of an intact put record. */
+    static int valueOffset(byte[] head, int recordBytes) {
+        if (recordBytes >= STATE_BYTES && head[0] == PUT) {
+            return STATE_BYTES;
+        }
+        int offset = recordBytes > STATE_BYTES && head[0] == AUTHORED_PUT ? endOfAuthorship(head, STATE_BYTES) : -1;
+        return offset <= Math.min(recordBytes, HEAD_BYTES) ? offset : -1;
+    }
+
+    /** Decodes the head of a put record that is {@code recordBytes} long. */
     static KeyState stateOf(byte[] head, int recordBytes, long revision) {
-        if (recordBytes < VALUE_OFFSET || head[0] != PUT) {
+        if (valueOffset(head, recordBytes) < 0) {
             throw StoreException.damaged("the stored version of a key at revision " + revision + " cannot be read");
         }
-        ByteBuffer in = ByteBuffer.wrap(head, 1, VALUE_OFFSET - 1);
+        ByteBuffer in = ByteBuffer.wrap(head, 1, STATE_BYTES - 1);
         return new KeyState(in.getLong(), revision, in.getLong(), in.getLong());
+    }
+
+    /** Decodes the head of an intact record. Returns the default instance if it has no authorship. */
+    static Authorship authorshipOf(byte[] head) {
+        if (head[0] != AUTHORED_PUT && head[0] != AUTHORED_DELETE) {
+            return Authorship.getDefaultInstance();
+        }
+        int start = head[0] == AUTHORED_PUT ? STATE_BYTES : 1;
+        int nameBytes = Byte.toUnsignedInt(head[start]);
+        return Authorship.newBuilder()
+                .setTimeMillis(ByteBuffer.wrap(head).getLong(start + 1))
+                .setAuthor(new String(head, start + AUTHORSHIP_BYTES, nameBytes, StandardCharsets.UTF_8))
+                .build();
     }
 
     /** Encodes one change. A row of {@code changes} is a concatenation of these. */

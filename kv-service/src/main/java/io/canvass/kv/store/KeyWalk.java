@@ -134,7 +134,7 @@ abstract sealed class KeyWalk implements AutoCloseable permits KeyWalk.Current, 
         /** The user key at the iterator's position, while the iterator is valid. */
         private byte[] key = new byte[0];
         /** The record at the iterator's position, up to its value. */
-        private final byte[] head = new byte[KeyLayout.VALUE_OFFSET];
+        private final byte[] head = new byte[KeyLayout.HEAD_BYTES];
         private int recordBytes;
 
         Past(Database database, ReadOptions options, KeySpan span, long revision, Order order) {
@@ -231,7 +231,7 @@ abstract sealed class KeyWalk implements AutoCloseable permits KeyWalk.Current, 
 
         private boolean existed() {
             recordBytes = versions.value(head);
-            return head[0] != KeyLayout.DELETE || recordBytes != 1;
+            return !KeyLayout.isDeletion(head, recordBytes);
         }
 
         @Override
@@ -257,7 +257,7 @@ abstract sealed class KeyWalk implements AutoCloseable permits KeyWalk.Current, 
 
         @Override
         int valueBytes() {
-            return recordBytes - KeyLayout.VALUE_OFFSET;
+            return recordBytes - KeyLayout.valueOffset(head, recordBytes);
         }
 
         @Override

@@ -13,6 +13,7 @@ import io.canvass.kv.store.model.RequiredPermission;
 import io.canvass.kv.store.model.RevisionCompactedException;
 import io.canvass.kv.store.model.RevisionInFutureException;
 import io.canvass.kv.store.model.StoredValue;
+import io.canvass.proto.kv.v1.Authorship;
 import io.canvass.proto.kv.v1.LeaseInfo;
 import io.canvass.proto.kv.v1.LockSpace;
 import io.canvass.proto.kv.v1.MigrationPage;
@@ -39,11 +40,20 @@ public interface KvQueries extends KvReader {
     /**
      * Returns a key's versions, newest first, back to the compact revision. A deletion is a version without a value.
      *
-     * @param before if present, returns only versions below this revision
+     * @param before if present, returns only versions below this revision. If those are all compacted, it throws
      * @param limit maximum number of versions; positive
      * @param maxBytes maximum total size of the values; the first version is returned regardless
      */
     History history(Bytes key, OptionalLong before, int limit, long maxBytes);
+
+    /**
+     * Returns the newest changes in a span after the compact revision, newest first. The work is bounded, so the search
+     * may end early.
+     *
+     * @param limit maximum number of changes; positive
+     * @param maxBytes maximum total size of the keys; the first change is returned regardless
+     */
+    RecentChanges recentChanges(KeySpan span, int limit, long maxBytes);
 
     /**
      * Returns a page of the change feed, in revision order. Watches are built on this.
@@ -195,8 +205,21 @@ public interface KvQueries extends KvReader {
         }
     }
 
-    /** @param value empty if the key was deleted */
-    record Version(long revision, Optional<StoredValue> value) {}
+    /**
+     * @param value empty if the key was deleted
+     * @param authorship the default instance if none was stored
+     */
+    record Version(long revision, Optional<StoredValue> value, Authorship authorship) {}
+
+    /** @param version the key's number of writes since its creation; 0 for a deletion */
+    record RecentChange(Bytes key, long revision, long version, Authorship authorship) {}
+
+    /** @param more whether earlier changes may be missing from the list */
+    record RecentChanges(long revision, long compactRevision, List<RecentChange> changes, boolean more) {
+        public RecentChanges {
+            changes = List.copyOf(changes);
+        }
+    }
 
     /** @param more whether older versions exist */
     record History(long revision, long compactRevision, List<Version> versions, boolean more) {
@@ -239,13 +262,26 @@ public interface KvQueries extends KvReader {
     /** What one revision did to one key or lock. */
     sealed interface Change {
         /** @param previous empty if it was not requested, did not exist, or is compacted */
-        record Put(StoredValue entry, Optional<StoredValue> previous) implements Change {}
+        record Put(StoredValue entry, Optional<StoredValue> previous, Authorship authorship) implements Change {
+            public Put(StoredValue entry, Optional<StoredValue> previous) {
+                this(entry, previous, Authorship.getDefaultInstance());
+            }
+        }
 
         /** @param previous as in {@link Put} */
-        record Delete(Bytes key, Optional<StoredValue> previous) implements Change {}
+        record Delete(Bytes key, Optional<StoredValue> previous, Authorship authorship) implements Change {
+            public Delete(Bytes key, Optional<StoredValue> previous) {
+                this(key, previous, Authorship.getDefaultInstance());
+            }
+        }
 
         /** The queue of a lock or election changed. {@link KvQueries#lock} returns its current state. */
         record Lock(LockSpace space, Bytes name) implements Change {}
+
+        /** The default instance if it is unknown. */
+        default Authorship authorship() {
+            return Authorship.getDefaultInstance();
+        }
 
         /** The size of the keys and values. */
         default int bytes(Previous counted) {

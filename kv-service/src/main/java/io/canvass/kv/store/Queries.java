@@ -72,6 +72,12 @@ final class Queries implements KvQueries {
     }
 
     @Override
+    public RecentChanges recentChanges(KeySpan span, int limit, long maxBytes) {
+        requireBounds(limit, maxBytes);
+        return new RecentChangeSearch(span, limit, maxBytes).run(store);
+    }
+
+    @Override
     public FeedPage changes(FeedPosition from, int maxChanges, long maxBytes, Previous previous) {
         requireBounds(maxChanges, maxBytes);
         // The feed ends at the store's revision, below all that a migration loads.

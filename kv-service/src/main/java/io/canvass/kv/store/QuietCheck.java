@@ -99,7 +99,7 @@ public final class QuietCheck {
                     return false;
                 }
                 bytes += rows.key().length + rows.value(kind);
-                visit(KeyLayout.keyOf(rows.key()), KeyLayout.revisionOf(rows.key()), kind[0], view);
+                visit(KeyLayout.keyOf(rows.key()), KeyLayout.revisionOf(rows.key()), KeyLayout.kindOf(kind[0]), view);
             }
         }
         return true;

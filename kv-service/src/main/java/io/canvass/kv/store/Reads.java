@@ -51,11 +51,29 @@ final class Reads {
 
     /** The length of the value that {@link #version} returns. */
     static int valueBytes(Database database, ReadOptions options, Bytes key, long revision) {
-        int recordBytes = database.length(database.versions(), options, KeyLayout.versionKey(key.array(), revision));
-        if (recordBytes < KeyLayout.VALUE_OFFSET) {
+        byte[] head = new byte[KeyLayout.HEAD_BYTES];
+        int recordBytes = head(database, options, key, revision, head);
+        int offset = KeyLayout.valueOffset(head, recordBytes);
+        if (offset < 0) {
             throw missing(key, revision);
         }
-        return recordBytes - KeyLayout.VALUE_OFFSET;
+        return recordBytes - offset;
+    }
+
+    /** Copies the beginning of the record at exactly this revision. Returns its length, or less than 0 for none. */
+    static int head(Database database, ReadOptions options, Bytes key, long revision, byte[] head) {
+        return database.length(database.versions(), options, KeyLayout.versionKey(key.array(), revision), head);
+    }
+
+    /** Like {@link #version}, with its authorship. */
+    static KvQueries.Version authored(Database database, ReadOptions options, Bytes key, long revision) {
+        return database.get(database.versions(), options, KeyLayout.versionKey(key.array(), revision))
+                .map(record -> decode(key, revision, record))
+                .orElseThrow(() -> missing(key, revision));
+    }
+
+    static KvQueries.Version decode(Bytes key, long revision, byte[] record) {
+        return new KvQueries.Version(revision, KeyLayout.stored(key, revision, record), KeyLayout.authorshipOf(record));
     }
 
     private static Optional<StoredValue> find(Database database, ReadOptions options, Bytes key, long revision) {
@@ -63,7 +81,7 @@ final class Reads {
                 .flatMap(record -> KeyLayout.stored(key, revision, record));
     }
 
-    private static StoreException missing(Bytes key, long revision) {
+    static StoreException missing(Bytes key, long revision) {
         return StoreException.damaged("the index lists revision " + revision + " for a key of " + key.size()
                 + " bytes, but there is no such version");
     }

@@ -176,8 +176,8 @@ final class Reclaimer {
         if (!isOfKey(versions, newest) || KeyLayout.revisionOf(versions.key()) <= base) {
             return;
         }
-        Optional<byte[]> deletion =
-                versions.value()[0] == KeyLayout.DELETE ? Optional.of(versions.key()) : Optional.empty();
+        boolean deletes = KeyLayout.kindOf(versions.value()[0]) == KeyLayout.DELETE;
+        Optional<byte[]> deletion = deletes ? Optional.of(versions.key()) : Optional.empty();
         for (versions.next(); isOfKey(versions, newest); versions.next()) {
             deletedBytes += versions.key().length + versions.value(kind);
             remove(database.versions(), versions.key());

@@ -50,7 +50,7 @@ class JavaCoverageTest {
             "A watch resumes by Last-Event-ID, and starts at a current node. A listener can filter",
             "getMigration|applyMigrationStep|applyAccess|getLoadedCertificates|backUpNow",
             "They serve kvctl migrate-etcd, kvctl access apply, kvctl init and kvctl snapshot now",
-            "checkRoot|checkCredentials|getProblems?", "They serve load balancers, browsers and people");
+            "checkRoot|checkCredentials|getProblems?|getChanges", "They serve load balancers, browsers and people");
 
     private static final Duration TIME = Duration.ofSeconds(5);
     private static final byte[] VALUE = {};

@@ -366,6 +366,11 @@ public final class LocalStore implements Replication, KvQueries, AutoCloseable {
     }
 
     @Override
+    public RecentChanges recentChanges(KeySpan span, int limit, long maxBytes) {
+        return queries().recentChanges(span, limit, maxBytes);
+    }
+
+    @Override
     public FeedPage changes(FeedPosition from, int maxChanges, long maxBytes, Previous previous) {
         return queries().changes(from, maxChanges, maxBytes, previous);
     }

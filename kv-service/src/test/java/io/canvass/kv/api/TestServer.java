@@ -118,7 +118,7 @@ public final class TestServer {
             List<Object> beans,
             BiFunction<LocalStore, AuditLog, Security> security,
             String... settings) {
-        AuditLog audit = new AuditLog(1000, false, System::currentTimeMillis);
+        AuditLog audit = new AuditLog(1000, limits.security().auditWrites(), System::currentTimeMillis);
         QueueWatch queues = new QueueWatch(Duration.ofMinutes(10), MAX_WAITING);
         LocalStore store = new LocalStore().observedBy(queues);
         WatchHub hub = new WatchHub(Host.SYSTEM, store, limits.watch());

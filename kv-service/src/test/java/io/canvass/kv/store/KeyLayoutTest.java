@@ -68,7 +68,7 @@ class KeyLayoutTest {
         assertThat(KeyLayout.versionKey(new byte[] {0x61, 0x00, 0x62}, 2))
                 .containsExactly(0x61, 0x00, 0xff, 0x62, 0x00, 0x01, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xfd);
         assertThat(KeyLayout.change(KeyLayout.DELETE, new byte[] {0x61})).containsExactly(2, 0, 0, 0, 1, 0x61);
-        assertThat(KeyLayout.deleteRecord()).containsExactly(2);
+        assertThat(KeyLayout.deleteRecord(new byte[0])).containsExactly(2);
         assertThat(KeyLayout.number(258)).containsExactly(0, 0, 0, 0, 0, 0, 1, 2);
         assertThat(KeySpan.endOf(new byte[] {0x61, (byte) 0xff}).orElseThrow()).containsExactly(0x62);
         assertThat(KeySpan.endOf(new byte[] {(byte) 0xff})).isEqualTo(Optional.empty());

@@ -16,6 +16,7 @@ import io.canvass.kv.store.model.RangeQuery;
 import io.canvass.kv.store.model.RevisionCompactedException;
 import io.canvass.kv.store.model.RevisionInFutureException;
 import io.canvass.kv.store.model.StoredValue;
+import io.canvass.proto.kv.v1.Authorship;
 import io.canvass.proto.kv.v1.KeyValue;
 import io.canvass.proto.kv.v1.LockSpace;
 import io.canvass.proto.kv.v1.Ticket;
@@ -80,11 +81,13 @@ final class ModelChecks {
         String word = TestLog.hex(TestLog.string(key));
         for (long revision = model.revision(); revision > compact; revision--) {
             if (model.changes(revision).contains("put " + word) || model.changes(revision).contains("delete " + word)) {
-                expected.add(new KvQueries.Version(revision, at(model, key, revision)));
+                expected.add(
+                        new KvQueries.Version(revision, at(model, key, revision), Authorship.getDefaultInstance()));
             }
         }
         at(model, key, compact)
-                .ifPresent(value -> expected.add(new KvQueries.Version(value.modRevision(), Optional.of(value))));
+                .ifPresent(value -> expected.add(new KvQueries.Version(
+                        value.modRevision(), Optional.of(value), Authorship.getDefaultInstance())));
         assertThat(store.queries().history(key, OptionalLong.empty(), 1000, Long.MAX_VALUE).versions())
                 .isEqualTo(expected);
     }

@@ -20,8 +20,10 @@ import io.canvass.kv.api.Wire;
 import io.canvass.kv.replica.Replication;
 import io.canvass.kv.replica.ReplicationException;
 import io.canvass.kv.watch.EventStream.Event;
+import io.canvass.proto.kv.v1.Authorship;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Compact;
+import io.canvass.proto.kv.v1.Delete;
 import io.canvass.proto.kv.v1.LockAcquire;
 import io.canvass.proto.kv.v1.LockSpace;
 import io.canvass.proto.kv.v1.Operation;
@@ -109,6 +111,21 @@ class WatchStreamsTest {
         long gone = delete("sse/color");
         assertThat(stream.next().text()).isEqualTo(
                 "change " + gone + " {\"revision\":" + gone + ",\"changes\":[{\"type\":\"delete\",\"key\":\"sse/color\"}]}");
+    }
+
+    @Test
+    void liveAndReplayedChangesHaveTheirAuthorAndTime() {
+        long written = put("authored", "x");
+        EventStream live = events("key=authored");
+        store.apply(Command.newBuilder()
+                .setDelete(Delete.newBuilder().setKey(ByteString.copyFromUtf8("authored")))
+                .setAuthorship(Authorship.newBuilder().setAuthor("alice").setTimeMillis(1000))
+                .build());
+
+        for (EventStream stream : List.of(live, events("key=authored&from-revision=" + (written + 1)))) {
+            assertThat(stream.next().text())
+                    .contains("\"author\":\"alice\",\"time\":\"1970-01-01T00:00:01.000Z\",\"changes\"");
+        }
     }
 
     @Test

@@ -137,7 +137,7 @@ public final class Exchanges implements AutoCloseable {
         }
         String bytes = key.substring(0, Math.min(key.size(), ApplyLimits.MAX_SHORT_KEY_BYTES)).toString(StandardCharsets.ISO_8859_1);
         String path = call.path() + "?key=" + URLEncoder.encode(bytes, StandardCharsets.ISO_8859_1).replace("%2F", "/");
-        return new Call(call.caller(), call.method(), path, call.remote(), call.id());
+        return new Call(call.caller(), call.method(), path, call.remote(), call.id(), call.written());
     }
 
     /** Why a new call may not begin; null if it may. */

@@ -66,6 +66,15 @@ final class AuditRequests implements Endpoints {
             json.writeNumberProperty("status", entry.status());
         }
         json.writeStringProperty("requestId", entry.requestId());
+        if (entry.written().count() > 0) {
+            json.writeArrayPropertyStart("keys");
+            entry.written().names().forEach(json::writeString);
+            json.writeEndArray();
+            json.writeNumberProperty("keyCount", entry.written().count());
+        }
+        if (entry.written().revision() > 0) {
+            json.writeNumberProperty("revision", entry.written().revision());
+        }
         if (!entry.detail().isEmpty()) {
             json.writeStringProperty("detail", entry.detail());
         }

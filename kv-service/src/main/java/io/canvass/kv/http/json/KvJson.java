@@ -6,9 +6,13 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -17,6 +21,7 @@ import io.canvass.kv.http.request.Base64Url;
 import io.canvass.kv.http.request.PercentDecoding;
 import io.canvass.kv.store.model.RangeQuery;
 import io.canvass.kv.store.model.StoredValue;
+import io.canvass.proto.kv.v1.Authorship;
 import io.canvass.raft.core.Bytes;
 import tools.jackson.core.Base64Variants;
 import tools.jackson.core.JsonGenerator;
@@ -39,6 +44,9 @@ public final class KvJson {
     /** A longer value is encoded piece by piece, because a copy for each client would not be counted anywhere. */
     private static final int MAX_COPIED_BYTES = 4096;
     private static final int TYPICAL_BYTES = 256;
+
+    private static final DateTimeFormatter WITH_MILLIS =
+            new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
 
     private KvJson() {}
 
@@ -77,6 +85,16 @@ public final class KvJson {
     public static void version(JsonGenerator json, StoredValue entry) {
         value(json, entry.value());
         versions(json, entry);
+    }
+
+    /** Writes {@code author} and {@code time}, each if it is known. */
+    public static void authorship(JsonGenerator json, Authorship by) {
+        if (!by.getAuthor().isEmpty()) {
+            json.writeStringProperty("author", by.getAuthor());
+        }
+        if (by.getTimeMillis() != 0) {
+            json.writeStringProperty("time", WITH_MILLIS.format(Instant.ofEpochMilli(by.getTimeMillis())));
+        }
     }
 
     private static void versions(JsonGenerator json, StoredValue entry) {

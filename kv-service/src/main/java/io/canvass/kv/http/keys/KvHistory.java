@@ -77,6 +77,7 @@ final class KvHistory {
                 json.writeNumberProperty("revision", version.revision());
                 json.writeBooleanProperty("deleted", true);
             });
+            KvJson.authorship(json, version.authorship());
             json.writeEndObject();
         }
         json.writeEndArray();

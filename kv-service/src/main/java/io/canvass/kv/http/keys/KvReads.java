@@ -37,7 +37,9 @@ import io.canvass.kv.service.Freshness;
 import io.canvass.kv.service.GuardedQueries;
 import io.canvass.kv.service.ReadBarrier;
 import io.canvass.kv.service.ReadOptions;
+import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.KvReader;
+import io.canvass.kv.store.model.RevisionCompactedException;
 import io.canvass.kv.store.model.Right;
 import io.canvass.kv.store.model.StoredValue;
 import io.canvass.raft.core.Bytes;
@@ -124,7 +126,7 @@ final class KvReads implements Endpoints {
         Parking.after(request, reads.fresh(options), freshness -> {
             PendingReply.Step read = () -> {
                 KvReader.Lookup lookup =
-                        options.revision().isEmpty() ? reader.get(key) : reader.get(key, options.revision().getAsLong());
+                        options.revision().isEmpty() ? reader.get(key) : readAt(key, options.revision().getAsLong());
                 Replies.stamp(request, response, reads.view());
                 Replies.label(response, freshness, lookup.revision());
                 reply(condition, format, lookup, request, response);
@@ -135,6 +137,22 @@ final class KvReads implements Endpoints {
                 read.run();
             }
         });
+    }
+
+    /**
+     * A compaction keeps one older version of a key, which the history lists. Only its own revision is answered,
+     * because writes that a restore has lost may have used the later ones.
+     */
+    private KvReader.Lookup readAt(Bytes key, long revision) {
+        try {
+            return reader.get(key, revision);
+        } catch (RevisionCompactedException e) {
+            KvQueries.Version kept = reader.history(key, OptionalLong.of(revision + 1), 1, 0).versions().getFirst();
+            if (kept.revision() != revision) {
+                throw e;
+            }
+            return new KvReader.Lookup(revision, kept.value());
+        }
     }
 
     private void reply(

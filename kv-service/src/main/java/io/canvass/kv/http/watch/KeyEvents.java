@@ -43,6 +43,7 @@ final class KeyEvents extends EventWriter implements StreamEvents.OfKeys {
         OptionalLong id = revision.complete() ? OptionalLong.of(revision.revision()) : OptionalLong.empty();
         event("change", id, json -> {
             json.writeNumberProperty("revision", revision.revision());
+            KvJson.authorship(json, revision.changes().getLast().authorship());
             json.writeArrayPropertyStart("changes");
             revision.changes().forEach(change -> write(json, change));
             json.writeEndArray();

@@ -57,6 +57,9 @@ public final class Commands {
     /** The protocol version in which several grants cover a range together. */
     public static final int JOINED_GRANTS_VERSION = 12;
 
+    /** The protocol version that stores the author and time of each version. */
+    public static final int AUTHORS_VERSION = 13;
+
     /** The newest protocol version, and the default of {@code kv.raft.protocol-version}. */
     public static final int NEWEST_VERSION = 13;
 
@@ -114,6 +117,7 @@ public final class Commands {
             requireKnown(command.getAuthority(), "its authority");
         }
         requireKnown(command.getTag(), "its tag");
+        requireKnown(command.getAuthorship(), "its authorship");
         return command;
     }
 
@@ -129,6 +133,9 @@ public final class Commands {
 
     /** Like {@link #requiredVersion}, but ignores the tag, which leaves no trace in the state. */
     public static int versionOfEffect(Command command) {
+        if (command.hasAuthorship()) {
+            return AUTHORS_VERSION;
+        }
         if (command.hasLeaseCheckpoint()) {
             return CHECKPOINTS_VERSION;
         }

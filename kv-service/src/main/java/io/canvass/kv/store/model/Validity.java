@@ -50,7 +50,9 @@ public final class Validity {
             case KIND_NOT_SET -> Optional.of(CommandRefusals.invalid("The command has no kind."));
         };
         return kind.or(() -> command.hasIdempotency() ? ofIdempotency(command) : Optional.empty())
-                .or(() -> command.hasAuthority() ? AuthValidity.ofAuthority(command.getAuthority()) : Optional.empty());
+                .or(() -> command.hasAuthority() ? AuthValidity.ofAuthority(command.getAuthority()) : Optional.empty())
+                .or(() -> unless(command.getAuthorship().getAuthorBytes().size() <= ApplyLimits.MAX_AUTH_NAME_BYTES,
+                        "An author's name must be at most " + ApplyLimits.MAX_AUTH_NAME_BYTES + " bytes long."));
     }
 
     private static Optional<Refused> unless(boolean holds, String detail) {

@@ -43,7 +43,8 @@ public final class HistoryCommand implements Runnable {
             limit.print(
                     session.pages(path, page -> "before=" + ApiJson.ofLast(page, "revision")),
                     page -> List.copyOf(page.path("items").values()),
-                    new Listing(Output.of(spec), cluster, HistoryCommand::cells, "REVISION", "VERSION", "LEASE", "VALUE"),
+                    new Listing(Output.of(spec), cluster, HistoryCommand::cells,
+                            "REVISION", "VERSION", "LEASE", "AUTHOR", "TIME", "VALUE"),
                     spec.commandLine().getErr());
         }
     }
@@ -53,6 +54,8 @@ public final class HistoryCommand implements Runnable {
                 ApiJson.cell(version, "revision"),
                 ApiJson.cell(version, "version"),
                 ApiJson.cell(version, "lease"),
+                Printable.text(ApiJson.cell(version, "author")),
+                Printable.text(ApiJson.cell(version, "time")),
                 version.has("deleted") ? "(deleted)" : Printable.preview(ApiJson.bytes(version, "value")));
     }
 }

@@ -5,6 +5,7 @@ import java.net.http.HttpRequest;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.function.UnaryOperator;
 
@@ -45,6 +46,18 @@ final class RangePages implements Iterator<StoredValue> {
         return new RangePages(session, span, "&revision=" + revision);
     }
 
+    /** Like {@link #at}, but for a single key it also finds the version that a compaction has kept. */
+    static Iterator<StoredValue> orKeptAt(Session session, KeySpan span, long revision) {
+        if (span.isOnly() && span.start().size() <= MAX_URL_KEY_BYTES) {
+            String target = "/v1/kv64/" + ApiJson.base64url(span.start().array()) + "?format=json&revision=" + revision;
+            Answer answer = session.send(target, HttpRequest.Builder::GET, UnaryOperator.identity());
+            if (answer.status() == HttpURLConnection.HTTP_OK && answer.json().has("createRevision")) {
+                return List.of(entry(answer.json())).iterator();
+            }
+        }
+        return at(session, span, revision);
+    }
+
     /** A key that is too long for a URL is found among the keys that begin like it. */
     private static String range(KeySpan span) {
         byte[] start = span.start().array();
@@ -77,7 +90,8 @@ final class RangePages implements Iterator<StoredValue> {
         Answer answer = session.send(target, HttpRequest.Builder::GET, UnaryOperator.identity());
         if (answer.status() == HttpURLConnection.HTTP_GONE && answer.json().has("compactRevision")) {
             throw new ToolException(ExitStatus.REFUSED, "The history before revision " + answer.json().path("compactRevision")
-                    + " is compacted. Nothing was changed. Use a later revision, or --backup.");
+                    + " is compacted. Nothing was changed. Use a later revision or --backup, or undo a single key"
+                    + " to a revision that kvctl history lists.");
         }
         JsonNode page = ClusterClient.requireSuccess(answer).object();
         // Taking another response for an empty page would delete keys.

@@ -137,7 +137,7 @@ public final class UndoCommand implements Callable<Integer> {
         Optional<LaterChanges> kept = Optional.ofNullable(keepAfter).map(after -> new LaterChanges(session, span, after, current.revision()));
         CopyReader.Visitor<Iterator<StoredValue>> compare = earlier -> compare(new Entries(earlier), new Entries(current), kept, plan, report);
         if (revision != null) {
-            compare.visit(RangePages.at(session, span, revision));
+            compare.visit(RangePages.orKeptAt(session, span, revision));
         } else {
             try (UnpackedBackup unpacked = new UnpackedBackup(workDir);
                     OpenBackup source = backups.open(backup)) {

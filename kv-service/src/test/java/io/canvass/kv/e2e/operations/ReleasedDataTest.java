@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Set;
 
 import io.canvass.kv.e2e.harness.Http;
+import io.canvass.kv.replica.Replication;
+import io.canvass.kv.store.model.Commands;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,6 +58,7 @@ class ReleasedDataTest {
                 String url = ready(node);
                 answers.forEach(answer -> assertSame(answer, url));
                 assertThat(writeAndDelete(answers, url, start)).isEqualTo(revision(answers) + 2L * start);
+                assertOnlyNewVersionsHaveAuthors(answers, url, 2 * start);
             }
         }
     }
@@ -72,6 +75,7 @@ class ReleasedDataTest {
             String url = ready(node);
             answers.stream().filter(answer -> !answer.subject().equals("history")).forEach(answer -> assertSame(answer, url));
             assertThat(writeAndDelete(answers, url, 1)).isEqualTo(revision(answers) + RAISE + 2);
+            assertOnlyNewVersionsHaveAuthors(answers, url, 2);
         }
     }
 
@@ -89,6 +93,8 @@ class ReleasedDataTest {
         try (Http http = new Http(PATIENCE)) {
             await("readiness").atMost(PATIENCE).until(() -> http.get(url + "/readyz").isSuccess());
         }
+        Replication replication = node.getBean(Replication.class);
+        await("the recorded version").atMost(PATIENCE).until(() -> replication.supports(Commands.AUTHORS_VERSION));
         return url;
     }
 
@@ -105,6 +111,17 @@ class ReleasedDataTest {
         try (Http http = new Http(PATIENCE, allKeys(answers).token())) {
             assertThat(http.put(url + "/v1/kv/new", "v", "Idempotency-Key", "new-" + number).status()).isEqualTo(201);
             return http.delete(url + "/v1/kv/new").json().required("revision").asLong();
+        }
+    }
+
+    private static void assertOnlyNewVersionsHaveAuthors(List<Answer> answers, String url, int written) {
+        try (Http http = new Http(PATIENCE, allKeys(answers).token())) {
+            assertThat(http.get(url + "/v1/kv/new?history=true").json().required("items").values())
+                    .hasSize(written)
+                    .allMatch(version -> version.has("author") && version.has("time"));
+            assertThat(http.get(url + "/v1/kv/app/many/20?history=true").json().required("items").values())
+                    .isNotEmpty()
+                    .noneMatch(version -> version.has("author") || version.has("time"));
         }
     }
 

@@ -79,6 +79,7 @@ abstract class RollingUpgrade {
 
             become(first, newer, load);
             become(second, newer, load);
+            succeed(() -> http.put(first.url() + "/v1/kv/authored", "in a mixed cluster"));
             // Both releases lead a mixed cluster.
             cluster.transferTo(third);
             load.awaitProgress();
@@ -100,8 +101,24 @@ abstract class RollingUpgrade {
             try (EtcdConnection etcd = new EtcdConnection(second, access)) {
                 assertThat(despiteElections(() -> grantChosenLease(etcd))).isEqualTo(CHOSEN_LEASE);
             }
+            requireAuthorOnlyAfterTheUpgrade(http, first);
             load.verify();
         }
+    }
+
+    private void requireAuthorOnlyAfterTheUpgrade(Http http, LocalNode writer) {
+        String path = "/v1/kv/authored";
+        // A linearizable read brings the node's configuration up to date.
+        succeed(() -> http.get(writer.url() + path + "?format=json"));
+        succeed(() -> http.put(writer.url() + path, "upgraded"));
+        List<JsonNode> histories = cluster.urls().stream()
+                .map(url -> succeed(() -> http.get(url + path + "?history=true")).required("items"))
+                .toList();
+        assertThat(histories).containsOnly(histories.getFirst());
+        assertThat(histories.getFirst().values()).allSatisfy(version -> {
+            boolean upgraded = version.required("value").asString().equals("upgraded");
+            assertThat(List.of(version.has("author"), version.has("time"))).containsOnly(upgraded);
+        });
     }
 
     /** A new command would stop the member of the older release, and prevent the rollback. */

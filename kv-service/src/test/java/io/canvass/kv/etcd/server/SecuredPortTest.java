@@ -9,6 +9,7 @@ import java.security.cert.Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import javax.net.ssl.KeyManager;
@@ -22,9 +23,15 @@ import io.canvass.kv.etcd.EtcdNode;
 import io.canvass.kv.etcd.RawHttp;
 import io.canvass.kv.etcd.server.Clients.Watcher;
 import io.canvass.kv.security.AuditLog;
+import io.canvass.kv.security.WrittenKeys;
+import io.canvass.kv.store.KvQueries;
+import io.canvass.kv.store.KvStore;
 import io.canvass.proto.etcd.KVGrpc;
 import io.canvass.proto.etcd.PutRequest;
 import io.canvass.proto.etcd.PutResponse;
+import io.canvass.proto.etcd.RequestOp;
+import io.canvass.proto.etcd.TxnRequest;
+import io.canvass.raft.core.Bytes;
 import io.canvass.raft.transport.TestAuthority;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -216,6 +223,28 @@ class SecuredPortTest {
                 .map(entry -> entry.requestId() + " " + entry.event() + " " + entry.path() + " " + entry.status())
                 .containsExactly(
                         "denied REFUSED /etcdserverpb.KV/Put?key=other 0", "written CHANGED /etcdserverpb.KV/Put?key=app/a%0A 200"));
+    }
+
+    @Test
+    void aTransactionHasItsAuthorAndItsKeysAreAudited() throws IOException {
+        TxnRequest inner = TxnRequest.newBuilder()
+                .addSuccess(RequestOp.newBuilder().setRequestPut(put("app/by-txn", 1)))
+                .addFailure(RequestOp.newBuilder().setRequestPut(put("app/not-written", 1)))
+                .build();
+        long revision = KVGrpc.newBlockingStub(with(anonymous, "token", token("author")))
+                .txn(TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestTxn(inner)).build())
+                .getHeader()
+                .getRevision();
+
+        KvQueries store = node.bean(KvStore.class).queries();
+        assertThat(store.history(Bytes.ofUtf8("app/by-txn"), OptionalLong.empty(), 1, 0).versions())
+                .map(version -> version.authorship().getAuthor())
+                .containsExactly("author");
+        AuditLog audit = node.bean(AuditLog.class);
+        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(audit.page(0, 1000).entries())
+                .filteredOn(entry -> entry.principal().equals("token:author"))
+                .map(AuditLog.Entry::written)
+                .containsExactly(new WrittenKeys.Summary(List.of("app/by-txn"), 1, revision)));
     }
 
     @Test

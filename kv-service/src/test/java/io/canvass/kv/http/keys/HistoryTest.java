@@ -2,6 +2,7 @@ package io.canvass.kv.http.keys;
 
 import io.canvass.kv.api.ApiTest;
 import io.canvass.kv.api.Wire;
+import io.canvass.kv.store.model.Commands;
 import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,6 +61,35 @@ class HistoryTest extends ApiTest {
         Wire.Reply gone = http.get("/v1/kv/a?history=true&before=3");
         assertProblem(gone, 410, "revision-compacted");
         assertThat(gone.json().path("compactRevision").asLong()).isEqualTo(3);
+    }
+
+    @Test
+    void theVersionThatACompactionKeptCanBeReadAtItsRevision() {
+        store.seed(A, new byte[] {'0'});
+        store.seed(A, new byte[] {'1'});
+        store.seed(Bytes.ofUtf8("b"), new byte[0]);
+        store.remove("b");
+        store.compact(4);
+        store.seed(A, new byte[] {'2'});
+
+        assertThat(http.get("/v1/kv/a?history=true&before=3&limit=1").json().at("/items/0/value").asString())
+                .isEqualTo("1");
+        assertThat(http.get("/v1/kv/a?revision=2").text()).isEqualTo("1");
+        for (String target : new String[] {
+            "/a?revision=1", "/a?revision=3", "/a?history=true&before=2", "/b?revision=3", "?prefix=a&revision=2"
+        }) {
+            assertProblem(http.get("/v1/kv" + target), 410, "revision-compacted");
+        }
+    }
+
+    @Test
+    void withoutAuthenticationAVersionHasOnlyATime() {
+        store.speak(Commands.AUTHORS_VERSION);
+        http.put("/v1/kv/a", "1");
+
+        assertThat(http.get("/v1/kv/a?history=true").json().at("/items/0").propertyNames())
+                .contains("time")
+                .doesNotContain("author");
     }
 
     @Test

@@ -220,15 +220,31 @@ class UndoCommandTest {
     }
 
     @Test
+    void oneKeyReturnsToTheVersionThatACompactionKept() {
+        put("good", "a", "other");
+        put("later", "other");
+        store.compact(3);
+        put("wrong", "a");
+
+        undo(ExitStatus.REFUSED, "a", "--prefix", "--revision=1", "--yes");
+        assertThat(output).contains("is compacted", "a single key");
+        undo(ExitStatus.DONE, "a", "--revision=1", "--yes");
+
+        assertThat(store.contents()).isEqualTo(Map.of("a", "good", "other", "later"));
+    }
+
+    @Test
     void theRunbookPrintsWhatItShows() throws IOException {
         List<MatchResult> steps =
                 Pattern.compile("\\$ kvctl (.*)\n([^$`]*)").matcher(Files.readString(Path.of("../docs/runbooks/undo.md"))).results().toList();
         assertThat(steps).hasSize(5);
+        store.speak(Commands.AUTHORS_VERSION);
+        String time = "[-0-9]{10}T[:.0-9]{12}Z";
         for (MatchResult step : steps) {
             StringWriter text = new StringWriter();
             PrintWriter out = new PrintWriter(text);
             assertThat(Kvctl.run(out, out, (step.group(1) + " --url=http://127.0.0.1:" + port).split(" ", -1))).as("%s", text).isZero();
-            assertThat(step.group(2)).isIn("…\n", text.toString());
+            assertThat(step.group(2).replaceAll(time, "")).isIn("…\n", text.toString().replaceAll(time, ""));
         }
     }
 
