@@ -493,7 +493,8 @@ public record KvProperties(
             @DataSizeBetween(min = "1KB", max = "10GB") @DefaultValue("16MB") DataSize scrubBytesPerSecond) {}
 
     /**
-     * @param maxAge How long history is kept. If there are few writes, history can be kept about ten seconds longer
+     * @param maxAge How long history is kept. Unless this is set, history that is older than an hour is kept only
+     *     while all history fits in 128 MiB
      * @param maxRevisions Maximum number of revisions to keep. It can be exceeded by 1%
      * @param maxSize Maximum size of the replaced and deleted values that are kept, before compression. A nearly full
      *     disk lowers it. Defaults to a fifth of the smallest member's disk, or to no limit if kv.history.max-age or
@@ -503,7 +504,7 @@ public record KvProperties(
     public record History(
             @DurationMin(seconds = 1, message = "must be from 1s to 3650d")
                     @DurationMax(days = 3650, message = "must be from 1s to 3650d")
-                    @DefaultValue("1h")
+                    @DefaultValue("30d")
                     Duration maxAge,
             @Min(100) @Max(1_000_000_000_000L) @DefaultValue("1000000") long maxRevisions,
             @DataSizeBetween(min = "1MB", max = "1024TB") @Nullable DataSize maxSize,

@@ -10,8 +10,15 @@ import io.canvass.kv.store.model.StoreState;
  * @param maxAgeMillis how long history is kept, to within about 10 seconds
  * @param maxRevisions the number of revisions to keep
  * @param stepRevisions how far history may exceed {@code maxRevisions}, so that not every write triggers compaction
+ * @param recentMillis older history is kept only while the whole history has at most {@code smallBytes}
  */
-public record CompactionPolicy(long maxAgeMillis, long maxRevisions, long stepRevisions) {
+public record CompactionPolicy(
+        long maxAgeMillis, long maxRevisions, long stepRevisions, long recentMillis, long smallBytes) {
+    /** Creates a policy that keeps history of any size for its whole age. */
+    public CompactionPolicy(long maxAgeMillis, long maxRevisions, long stepRevisions) {
+        this(maxAgeMillis, maxRevisions, stepRevisions, maxAgeMillis, Long.MAX_VALUE);
+    }
+
     public CompactionPolicy {
         if (maxAgeMillis < 1 || maxRevisions < 1 || stepRevisions < 1) {
             throw new IllegalArgumentException("History limits must be positive: age " + maxAgeMillis + " ms, " + maxRevisions

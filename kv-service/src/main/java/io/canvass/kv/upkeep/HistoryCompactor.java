@@ -1,9 +1,6 @@
 package io.canvass.kv.upkeep;
 
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.Iterator;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +16,7 @@ import java.util.function.Supplier;
 import io.canvass.kv.store.CompactionPolicy;
 import io.canvass.kv.store.HistorySize;
 import io.canvass.kv.store.KvStore;
+import io.canvass.proto.kv.v1.Authorship;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Compact;
 import io.canvass.proto.kv.v1.Result;
@@ -35,8 +33,8 @@ import org.slf4j.LoggerFactory;
 final class HistoryCompactor implements MeterBinder, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HistoryCompactor.class);
 
-    /** The number of revision samples to keep, spread evenly over the maximum age. */
-    private static final int MOST_SEEN = 1000;
+    /** While the history is small and nothing is written, the log time is stored this often. */
+    private static final long IDLE_MILLIS = TimeUnit.HOURS.toMillis(1);
     /** A fast writer can fill a small disk within the default interval. */
     private static final Duration SIZE_INTERVAL = Duration.ofSeconds(1);
     /** History above its size is compacted to the limit less 1/SIZE_STEPS, so that not every check compacts. */
@@ -59,12 +57,10 @@ final class HistoryCompactor implements MeterBinder, AutoCloseable {
     /** The revision at the previous check of the size. */
     private long checkedRevision;
     private long nextLogNanos;
-    /** Local revision samples, oldest first. The store samples only on writes, and not at all in format 1. */
-    private final Deque<Seen> seen = new ArrayDeque<>();
+    private final AgedRevision old;
+    private final AgedRevision recent;
 
     private volatile CompletableFuture<?> inFlight = CompletableFuture.completedFuture(null);
-
-    private record Seen(long nanos, long revision) {}
 
     /**
      * @param limit the current limit in bytes, if there is one; must not block
@@ -85,6 +81,8 @@ final class HistoryCompactor implements MeterBinder, AutoCloseable {
             ScheduledExecutorService executor) {
         this.store = store;
         this.policy = policy;
+        this.old = new AgedRevision(policy.maxAgeMillis());
+        this.recent = new AgedRevision(policy.recentMillis());
         this.size = new HistorySize(store);
         this.limit = limit;
         this.nanoTime = nanoTime;
@@ -134,42 +132,50 @@ final class HistoryCompactor implements MeterBinder, AutoCloseable {
     /** At most one proposal is in flight. */
     void tick() {
         try {
-            look();
+            // Every node takes samples, so that a new leader knows the age of the history.
+            long now = nanoTime.getAsLong();
+            old.look(now, store.revision());
+            recent.look(now, store.revision());
+            long logMillis = logTimeMillis();
             if (leads.getAsBoolean() && inFlight.isDone()) {
-                target().ifPresent(this::compact);
+                target(logMillis).ifPresentOrElse(this::compact, () -> storeTime(logMillis));
             }
         } catch (RuntimeException e) {
             LOG.warn("Cannot determine which history to compact: {}", e.toString());
         }
     }
 
-    private OptionalLong target() {
-        long sampled = store.queries().revisionAt(logTimeMillis() - policy.maxAgeMillis()).orElse(0);
-        long known = isOldEnough(seen.getFirst()) ? seen.getFirst().revision() : 0;
-        return policy.target(store.state(), nanoTime.getAsLong() - startNanos < grace.toNanos() ? 0 : Math.max(sampled, known));
+    private OptionalLong target(long logMillis) {
+        if (nanoTime.getAsLong() - startNanos < grace.toNanos()) {
+            return policy.target(store.state(), 0);
+        }
+        long atAge = revisionAt(logMillis - policy.maxAgeMillis(), old);
+        if (size.bytes() > policy.smallBytes()) {
+            long bySize = size.revisionThatKeeps(policy.smallBytes() - policy.smallBytes() / SIZE_STEPS);
+            atAge = Math.max(atAge, Math.min(bySize, revisionAt(logMillis - policy.recentMillis(), recent)));
+        }
+        return policy.target(store.state(), atAge);
     }
 
-    /** Every node takes samples, so that a new leader knows the age of the history. */
-    private void look() {
-        long now = nanoTime.getAsLong();
-        long spacing = TimeUnit.MILLISECONDS.toNanos(policy.maxAgeMillis()) / MOST_SEEN;
-        if (seen.isEmpty() || now - seen.getLast().nanos() >= spacing) {
-            seen.addLast(new Seen(now, store.state().revision()));
-        }
-        // Of the samples that are old enough, keep only the newest.
-        Iterator<Seen> next = seen.iterator();
-        next.next();
-        int passed = 0;
-        while (next.hasNext() && isOldEnough(next.next())) {
-            passed++;
-        }
-        for (; passed > 0; passed--) {
-            seen.removeFirst();
-        }
+    private long revisionAt(long logMillis, AgedRevision seen) {
+        return Math.max(store.queries().revisionAt(logMillis).orElse(0), seen.revision());
     }
 
-    private boolean isOldEnough(Seen past) {
-        return nanoTime.getAsLong() - past.nanos() >= TimeUnit.MILLISECONDS.toNanos(policy.maxAgeMillis());
+    /**
+     * Only commands advance the log time, so restarts would keep an idle store's history young for months. A compaction
+     * that deletes nothing stores the time. Its authorship makes the store sample its revision.
+     */
+    private void storeTime(long logMillis) {
+        boolean keepsForWeeks = policy.recentMillis() < policy.maxAgeMillis();
+        if (keepsForWeeks && logMillis - seenMillis >= IDLE_MILLIS && store.revision() > store.compactRevision()) {
+            Command nothing = Command.newBuilder()
+                    .setCompact(Compact.getDefaultInstance())
+                    .setAuthorship(Authorship.getDefaultInstance())
+                    .build();
+            if (supported.test(nothing)) {
+                send(nothing);
+            }
+        }
     }
 
     /**
@@ -192,6 +198,11 @@ final class HistoryCompactor implements MeterBinder, AutoCloseable {
         if (!supported.test(command)) {
             command = Command.newBuilder().setCompact(compact.clearAutomatic()).build();
         }
+        send(command);
+    }
+
+    private void send(Command command) {
+        long revision = command.getCompact().getRevision();
         inFlight = propose.apply(command).whenComplete((_, failure) -> {
             if (failure != null) {
                 // Expected while members run an older release. The next tick retries.

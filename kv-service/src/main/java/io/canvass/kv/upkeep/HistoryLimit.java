@@ -1,5 +1,6 @@
 package io.canvass.kv.upkeep;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -7,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 
 import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.store.CompactionPolicy;
 import io.canvass.proto.kv.v1.DiskSpace;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.util.unit.DataSize;
@@ -27,22 +29,47 @@ public final class HistoryLimit {
     /** History may be this many times the free space above the reserve. */
     private static final int TIMES_SPARE = 2;
 
+    /** History may exceed its revision limit by 1/STEPS before it is compacted. */
+    private static final long STEPS = 100;
+
+    /** By default, older history is kept only while all history fits in {@link #SMALL_BYTES}. */
+    private static final Duration RECENT = Duration.ofHours(1);
+
+    private static final long SMALL_BYTES = 128L << 20;
+
+    private final CompactionPolicy policy;
     private final Optional<DataSize> maxSize;
     private final boolean applies;
 
     /** @param why a phrase for the log */
     record Limit(long bytes, String why) {}
 
-    private HistoryLimit(Optional<DataSize> maxSize, boolean applies) {
+    private HistoryLimit(CompactionPolicy policy, Optional<DataSize> maxSize, boolean applies) {
+        this.policy = policy;
         this.maxSize = maxSize;
         this.applies = applies;
     }
 
     /** @param settings shows whether a retention is configured, which counts even if it equals the default */
     public static HistoryLimit of(KvProperties.History history, Binder settings) {
-        boolean retention = List.of("kv.history.max-age", "kv.history.max-revisions").stream()
-                .anyMatch(name -> !settings.bind(name, String.class).orElse("").isEmpty());
-        return new HistoryLimit(Optional.ofNullable(history.maxSize()), history.maxSize() != null || !retention);
+        long ageMillis = history.maxAge().toMillis();
+        long step = history.maxRevisions() / STEPS;
+        boolean hasAge = isSet("kv.history.max-age", settings);
+        CompactionPolicy policy = hasAge
+                ? new CompactionPolicy(ageMillis, history.maxRevisions(), step)
+                : new CompactionPolicy(ageMillis, history.maxRevisions(), step, RECENT.toMillis(), SMALL_BYTES);
+        boolean retention = hasAge || isSet("kv.history.max-revisions", settings);
+        Optional<DataSize> maxSize = Optional.ofNullable(history.maxSize());
+        return new HistoryLimit(policy, maxSize, maxSize.isPresent() || !retention);
+    }
+
+    /** The limits that do not depend on the disks. */
+    CompactionPolicy policy() {
+        return policy;
+    }
+
+    private static boolean isSet(String name, Binder settings) {
+        return !settings.bind(name, String.class).orElse("").isEmpty();
     }
 
     /**

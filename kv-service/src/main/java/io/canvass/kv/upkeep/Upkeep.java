@@ -12,7 +12,6 @@ import io.canvass.kv.replica.Alarms;
 import io.canvass.kv.replica.BackgroundWrites;
 import io.canvass.kv.replica.SpaceGuard;
 import io.canvass.kv.replica.VersionGate;
-import io.canvass.kv.store.CompactionPolicy;
 import io.canvass.kv.store.KvStore;
 import io.canvass.kv.store.model.DiskReserve;
 import io.canvass.kv.tasks.GuardedScheduler;
@@ -23,8 +22,6 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 
 /** The background tasks that compare, verify and compact the state. */
 public final class Upkeep implements AutoCloseable {
-    /** History may exceed its revision limit by 1/STEPS before it is compacted. */
-    private static final long STEPS = 100;
     /** The longest pause between a gRPC client's attempts to connect, by default. */
     private static final Duration GRPC_RECONNECT_TIME = Duration.ofMinutes(2);
 
@@ -72,7 +69,7 @@ public final class Upkeep implements AutoCloseable {
         KvProperties.History bounds = settings.history();
         HistoryCompactor compactor = new HistoryCompactor(
                 store,
-                new CompactionPolicy(bounds.maxAge().toMillis(), bounds.maxRevisions(), bounds.maxRevisions() / STEPS),
+                limit.policy(),
                 () -> limit.on(checks.disks()),
                 host::nanoTime,
                 () -> replica.leadership().here(),

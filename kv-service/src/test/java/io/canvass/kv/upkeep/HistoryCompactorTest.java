@@ -10,6 +10,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.replica.ReplicationException;
 import io.canvass.kv.store.CompactionPolicy;
 import io.canvass.kv.store.KvStore;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.context.properties.bind.Binder;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -49,8 +51,30 @@ class HistoryCompactorTest {
     @BeforeEach
     void open() {
         store = KvStore.open(directory.resolve("state"));
+        start(new CompactionPolicy(MAX_AGE_MILLIS, MAX_REVISIONS, STEP));
+    }
+
+    /** Restarts with the default policy, which a cluster has if nothing is configured. */
+    private void restartWithDefaults() {
+        compactor.close();
+        Binder nothing = new Binder();
+        start(HistoryLimit.of(nothing.bindOrCreate("kv.history", KvProperties.History.class), nothing).policy());
+        upgraded = true;
+        answer.complete(Result.getDefaultInstance());
+    }
+
+    /** Lets the compactor work for this long, and applies what it proposes. */
+    private void runFor(Duration time) {
+        for (long left = time.toMinutes(); left > 0; left -= 10) {
+            nowMillis += TimeUnit.MINUTES.toMillis(10);
+            sizeChecked().forEach(this::apply);
+            ticked().forEach(this::apply);
+        }
+    }
+
+    private void start(CompactionPolicy policy) {
         compactor = new HistoryCompactor(
-                store, new CompactionPolicy(MAX_AGE_MILLIS, MAX_REVISIONS, STEP), () -> limit,
+                store, policy, () -> limit,
                 () -> TimeUnit.MILLISECONDS.toNanos(nowMillis),
                 () -> leads, _ -> upgraded, command -> {
                     if (broken) {
@@ -186,6 +210,43 @@ class HistoryCompactorTest {
             nowMillis += MAX_AGE_MILLIS / 3;
         }
         assertThat(proposed).containsExactly(compact(1));
+    }
+
+    @Test
+    void aSmallHistoryLasts30DaysAlthoughTheIdleNodeRestartsEveryDay() {
+        restartWithDefaults();
+        apply(compact(0));
+        puts(3);
+        for (int day = 0; day < 29; day++) {
+            runFor(Duration.ofDays(1));
+            restartWithDefaults();
+        }
+        runFor(Duration.ofHours(23));
+        assertThat(store.compactRevision()).isZero();
+
+        runFor(Duration.ofHours(4));
+        assertThat(store.compactRevision()).isEqualTo(3);
+        long applied = index;
+        runFor(Duration.ofDays(1));
+        assertThat(index).as("without history, nothing is proposed").isEqualTo(applied);
+    }
+
+    @Test
+    void historyOfOverAnHourIsKeptOnlyWhileAllFitsIn128MiB() {
+        restartWithDefaults();
+        puts(127, 1 << 20);
+        runFor(Duration.ofHours(3));
+        assertThat(store.compactRevision()).as("with 126 MiB").isZero();
+
+        puts(4, 1 << 20);
+        runFor(Duration.ofMinutes(10));
+        assertThat(store.revision() - store.compactRevision()).as("MiB kept of 130").isEqualTo(115);
+
+        puts(140, 1 << 20);
+        runFor(Duration.ofMinutes(40));
+        assertThat(store.compactRevision()).as("the last hour stays").isEqualTo(127);
+        runFor(Duration.ofMinutes(40));
+        assertThat(store.revision() - store.compactRevision()).isEqualTo(115);
     }
 
     @Test

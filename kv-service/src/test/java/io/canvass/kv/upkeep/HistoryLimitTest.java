@@ -1,9 +1,11 @@
 package io.canvass.kv.upkeep;
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
 import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.store.CompactionPolicy;
 import io.canvass.proto.kv.v1.DiskSpace;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,6 +47,12 @@ class HistoryLimitTest {
         assertThat(megabytes(Map.of(name, value), LOW)).isEmpty();
         assertThat(megabytes(Map.of(name, value, "KV_HISTORY_MAXSIZE", "30MB"), ROOMY)).hasValue(30L);
         assertThat(megabytes(Map.of(name, value, "KV_HISTORY_MAXSIZE", "30MB"), LOW)).hasValue(1L);
+    }
+
+    @Test
+    void aConfiguredAgeKeepsHistoryOfAnySize() {
+        assertThat(limit(Map.of("KV_HISTORY_MAXAGE", "30d")).policy())
+                .isEqualTo(new CompactionPolicy(Duration.ofDays(30).toMillis(), 1_000_000, 10_000));
     }
 
     @Test
