@@ -15,6 +15,7 @@ import java.util.function.Supplier;
 import io.canvass.kv.replica.RaftAccess;
 import io.canvass.kv.replica.VersionGate;
 import io.canvass.kv.store.LeaseClock;
+import io.canvass.proto.kv.v1.Authorship;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.LeaseCheckpoint;
 import io.canvass.proto.kv.v1.LeaseExpire;
@@ -80,8 +81,9 @@ final class LeaseExpirer implements AutoCloseable {
     /**
      * @param tick the interval between checks for expired leases
      * @param electionTimeout the replica's election timeout
+     * @param wallMillis gives the deleted versions their time, and decides no expiry
      */
-    record Timing(Duration tick, Duration electionTimeout) {}
+    record Timing(Duration tick, Duration electionTimeout, LongSupplier wallMillis) {}
 
     /**
      * What keeps renewals from the leader's log.
@@ -211,7 +213,11 @@ final class LeaseExpirer implements AutoCloseable {
 
     private void propose(LeaseExpire due, long deadlineNanos) {
         inFlight = true;
-        propose(command(due), (applied, failure) -> ended(deadlineNanos, applied, failure));
+        Command timed = command(due).toBuilder()
+                .setAuthorship(Authorship.newBuilder().setTimeMillis(timing.wallMillis().getAsLong()))
+                .build();
+        propose(versions.admits(timed, raft.configuration()) ? timed : command(due),
+                (applied, failure) -> ended(deadlineNanos, applied, failure));
     }
 
     private void checkpoint(long now, long lagNanos) {

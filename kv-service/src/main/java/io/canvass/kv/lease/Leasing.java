@@ -61,7 +61,8 @@ public final class Leasing {
                         Collections.max(List.of(replica.stalledFor(), forwarding.service().stalledFor())),
                         replica.unreachedFor(),
                         space.ownShortage().isPresent()),
-                new LeaseExpirer.Timing(settings.lease().tick(), settings.raft().electionTimeout()),
+                new LeaseExpirer.Timing(
+                        settings.lease().tick(), settings.raft().electionTimeout(), host::currentTimeMillis),
                 listener,
                 thread);
         expirer.start(thread);

@@ -92,7 +92,7 @@ final class CheckpointRun implements AutoCloseable {
             return new LeaseExpirer(
                     access(), VersionGate.ofThisRelease(), started, () -> started.reached().appliedEpoch(),
                     () -> new LeaseExpirer.Progress(Duration.ZERO, Duration.ZERO, false),
-                    new LeaseExpirer.Timing(Duration.ofMillis(TICK), Duration.ofMillis(TIMEOUT)),
+                    new LeaseExpirer.Timing(Duration.ofMillis(TICK), Duration.ofMillis(TIMEOUT), () -> 1),
                     ExpiryListener.NONE, Runnable::run);
         }
 

@@ -18,6 +18,8 @@ import io.canvass.kv.store.KvQueries.FeedPosition;
 import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.store.KvStore;
 import io.canvass.kv.store.MigrationSteps;
+import io.canvass.kv.store.model.Commands;
+import io.canvass.proto.kv.v1.Authorship;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.LeaseExpire;
 import io.canvass.proto.kv.v1.LeaseGrant;
@@ -90,7 +92,7 @@ class LeaseExpirerTest {
                 times,
                 () -> store.state().appliedEpoch(),
                 () -> new LeaseExpirer.Progress(Duration.ZERO, Duration.ZERO, false),
-                new LeaseExpirer.Timing(TICK, TIMEOUT),
+                new LeaseExpirer.Timing(TICK, TIMEOUT, () -> wallMillis),
                 (leases, late) -> ended.add(leases + " late by " + TimeUnit.NANOSECONDS.toMillis(late) + " ms"),
                 Runnable::run);
     }
@@ -172,6 +174,21 @@ class LeaseExpirerTest {
         assertThat(store.queries().lease(lease)).isEmpty();
         assertThat(times.size()).isZero();
         assertThat(ended).containsExactly("1 late by 99 ms");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"12, 0", "13, 5000"})
+    void anExpiryHasTheLeadersTimeOnceAllMembersSupportIt(int version, long millis) {
+        lead(7);
+        raft.status(leader(7, version));
+        grant();
+        wallMillis = 5000;
+        expectProposals(1);
+
+        pass(TTL.plus(TICK));
+
+        assertThat(Commands.parse(raft.proposed().getFirst()).getAuthorship())
+                .isEqualTo(Authorship.newBuilder().setTimeMillis(millis).build());
     }
 
     @Test

@@ -234,7 +234,7 @@ final class RenewalRun implements LeaseMachine.Listener {
         tick(node, raft, new LeaseExpirer(
                 node.access(raft), versions, node.times, () -> node.machine.state().appliedEpoch(),
                 () -> new LeaseExpirer.Progress(Duration.ZERO, Duration.ZERO, false),
-                new LeaseExpirer.Timing(Duration.ofNanos(TICK), Duration.ofNanos(TIMEOUT)),
+                new LeaseExpirer.Timing(Duration.ofNanos(TICK), Duration.ofNanos(TIMEOUT), () -> 1),
                 ExpiryListener.NONE, task -> node.in(1, _ -> task.run())));
     }
 

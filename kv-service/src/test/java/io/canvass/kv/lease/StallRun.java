@@ -102,7 +102,7 @@ final class StallRun {
         latency = fault == Fault.SLOW_DISKS ? random.nextLong(1_000) : STEP;
         reportDelay = random.nextLong(2_000);
         handoverAt = random.nextInt(3) == 0 ? faultUntil : Long.MAX_VALUE;
-        LeaseExpirer.Timing timing = new LeaseExpirer.Timing(Duration.ofMillis(TICK), Duration.ofMillis(TIMEOUT));
+        LeaseExpirer.Timing timing = new LeaseExpirer.Timing(Duration.ofMillis(TICK), Duration.ofMillis(TIMEOUT), () -> 1);
         expirer = new LeaseExpirer(
                 raft, VersionGate.ofThisRelease(), times, () -> epoch, () -> seen.apply(progress()), timing, ExpiryListener.NONE, Runnable::run);
     }
