@@ -6,10 +6,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 
 import io.canvass.kv.replica.FakeRaft;
-import io.canvass.kv.replica.LeadershipHandover;
 import io.canvass.kv.replica.NodeGate;
 import io.canvass.kv.replica.Statuses;
-import io.canvass.kv.server.tomcat.LameDuck;
 import io.canvass.raft.core.Effect;
 import io.canvass.raft.runtime.RaftException;
 import org.junit.jupiter.api.Tag;
@@ -41,7 +39,6 @@ class ShutdownTest {
         raft.status(Statuses.leader());
         NodeGate gate = node.getBean(NodeGate.class);
         assertThat(gate.state()).isEqualTo(NodeGate.State.OPEN);
-        assertThat(node.getBean(LeadershipHandover.class).getPhase()).isGreaterThan(LameDuck.PHASE);
         node.close();
         assertThat(order).containsExactly("drains: to whom it will, OPEN", "drained: to whom it will, OPEN");
         assertThat(raft.resignations()).isZero();

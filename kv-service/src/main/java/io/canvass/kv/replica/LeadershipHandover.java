@@ -21,8 +21,8 @@ import org.springframework.context.SmartLifecycle;
  * for an election. Resigns if the transfer fails.
  */
 public final class LeadershipHandover implements SmartLifecycle {
-    /** Higher phases stop first. Closing the ports meanwhile would take processor time while writes wait. */
-    static final int PHASE = WebServerApplicationContext.GRACEFUL_SHUTDOWN_PHASE + 768;
+    /** Higher phases stop first. */
+    static final int PHASE = WebServerApplicationContext.GRACEFUL_SHUTDOWN_PHASE + 512;
 
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipHandover.class);
     private final RaftAccess raft;

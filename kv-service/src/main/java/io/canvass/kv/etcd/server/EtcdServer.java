@@ -133,7 +133,7 @@ final class EtcdServer implements SmartLifecycle {
         }
     }
 
-    /** Runs asynchronously, so that the HTTP port's lame duck period goes on meanwhile. */
+    /** Runs asynchronously, so that the leadership transfer and the HTTP port's lame duck period go on meanwhile. */
     @Override
     public void stop(Runnable callback) {
         Thread.ofPlatform().name("kv-etcd-drain").start(() -> {

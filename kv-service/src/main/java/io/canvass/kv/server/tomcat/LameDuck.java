@@ -21,7 +21,7 @@ import org.springframework.context.SmartLifecycle;
  * closes the streams that clients are not reading, because those streams would delay the shutdown.
  */
 public final class LameDuck implements SmartLifecycle {
-    /** Runs after the leadership transfer, and before the web server drains. */
+    /** Runs alongside the leadership transfer, before the web server drains. */
     public static final int PHASE = WebServerApplicationContext.GRACEFUL_SHUTDOWN_PHASE + 512;
 
     /** Time for the last accepted connections to send their request. */
