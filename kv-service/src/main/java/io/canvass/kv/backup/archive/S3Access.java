@@ -12,8 +12,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.regex.Matcher;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 import javax.net.ssl.TrustManagerFactory;
@@ -35,9 +36,15 @@ public final class S3Access {
     private static final String SECRET = "AWS_SECRET_ACCESS_KEY";
     private static final String SESSION = "AWS_SESSION_TOKEN";
     private static final List<String> NAMES = List.of(KEY_ID, SECRET, SESSION);
-    /** As in a shell and in AWS's files, a comment after the value needs a space before it. */
-    private static final Pattern ASSIGNMENT =
-            Pattern.compile("(?:export\\s+)?(\\w+)\\s*=\\s*+([\"']?)(.*?)\\2\\s*+(?:(?<=\\s)[#;].*)?");
+    /** What can follow a value. As in a shell and in AWS's files, a comment needs a space before it. */
+    private static final String NEXT = "(?=$|[#;]|export\\s|\\w+=)";
+    /** One of the assignments on a line, as a shell, cmd, PowerShell or AWS's credentials file has it. */
+    private static final Pattern ASSIGNMENT = Pattern.compile(
+            "\\G(?i:(?:export|set|declare -x)\\s+|\\$env:)?(?<name>\\w+)\\s*=\\s*+(?:(?<=\\s)[#;].*"
+                    + "|(?<quote>[\"'])(?<quoted>.*?)\\k<quote>(?:;\\s*+|\\s++|$)" + NEXT
+                    + "|(?<plain>\\S*+(?=\\s*+" + NEXT + ")|.*)\\s*+)");
+    /** Only in a script does a semicolon end a value without quotes. Elsewhere it can be a part of the secret. */
+    private static final Pattern SCRIPT = Pattern.compile("(?m)(^|\\s)export\\s|^" + KEY_ID + "=\\S+;");
     private static final List<String> ENCRYPTIONS = List.of("", "AES256", "aws:kms", "aws:kms:dsse");
     private static final int MAX_PORT = 65535;
 
@@ -216,9 +223,14 @@ public final class S3Access {
     /** Accepts a file of environment variables, and AWS's credentials file with one profile. */
     private Map<String, String> readFile(Path file) throws IOException {
         Map<String, String> values = new HashMap<>();
-        for (Matcher line : TextFile.read(file).lines().map(ASSIGNMENT::matcher).filter(Matcher::matches).toList()) {
-            String name = line.group(1).toUpperCase(Locale.ROOT);
-            if (NAMES.contains(name) && values.put(name, line.group(3)) != null) {
+        String text = TextFile.read(file);
+        boolean script = SCRIPT.matcher(text).find();
+        for (MatchResult found : text.lines().flatMap(line -> ASSIGNMENT.matcher(line).results()).toList()) {
+            String name = found.group("name").toUpperCase(Locale.ROOT);
+            String plain = Objects.requireNonNullElse(found.group("plain"), "");
+            String value = Objects.requireNonNullElse(
+                    found.group("quoted"), script ? plain.replaceFirst(";$", "") : plain);
+            if (NAMES.contains(name) && values.put(name, value) != null) {
                 throw invalidCredentials("it has more than one " + name);
             }
         }

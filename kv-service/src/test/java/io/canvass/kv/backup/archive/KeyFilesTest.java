@@ -5,6 +5,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -123,12 +124,25 @@ class KeyFilesTest {
                 windows("ini", "[default]\n# aws_access_key_id = old\naws_access_key_id = id\naws_secret_access_key = a/b= \n", charset),
                 windows("notes", "aws_access_key_id = id # of May\naws_secret_access_key = 'a/b='\t; it's new\n"
                         + "aws_session_token = # none", charset),
+                windows("ends", "export AWS_ACCESS_KEY_ID=\"id\";\nexport AWS_SECRET_ACCESS_KEY=a/b=; # new", charset),
+                windows("line", "export AWS_ACCESS_KEY_ID='id';export A=1 AWS_SECRET_ACCESS_KEY=a/b=", charset),
+                windows("sh", "AWS_ACCESS_KEY_ID=id; export AWS_ACCESS_KEY_ID\nAWS_SECRET_ACCESS_KEY=a/b=;", charset),
+                windows("cmd", "SET AWS_ACCESS_KEY_ID=id\nset AWS_SECRET_ACCESS_KEY=a/b=", charset),
+                windows("ps1", "$Env:AWS_ACCESS_KEY_ID=\"id\"\n$env:AWS_SECRET_ACCESS_KEY = 'a/b='", charset),
                 windows("env", "export AWS_ACCESS_KEY_ID='id'\n\nAWS_SECRET_ACCESS_KEY=\"a/b=\"", charset))) {
             S3Access access =
                     S3Settings.access("endpoint=https://localhost", "credentials-file=" + path, "ca-file=" + ca);
             assertThat(access.credentials()).isEqualTo(AwsBasicCredentials.create("id", "a/b="));
             assertThat(access.trust()).isPresent();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a;b", "ab;", "#ab", "a#b", "a'b", "a=b"})
+    void aSecretKeepsItsPunctuation(String secret) throws IOException {
+        Path file = windows("env", "AWS_ACCESS_KEY_ID=id\nAWS_SECRET_ACCESS_KEY=" + secret, StandardCharsets.UTF_8);
+        assertThat(S3Settings.access("endpoint=https://localhost", "credentials-file=" + file).credentials())
+                .isEqualTo(AwsBasicCredentials.create("id", secret));
     }
 
     private Path windows(String name, String text, Charset charset) throws IOException {
