@@ -2,10 +2,14 @@ package io.canvass.kv.http.auth;
 
 import java.time.Duration;
 import java.time.OffsetDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
 import java.time.format.DateTimeParseException;
+import java.time.format.ResolverStyle;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -22,6 +26,14 @@ import io.canvass.kv.store.model.Role;
 /** Reads declared roles, tokens and certificates. Single use. */
 final class DeclarationJson {
     private static final int LAST_YEAR = 9999;
+    /** ISO 8601. The offset may lack its colon or its minutes. */
+    private static final DateTimeFormatter TIME = new DateTimeFormatterBuilder()
+            .parseCaseInsensitive()
+            .append(DateTimeFormatter.ISO_LOCAL_DATE_TIME)
+            .parseLenient()
+            .appendOffset("+HH", "Z")
+            .toFormatter(Locale.ROOT)
+            .withResolverStyle(ResolverStyle.STRICT);
 
     private final JsonReader json;
     private final List<Role> roles = new ArrayList<>();
@@ -76,7 +88,11 @@ final class DeclarationJson {
 
     private long millis(String text) {
         try {
-            OffsetDateTime time = OffsetDateTime.parse(text);
+            // YAML allows spaces before the time and the zone. PyYAML, Ruby and SQL databases write them.
+            String iso = text.replaceFirst("(?<=\\d)[ \\t]++(?=\\d)", "T")
+                    .replaceFirst("(?<=\\d)[ \\t]++(?=[-+ZU])", "")
+                    .replaceFirst("(?<=\\d)UTC$", "Z");
+            OffsetDateTime time = OffsetDateTime.parse(iso, TIME);
             if (time.toEpochSecond() <= 0 || time.getYear() > LAST_YEAR) {
                 throw json.invalid("must expire between the years 1970 and " + LAST_YEAR);
             }

@@ -114,6 +114,18 @@ class AccessCommandTest {
     }
 
     @Test
+    void anExpiryCanHaveTheSpacesAndZonesOfOtherPrograms() throws IOException {
+        applied(FILE.replace("[app]", "[app], expiresAt: '2040-01-01T00:00:00Z'"));
+        for (String time : List.of("00:00:00+00:00", "01:00:00.000000000 +01:00", "00:00:00 Z", "02:00:00+02",
+                "05:30:00 +0530", "00:00:00 UTC")) {
+            applied(FILE.replace("[app]", "[app], expiresAt: 2040-01-01 " + time + " "));
+            assertThat(output).as(time).contains("already matches");
+        }
+        refused(FILE.replace("[app]", "[app], expiresAt: '2040-01-01 00:00:00'"), "with its zone");
+        refused(FILE.replace("[app]", "[app], expiresAt: '2040-02-30 00:00:00Z'"), "'expiresAt'");
+    }
+
+    @Test
     void aTokenKeepsItsIdentityAndItsOverlapThroughEveryChange() throws IOException {
         applied(FILE);
         long since = auth().principal("web").orElseThrow().since();
