@@ -19,6 +19,8 @@ import io.canvass.kv.tools.cli.Output;
 import io.canvass.kv.tools.cli.Printable;
 import io.canvass.kv.tools.cli.ToolException;
 import io.canvass.kv.tools.declared.AccessCommand;
+import io.canvass.kv.tools.folder.PullCommand;
+import io.canvass.kv.tools.folder.PushCommand;
 import io.canvass.kv.tools.init.InitCommand;
 import io.canvass.kv.tools.keys.DelCommand;
 import io.canvass.kv.tools.keys.GetCommand;
@@ -83,6 +85,8 @@ public final class Kvctl {
             entry("member", () -> MemberCommand.class),
             entry("migrate-etcd", () -> MigrateCommand.class),
             entry("preflight", () -> PreflightCommand.class),
+            entry("pull", () -> PullCommand.class),
+            entry("push", () -> PushCommand.class),
             entry("put", () -> PutCommand.class),
             entry("recover", () -> RecoverCommand.class),
             entry("restore", () -> RestoreCommand.class),
@@ -97,7 +101,7 @@ public final class Kvctl {
     /** These use no library that logs, so they save the time that logging takes to start. */
     private static final Set<String> WITHOUT_LOGGING = Set.of(
             "alarms", "context", "del", "export", "get", "history", "import", "leader", "lease", "list", "lock", "put", "role", "safe-to-stop",
-            "status", "token", "watch", "whoami");
+            "pull", "status", "token", "watch", "whoami");
 
     private Kvctl() {}
 

@@ -10,7 +10,7 @@ import io.canvass.kv.tools.cli.Output;
 import io.canvass.kv.tools.cli.ToolException;
 
 /** Passes the bytes of {@link Arguments} on to a new process. */
-final class NativeCommand {
+public final class NativeCommand {
     static final String SHELL = "/bin/sh";
 
     private NativeCommand() {}
@@ -21,7 +21,7 @@ final class NativeCommand {
      *
      * @throws ToolException if the shell would lose a part of the environment
      */
-    static List<String> of(List<String> command) {
+    public static List<String> of(List<String> command) {
         if (command.stream().allMatch(Arguments::isNative)) {
             return command;
         }

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * Runs a command, and can end it with all processes that it has started. A process whose parent has exited is no longer a
  * descendant. On Linux it is found by an environment variable that it has inherited. Thread-safe.
  */
-final class ProcessTree {
+public final class ProcessTree {
     private static final Duration GRACE = Duration.ofSeconds(10);
     private static final Duration SIGNAL_DELAY = Duration.ofSeconds(1);
     private static final Duration POLL = Duration.ofMillis(20);
@@ -34,7 +34,7 @@ final class ProcessTree {
     private Optional<Process> root = Optional.empty();
     private boolean terminated;
 
-    ProcessTree(ProcessBuilder builder) {
+    public ProcessTree(ProcessBuilder builder) {
         this.builder = builder;
         builder.environment().put(marker, "1");
     }
@@ -44,7 +44,7 @@ final class ProcessTree {
      *
      * @return the exit status, or empty after {@link #terminate}, when all processes have ended
      */
-    Optional<Integer> run() throws IOException, InterruptedException {
+    public Optional<Integer> run() throws IOException, InterruptedException {
         try (Watchdog watchdog = new Watchdog(marker)) {
             Optional<Process> started = start();
             if (started.isEmpty()) {
@@ -70,7 +70,7 @@ final class ProcessTree {
     }
 
     /** Sends SIGTERM to all processes, and SIGKILL to those that outlast the grace period. A later {@link #run} does nothing. */
-    synchronized void terminate() {
+    public synchronized void terminate() {
         terminated = true;
         endAll();
     }

@@ -1,0 +1,181 @@
+package io.canvass.kv.tools.folder;
+
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.canvass.client.CanvassClient;
+import io.canvass.client.CanvassException;
+import io.canvass.kv.tools.cli.ApiJson;
+import io.canvass.kv.tools.cli.ClientFailures;
+import io.canvass.kv.tools.cli.ClusterOptions;
+import io.canvass.kv.tools.cli.ExitStatus;
+import io.canvass.kv.tools.cli.JsonOutput;
+import io.canvass.kv.tools.cli.Output;
+import io.canvass.kv.tools.cli.Printable;
+import io.canvass.kv.tools.cli.ToolException;
+import io.canvass.kv.tools.folder.PushPlan.Action;
+import io.canvass.kv.tools.folder.PushPlan.Change;
+import io.canvass.raft.core.Bytes;
+import org.springframework.util.PatternMatchUtils;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
+import tools.jackson.databind.node.ObjectNode;
+
+/** {@code kvctl push}. */
+@Command(
+        name = "push",
+        description = "Write the files of a folder to the keys under PREFIX, in one transaction. Checks the syntax of"
+                + " YAML, JSON and properties files, and shows the differences. Hidden files are skipped. If others"
+                + " change the prefix meanwhile, nothing is pushed, and the exit status is 5.")
+public final class PushCommand implements Callable<Integer> {
+    static final int DIFFERS = 6;
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Parameters(index = "0", paramLabel = "DIR")
+    private Path folder = Path.of("");
+
+    @Parameters(index = "1", paramLabel = "PREFIX", description = "A missing final slash is added.")
+    private String prefixArgument = "";
+
+    @Option(names = "--dry-run", description = "Show the differences, but change nothing.")
+    private boolean dryRun;
+
+    @Option(names = "--check", description = "Like --dry-run, but the exit status is 6 if there are differences.")
+    private boolean check;
+
+    @Option(
+            names = "--prune",
+            description = "Delete the keys that have no file, except leased and hidden keys and ShedLock's. Refuses an"
+                    + " empty folder.")
+    private boolean prune;
+
+    @Option(
+            names = "--diff",
+            paramLabel = "DETAIL",
+            converter = DetailConverter.class,
+            description = "'masked' shows up to 100 changed lines of a file, and hides what looks like a secret. 'full'"
+                    + " shows all changed lines, and 'none' only the keys. Default: masked.")
+    private LineDiff.Detail detail = LineDiff.Detail.MASKED;
+
+    @Option(
+            names = "--unchecked",
+            paramLabel = "PATTERN",
+            description = "Do not check the syntax of these files, such as 'templates/*'. Can be repeated.")
+    private List<String> unchecked = new ArrayList<>();
+
+    @Mixin
+    private ClusterOptions.WithJson cluster = new ClusterOptions.WithJson();
+
+    @Override
+    public Integer call() {
+        String prefix = StoredFiles.prefix(prefixArgument);
+        if (folder.toString().isEmpty()) {
+            throw new ToolException(ExitStatus.USAGE, "DIR is empty. Write '.' for the current folder.");
+        }
+        SortedMap<String, Bytes> files = SourceFolder.read(folder, prefix, this::note);
+        if (prune && files.isEmpty()) {
+            throw new ToolException(ExitStatus.REFUSED, "The folder " + folder + " is empty, so --prune would delete"
+                    + " all keys. Nothing was pushed. To delete them, use 'kvctl del --prefix'.");
+        }
+        try (CanvassClient client = cluster.keyClient()) {
+            return push(client, files, StoredFiles.read(client, prefix));
+        } catch (CanvassException e) {
+            throw ClientFailures.explain(e);
+        }
+    }
+
+    private int push(CanvassClient client, SortedMap<String, Bytes> files, StoredFiles stored) {
+        PushPlan plan = new PushPlan(files, stored);
+        if (prune) {
+            plan.prune();
+        }
+        plan.requirePullable();
+        checkSyntax(files, stored.prefix(), plan);
+        plan.changes().forEach(this::print);
+        long unchanged = files.size() - plan.count(Action.CREATE) - plan.count(Action.UPDATE);
+        PrintWriter out = Output.of(spec);
+        if (!cluster.json()) {
+            out.println("Compared with revision " + stored.revision() + ": " + plan.count(Action.CREATE)
+                    + " to create, " + plan.count(Action.UPDATE) + " to update, " + plan.count(Action.DELETE)
+                    + " to delete, " + unchanged + " unchanged."
+                    + (plan.extraKeys() == 0 ? "" : " Keys without a file, kept: " + plan.extraKeys() + "."));
+        }
+        Output.require(out);
+        boolean differs = !plan.changes().isEmpty();
+        boolean writes = differs && !dryRun && !check;
+        if (differs && !writes) {
+            plan.requireFit(client);
+        }
+        long revision = writes ? plan.commit(client) : stored.revision();
+        ObjectNode totals = ApiJson.object().put("revision", revision).put("pushed", writes);
+        for (Action action : Action.values()) {
+            totals.put(action.word(), plan.count(action));
+        }
+        cluster.print(out, totals.put("unchanged", unchanged),
+                writes ? "Pushed as revision " + revision + "." : "Nothing was changed.");
+        return check && differs ? DIFFERS : ExitStatus.DONE;
+    }
+
+    /** A file that is stored already gets only a warning, so that a push after a pull succeeds. */
+    private void checkSyntax(SortedMap<String, Bytes> files, String prefix, PushPlan plan) {
+        Set<Bytes> written = plan.changes().stream().map(Change::key).collect(Collectors.toSet());
+        Problems problems = new Problems();
+        files.forEach((name, content) -> {
+            if (unchecked.stream().noneMatch(pattern -> PatternMatchUtils.simpleMatch(pattern, name))) {
+                SyntaxCheck.problem(name, content.array()).ifPresent(problem -> {
+                    if (written.contains(Bytes.ofUtf8(prefix + name))) {
+                        problems.add(name, problem);
+                    } else {
+                        note("Warning: " + Printable.key(name) + " is stored already, but invalid: " + problem);
+                    }
+                });
+            }
+        });
+        problems.requireNone("Nothing was pushed. Fix these files, or name them in --unchecked.");
+    }
+
+    private void print(Change change) {
+        // The value of a key that never was in the folder may be a secret.
+        List<String> lines = change.action() == Action.DELETE
+                ? List.of()
+                : LineDiff.of(change.key().toUtf8(), change.before().array(), change.after().array(), detail);
+        PrintWriter out = Output.of(spec);
+        if (cluster.json()) {
+            ObjectNode line = ApiJson.object().put("action", change.action().word());
+            lines.forEach(ApiJson.put(line, "key", change.key().array()).putArray("diff")::add);
+            JsonOutput.print(out, line);
+        } else {
+            out.println(change.action().word() + "  " + Printable.key(change.key().array()));
+            lines.forEach(line -> out.println("    " + line));
+        }
+    }
+
+    private void note(String text) {
+        spec.commandLine().getErr().println(Printable.text(text));
+    }
+
+    static final class DetailConverter implements ITypeConverter<LineDiff.Detail> {
+        @Override
+        public LineDiff.Detail convert(String word) {
+            return Stream.of(LineDiff.Detail.values())
+                    .filter(detail -> detail.name().equalsIgnoreCase(word))
+                    .findFirst()
+                    .orElseThrow(() -> new TypeConversionException("it must be masked, full or none"));
+        }
+    }
+}

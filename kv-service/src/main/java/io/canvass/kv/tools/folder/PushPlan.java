@@ -1,0 +1,249 @@
+package io.canvass.kv.tools.folder;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+import io.canvass.client.CanvassClient;
+import io.canvass.client.CanvassException;
+import io.canvass.client.Condition;
+import io.canvass.client.Condition.Is;
+import io.canvass.client.Entry;
+import io.canvass.client.KeyRange;
+import io.canvass.client.Transaction;
+import io.canvass.client.TransactionResult;
+import io.canvass.kv.tools.cli.Arguments;
+import io.canvass.kv.tools.cli.ClientFailures;
+import io.canvass.kv.tools.cli.ExitStatus;
+import io.canvass.kv.tools.cli.Printable;
+import io.canvass.kv.tools.cli.ToolException;
+import io.canvass.raft.core.Bytes;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/**
+ * The differences between a folder and a prefix, and the transaction that removes them.
+ *
+ * <p>One comparison of the whole prefix notices every key that was written since the read. It misses deletions, so each
+ * key is also compared by itself. If the transaction cannot hold that, only the keys to update are. The deletion of
+ * another key then does not fail the push, but is kept too.
+ */
+final class PushPlan {
+    /** The exit status after a concurrent change, as of {@code kvctl undo}. */
+    static final int CONFLICT = 5;
+
+    private static final int MAX_ATTEMPTS = 20;
+    /** The defaults of {@code kv.txn.max-ops} and {@code kv.value.max-size}. */
+    private static final int USUAL_OPERATIONS = 512;
+    private static final int USUAL_BYTES = 1536 << 10;
+    private static final Set<String> TOO_LARGE = Set.of("too-many-operations", "value-too-large", "body-too-large");
+
+    private final StoredFiles stored;
+    private final List<Change> changes = new ArrayList<>();
+    /** The managed keys that have no file, and are not deleted. */
+    private final List<Entry> extra = new ArrayList<>();
+
+    enum Action {
+        CREATE, UPDATE, DELETE;
+
+        String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** A value that does not exist is empty. */
+    record Change(Action action, Bytes key, Bytes before, Bytes after) {}
+
+    /** @throws ToolException if a file would replace a key that is not managed */
+    PushPlan(SortedMap<String, Bytes> files, StoredFiles stored) {
+        this.stored = stored;
+        SortedMap<String, Bytes> unmatched = new TreeMap<>(files);
+        Problems problems = new Problems();
+        for (Entry entry : stored.spared()) {
+            name(entry).map(unmatched::remove)
+                    .filter(content -> !Arrays.equals(content.array(), entry.value()))
+                    .ifPresent(_ -> problems.add(entry.key(), "the key has a lease, or belongs to ShedLock"));
+        }
+        problems.requireNone("Nothing was pushed. Remove these files, or delete their keys.");
+        for (Entry entry : stored.managed()) {
+            Bytes before = Bytes.wrap(entry.value());
+            Optional<Bytes> content = name(entry).map(unmatched::remove);
+            if (content.isEmpty()) {
+                extra.add(entry);
+            } else if (!content.get().equals(before)) {
+                changes.add(new Change(Action.UPDATE, Bytes.wrap(entry.keyBytes()), before, content.get()));
+            }
+        }
+        unmatched.forEach((name, content) ->
+                changes.add(new Change(Action.CREATE, Bytes.ofUtf8(stored.prefix() + name), Bytes.EMPTY, content)));
+    }
+
+    private Optional<String> name(Entry entry) {
+        return Arguments.utf8(entry.keyBytes()).map(key -> key.substring(stored.prefix().length()));
+    }
+
+    /** Also deletes the managed keys that have no file. */
+    void prune() {
+        extra.forEach(entry ->
+                changes.add(new Change(Action.DELETE, Bytes.wrap(entry.keyBytes()), Bytes.EMPTY, Bytes.EMPTY)));
+        extra.clear();
+    }
+
+    /** @throws ToolException if a new key would be the folder of an existing one, or the reverse, which stops pull */
+    void requirePullable() {
+        Set<String> created = new HashSet<>();
+        changes.stream().filter(change -> change.action() == Action.CREATE)
+                .forEach(change -> created.add(change.key().toUtf8()));
+        Set<String> folders = new HashSet<>();
+        created.forEach(key -> folders.addAll(FileNames.parents(key)));
+        Problems problems = new Problems();
+        for (Entry entry : extra) {
+            if (folders.contains(entry.key()) || FileNames.parents(entry.key()).stream().anyMatch(created::contains)) {
+                problems.add(entry.key(), "with this key, a name would be both a file and a folder");
+            }
+        }
+        problems.requireNone("Nothing was pushed. Delete these keys, or add --prune.");
+    }
+
+    List<Change> changes() {
+        return changes;
+    }
+
+    long count(Action action) {
+        return changes.stream().filter(change -> change.action() == action).count();
+    }
+
+    int extraKeys() {
+        return extra.size();
+    }
+
+    /**
+     * Asks the cluster about an unusually large push, with a transaction whose conditions cannot hold. A usual push
+     * sends nothing, so that a dry run needs only the right to read.
+     *
+     * @throws ToolException if the push exceeds a limit
+     */
+    void requireFit(CanvassClient client) {
+        List<KeyRange> ranges = comparedRanges();
+        long bytes = changes.stream().mapToLong(change -> 2L * change.key().size() + change.after().size()).sum();
+        if (ranges.size() + changes.size() + updated().size() > USUAL_OPERATIONS || bytes > USUAL_BYTES) {
+            try {
+                transaction(client, updated(), Is.LESS, 0).commit();
+            } catch (CanvassException e) {
+                throw explain(e);
+            }
+        }
+    }
+
+    /**
+     * Returns the new revision.
+     *
+     * @throws ToolException if a managed key has changed since the read, or the push exceeds a limit
+     */
+    long commit(CanvassClient client) {
+        Map<Bytes, Long> read = stored.revisions();
+        List<Bytes> existing = List.copyOf(read.keySet());
+        long revision = stored.revision();
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+            TransactionResult result;
+            try {
+                result = transaction(client, existing, Is.LESS_OR_EQUAL, revision).commit();
+            } catch (CanvassException e) {
+                if (!isTooLarge(e) || existing.size() == updated().size()) {
+                    throw explain(e);
+                }
+                existing = updated();
+                continue;
+            }
+            if (result.succeeded()) {
+                return result.revision();
+            }
+            // The write may have been to a spared key, such as the registration of an instance.
+            StoredFiles now = StoredFiles.read(client, stored.prefix());
+            requireUnchanged(read, now);
+            revision = now.revision();
+        }
+        throw new ToolException(CONFLICT, "Other keys under the prefix, such as leased ones, were written during each"
+                + " of " + MAX_ATTEMPTS + " attempts. Nothing was pushed.");
+    }
+
+    private void requireUnchanged(Map<Bytes, Long> read, StoredFiles now) {
+        Map<Bytes, Long> current = now.revisions();
+        Set<Bytes> changed = new HashSet<>(read.keySet());
+        changed.addAll(current.keySet());
+        changed.removeIf(key -> read.getOrDefault(key, 0L).equals(current.getOrDefault(key, 0L)));
+        Set<Bytes> spared = new HashSet<>();
+        now.spared().forEach(entry -> spared.add(Bytes.wrap(entry.keyBytes())));
+        changes.stream().map(Change::key).filter(spared::contains).forEach(changed::add);
+        if (!changed.isEmpty()) {
+            List<String> names = changed.stream().map(key -> Printable.key(key.array())).sorted().limit(10).toList();
+            throw new ToolException(CONFLICT, "Changed by others since revision " + stored.revision() + ": "
+                    + String.join(", ", names) + (changed.size() > names.size() ? ", ..." : "")
+                    + ". Nothing was pushed. Pull these changes, or push again to replace them.");
+        }
+    }
+
+    private List<Bytes> updated() {
+        return changes.stream().filter(change -> change.action() == Action.UPDATE).map(Change::key).toList();
+    }
+
+    private Transaction transaction(CanvassClient client, List<Bytes> existing, Is relation, long revision) {
+        Transaction transaction = client.transaction();
+        comparedRanges().forEach(range -> transaction.when(Condition.revision(range, relation, revision)));
+        existing.forEach(key -> transaction.when(Condition.revision(key.array(), Is.GREATER, 0)));
+        for (Change change : changes) {
+            if (change.action() == Action.DELETE) {
+                transaction.delete(change.key().array());
+            } else {
+                transaction.put(change.key().array(), change.after().array());
+            }
+        }
+        return transaction;
+    }
+
+    /** The prefix without ShedLock's folders, which each run of a job writes to. */
+    private List<KeyRange> comparedRanges() {
+        List<String> folders = stored.spared().stream()
+                .flatMap(entry -> Arguments.utf8(entry.keyBytes()).flatMap(StoredFiles::shedLockFolder).stream())
+                .distinct()
+                .toList();
+        List<KeyRange> ranges = new ArrayList<>();
+        byte[] start = stored.prefix().getBytes(UTF_8);
+        for (String folder : folders) {
+            ranges.add(KeyRange.between(start, folder.getBytes(UTF_8)));
+            start = after(folder);
+        }
+        ranges.add(KeyRange.between(start, after(stored.prefix())));
+        return ranges;
+    }
+
+    /** The first key after all that are in the folder. */
+    private static byte[] after(String folder) {
+        byte[] end = folder.getBytes(UTF_8);
+        end[end.length - 1]++;
+        return end;
+    }
+
+    private static boolean isTooLarge(CanvassException failure) {
+        return TOO_LARGE.contains(failure.type()) && failure.outcome() == CanvassException.Outcome.NOT_APPLIED;
+    }
+
+    private ToolException explain(CanvassException failure) {
+        if (!isTooLarge(failure)) {
+            return ClientFailures.explain(failure);
+        }
+        Change largest = changes.stream().max(Comparator.comparingInt(change -> change.after().size())).orElseThrow();
+        return new ToolException(ExitStatus.REFUSED, "The push does not fit in one transaction. Nothing was pushed. It"
+                + " needs " + (comparedRanges().size() + changes.size() + updated().size()) + " comparisons and"
+                + " operations for " + changes.size() + " keys. The largest is " + Printable.key(largest.key().array())
+                + ", with " + largest.after().size() + " bytes.\n" + failure.getMessage());
+    }
+}

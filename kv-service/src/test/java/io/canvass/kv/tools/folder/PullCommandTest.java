@@ -1,0 +1,215 @@
+package io.canvass.kv.tools.folder;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import com.google.protobuf.ByteString;
+import io.canvass.kv.watch.Hubs;
+import io.canvass.proto.kv.v1.Command;
+import io.canvass.proto.kv.v1.Put;
+import io.canvass.raft.core.Bytes;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import static io.canvass.kv.tools.cli.ExitStatus.DONE;
+import static io.canvass.kv.tools.cli.ExitStatus.REFUSED;
+import static io.canvass.kv.tools.cli.ExitStatus.USAGE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+class PullCommandTest extends FolderCommands {
+    @Test
+    void theFolderFollowsThePrefixAndKeepsOtherFiles() throws IOException {
+        put("1", "app/a", "app/eu/b", "app/c", "app/d/e", "app/edited", "app/.git/config", "app/shedlock/job", "apple");
+        put("", "app/", "app/folder/");
+        store.seedLeased(Bytes.ofUtf8("app/instance"), new byte[0]);
+        assertThat(pull(DONE)).contains("5 written", "ShedLock's: 5");
+        assertThat(files()).containsOnlyKeys("a", "eu/b", "c", "d/e", "edited");
+        assertThat(folder.resolve(".git")).doesNotExist();
+        push(DONE, "--check", "--prune");
+
+        write("notes", "mine");
+        write("edited", "mine");
+        Files.setPosixFilePermissions(folder.resolve("a"), PosixFilePermissions.fromString("rwx------"));
+        List.of("app/eu/b", "app/c", "app/d/e", "app/edited").forEach(store::remove);
+        put("2", "app/a", "app/c/now", "app/d");
+        assertThat(pull(DONE, "--json")).contains("\"written\":3,\"deleted\":3");
+        assertThat(files()).isEqualTo(Map.of("a", "2", "c/now", "2", "d", "2", "notes", "mine", "edited", "mine"));
+        assertThat(folder.resolve("eu")).doesNotExist();
+        for (String name : List.of("a", ".kvctl/current/a")) {
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(folder.resolve(name))))
+                    .isEqualTo("rwx------");
+        }
+    }
+
+    @Test
+    void keysThatCannotBeFilesAreNamedAndNothingIsWritten() throws IOException {
+        assertThat(pull(REFUSED)).contains("no files under app/");
+        put("1", "app/a", "app/a!");
+        for (String name : List.of("../out", "x/../../out", "..", ".", "/out", "x//y", "a/b", "x/", "", "n\0",
+                "\033[2J", "..\\out", "n".repeat(256), "n/".repeat(510) + "n", "../.ssh/key")) {
+            put("1", "app/" + name);
+            assertThat(pull(REFUSED)).as(name).contains("cannot be files");
+            store.remove("app/" + name);
+        }
+        store.seed(Bytes.wrap(new byte[] {'a', 'p', 'p', '/', -1}), new byte[0]);
+        assertThat(pull(REFUSED)).contains("\"app/\\xff\": the key is not UTF-8");
+        try (Stream<Path> all = Files.walk(top)) {
+            assertThat(all).containsExactly(top, folder);
+        }
+    }
+
+    @Test
+    void theLongestNamesAreWritten() throws IOException {
+        put("1", "app/" + "n".repeat(255), "app/" + ("d".repeat(254) + "/").repeat(3) + "n".repeat(255));
+        pull(DONE);
+        assertThat(files()).hasSize(2);
+        push(DONE, "--check", "--prune");
+    }
+
+    @Test
+    @Tag("long")
+    void aPrefixMayHaveTenThousandKeys() {
+        store.applyTogether(IntStream.range(0, StoredFiles.MAX_FILES)
+                .mapToObj(i -> Put.newBuilder().setKey(ByteString.copyFromUtf8("app/f" + i)))
+                .map(put -> Command.newBuilder().setPut(put).build())
+                .toList());
+        assertThat(pull(DONE)).contains("10000 written");
+        put("1", "app/f0");
+        assertThat(push(DONE)).contains("1 to update", "Pushed");
+        put("1", "app/more");
+        assertThat(pull(REFUSED)).contains("10,000 files");
+    }
+
+    @Test
+    void nothingIsWrittenThroughALink() throws IOException {
+        Path outside = Files.createDirectory(top.resolve("outside"));
+        Files.writeString(outside.resolve("b"), "theirs");
+        put("1", "app/eu/b", "app/a");
+        for (String name : List.of(".kvctl", "eu", "a")) {
+            Path target = name.equals("a") ? outside.resolve("b") : outside;
+            Path created = Files.createSymbolicLink(folder.resolve(name), target);
+            assertThat(pull(REFUSED, "--force")).containsAnyOf("the link " + name, name + ": it already exists");
+            Files.delete(created);
+        }
+        Files.createSymbolicLink(folder.resolve("a"), Path.of("eu/b"));
+        write("eu/b", "1");
+        pull(DONE);
+
+        Files.move(folder.resolve("eu"), top.resolve("moved"));
+        Files.createSymbolicLink(folder.resolve("eu"), top.resolve("moved"));
+        List.of("app/eu/b", "app/a").forEach(store::remove);
+        put("1", "app/c");
+        pull(DONE);
+        assertThat(top.resolve("moved/b")).hasContent("1");
+        assertThat(outside.toFile().list()).containsExactly("b");
+        assertThat(outside.resolve("b")).hasContent("theirs");
+    }
+
+    @Test
+    void contentThatPullDidNotWriteIsReplacedOnlyByForce() throws IOException {
+        put("1", "app/a", "app/b", "app/c/d", "app/e");
+        write("a", "mine");
+        write("b/x", "mine");
+        write("c", "mine");
+        assertThat(pull(REFUSED)).contains("a: it has content", "b: it is a folder", "c/d: c is not a folder");
+        assertThat(files()).isEqualTo(Map.of("a", "mine", "b/x", "mine", "c", "mine"));
+
+        List.of("app/b", "app/c/d").forEach(store::remove);
+        pull(DONE, "--force", "--prune");
+        assertThat(files()).isEqualTo(Map.of("a", "1", "b/x", "mine", "c", "mine", "e", "1"));
+        write("e", "edited");
+        assertThat(pull(REFUSED)).contains("e: it has content");
+    }
+
+    @Test
+    void inACheckoutOnlyWhatGitCanRestoreIsReplaced() throws Exception {
+        for (String name : List.of("a", "local", "removed", ".gitignore")) {
+            write(name, "old");
+        }
+        git("init", "-q");
+        git("add", ".");
+        git("update-index", "--assume-unchanged", "config/local");
+        put("new", "app/a", "app/local", "app/added");
+        write("a", "edited");
+        write("local", "edited");
+        write("untracked", "mine");
+        assertThat(pull(REFUSED)).contains("a: it has content", "local: it has content");
+
+        write("a", "old");
+        store.remove("app/local");
+        pull(DONE);
+        assertThat(folder.resolve("removed")).exists();
+        pull(DONE, "--prune");
+        assertThat(git("status", "--porcelain", "-uall").lines()).containsExactlyInAnyOrder("A  config/.gitignore",
+                "AM config/a", "A  config/local", "AD config/removed", "?? config/added", "?? config/untracked");
+    }
+
+    @Test
+    void theCommandsFailureIsReported() {
+        put("1", "app/a");
+        assertThat(pull(PullCommand.COMMAND_FAILED, "--", "sh", "-c", "exit 7")).contains("status 7");
+        assertThat(pull(PullCommand.COMMAND_FAILED, "--", top + "/none")).contains("could not be started");
+        assertThat(pull(PullCommand.COMMAND_FAILED, "--command-timeout=1s", "--", "sleep", "600")).contains("exceeded");
+        pull(USAGE, "true");
+        kvctl(USAGE, Stream.of("pull", "app", ""));
+    }
+
+    @Test
+    void aWatchOutlastsBadKeysFailedCommandsAndCompaction() throws Exception {
+        Path runs = Files.createFile(top.resolve("runs"));
+        Thread watch = Thread.ofPlatform().start(() -> run(Stream.of("pull", "app", folder.toString(), "--watch", "--",
+                "sh", "-c", "echo $CANVASS_REVISION $(cat \"$0\"/*) >> \"$1\"; false",
+                folder.toString(), runs.toString())));
+        try {
+            until(() -> output.toString().contains("no files"));
+            put("1", "app/a");
+            until(() -> Files.readAllLines(runs).contains("1 1"));
+
+            put("2", "app/../out", "app/a");
+            until(() -> output.toString().contains("cannot be files"));
+            assertThat(files()).isEqualTo(Map.of("a", "1"));
+            store.remove("app/../out");
+            until(() -> Files.readAllLines(runs).contains("4 2"));
+
+            // The watch cannot resume before the compaction.
+            CompletableFuture<Void> outage = new CompletableFuture<>();
+            store.answerReadsBy(outage::copy);
+            Hubs.endWatches(server.hub());
+            put("3", "app/a", "app/b", "other");
+            store.compact(store.revision());
+            outage.complete(null);
+            until(() -> Files.readAllLines(runs).contains("7 33"));
+            List.of("app/a", "app/b").forEach(store::remove);
+            until(() -> Files.readAllLines(runs).contains("9"));
+
+            put("4", "app/a");
+            assertThat(pull(REFUSED)).contains("Another pull");
+        } finally {
+            watch.interrupt();
+            watch.join();
+        }
+    }
+
+    private static void until(Callable<Boolean> condition) {
+        await().atMost(Duration.ofMinutes(1)).until(condition);
+    }
+
+    private String git(String... arguments) throws IOException, InterruptedException {
+        Process git = new ProcessBuilder(Stream.concat(Stream.of("git"), Stream.of(arguments)).toList())
+                .directory(top.toFile()).redirectErrorStream(true).start();
+        String text = new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(git.waitFor()).as(text).isZero();
+        return text;
+    }
+}

@@ -1,0 +1,78 @@
+package io.canvass.kv.tools.folder;
+
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static java.util.Map.entry;
+import static org.assertj.core.api.Assertions.assertThat;
+
+class SyntaxCheckTest {
+    private static final Map<String, List<String>> VALID = Map.of(
+            "a.yml", List.of("", "# only\n", "a: \u00fc\n---\na: 2\n---\n", "a: &x {b: 1}\nc:\n  <<: *x\n  b: 2\n"),
+            "a.JSON", List.of("{\"a\":\n[\"\u00fc\"]}\n", "12"),
+            "a.properties", List.of("", "# c:\\users\na=\u00fc\\u00fc\\\\u\\\n  b\n#---\na=2\n"),
+            "yaml", List.of("{"));
+    /** Each has its mistake in line 3. */
+    private static final Map<String, List<String>> INVALID = Map.ofEntries(
+            entry("a.YAML", List.of("a: 1\nb: 2\na: hunter2\n", "a: 1\n---\nhunter2\n", "a:\n  b: 1\n\tc: hunter2\n",
+                    "a: 1\n\nb: *hunter2\n", "a: 1\n\nb: !hunter2\n", "a: 1\n\nb: \"hunter2\nc: 1\nd: 1\n",
+                    "a: 1\nb:\n  c:\u00a0hunter2\n", "a: 1\n\nb: \033hunter2\n", "a: 1\n\nb: &x [*x]\n",
+                    "#\n#\n- hunter2\n", "a: 1\n\n[b]: hunter2\n")),
+            entry("a.json", List.of("{\n\"a\": 1,\n\"a\": 2}", "{\n\"a\":\nhunter2}", "{}\n\n{}", "[1,\n\n]", "[\n\n",
+                    "\n\n\"hunter2", "[\n\n// c\n]")),
+            entry("a.properties", List.of("# c:\\users\na=\\\\user\nb=c:\\users\\hunter2\n", "a=1\n\nb=\0\n")));
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
+    void everyEncodingAndLineEndGivesTheSameResult(Charset charset) {
+        for (String mark : charset.name().startsWith("UTF-32") ? List.of("\ufeff") : List.of("", "\ufeff")) {
+            for (String end : List.of("\n", "\r\n", "\r")) {
+                VALID.forEach((name, texts) -> texts.forEach(text -> assertThat(
+                        SyntaxCheck.problem(name, (mark + text.replace("\n", end)).getBytes(charset)))
+                        .as(text).isEmpty()));
+                INVALID.forEach((name, texts) -> texts.forEach(text -> assertThat(
+                        SyntaxCheck.problem(name, (mark + text.replace("\n", end)).getBytes(charset)).orElse("valid"))
+                        .as(text).contains("line 3").doesNotContain("hunter2")));
+            }
+        }
+    }
+
+    @Test
+    void onlyPropertiesMayBeInAWindowsCodePage() {
+        byte[] text = "{\"a\":\n\"\u00fc\"}".getBytes(StandardCharsets.ISO_8859_1);
+        assertThat(SyntaxCheck.problem("a.properties", text)).isEmpty();
+        assertThat(SyntaxCheck.problem("a.yaml", text)).get().asString().startsWith("line 2: invalid UTF-8");
+        assertThat(SyntaxCheck.problem("a.json", text)).get().asString().startsWith("line 2: invalid UTF-8");
+    }
+
+    @Test
+    void theStartersLimitsApply() {
+        assertThat(problem("a.properties", "a=" + "x".repeat((1 << 20) - 2))).isEmpty();
+        assertThat(problem("a.properties", "a=" + "x".repeat((1 << 20) - 1))).isPresent();
+        assertThat(problem("a.yaml", "---\na: 1\n".repeat(1000))).isEmpty();
+        assertThat(problem("a.yaml", "---\na: 1\n".repeat(1001))).isPresent();
+        assertThat(problem("a.yaml", "a:\n" + "- 1\n".repeat(50_000))).isEmpty();
+        assertThat(problem("a.yaml", "a:\n" + "- 1\n".repeat(50_001))).isPresent();
+        assertThat(problem("a.yaml", "spring:\n  profiles: prod\n")).get().asString().contains("on-profile");
+        assertThat(problem("a.yaml", "a: " + "[".repeat(5000))).isPresent();
+        assertThat(problem("a.json", "[".repeat(5000))).isPresent();
+        assertThat(problem("a.json", "")).isPresent();
+
+        StringBuilder aliases = new StringBuilder("a0: &a0 [x, x]\n");
+        for (int i = 1; i < 40; i++) {
+            aliases.append("a%d: &a%d [*a%d, *a%d]\n".formatted(i, i, i - 1, i - 1));
+        }
+        assertThat(problem("a.yaml", aliases.toString())).get().asString().contains("expands");
+    }
+
+    private static Optional<String> problem(String name, String text) {
+        return SyntaxCheck.problem(name, text.getBytes(StandardCharsets.UTF_8));
+    }
+}
