@@ -1,8 +1,10 @@
 package io.canvass.spring.trials;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -85,6 +87,22 @@ final class Cluster implements AutoCloseable {
                 "kv.cluster.voters=" + IntStream.range(0, SIZE)
                         .mapToObj(i -> "kv-" + i + "@127.0.0.1:" + ports.get(SIZE + i) + "=" + urls()[i])
                         .collect(Collectors.joining(","))));
+    }
+
+    /** Runs kvctl from the server's jar, on the Java runtime of the nodes. */
+    ProcessBuilder kvctl(String... arguments) throws IOException {
+        Path jar = folder.resolve("kvctl.jar");
+        if (Files.notExists(jar)) {
+            try (InputStream in = CanvassServer.class.getResourceAsStream("canvass-kv-service.jar")) {
+                Files.copy(Objects.requireNonNull(in), jar);
+            }
+        }
+        long pid = nodes.values().iterator().next().pid();
+        String java = ProcessHandle.of(pid).flatMap(node -> node.info().command()).orElseThrow();
+        List<String> command = new ArrayList<>(List.of(java, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-jar",
+                jar.toString(), "kvctl", "--url=" + String.join(",", urls()), "--timeout=120"));
+        command.addAll(List.of(arguments));
+        return new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true);
     }
 
     /** Returns when the node runs again. */
