@@ -14,6 +14,8 @@ import java.util.concurrent.TimeUnit;
 // Callbacks complete the result, so their own futures are not needed.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class BatchCall {
+    static final String PATH = "/v1/batch";
+
     /**
      * The JDK reads a response only after it has sent the request, and the node stops reading while its results are not read. A part
      * therefore has to fit into the sockets' buffers, unless it is a single line.
@@ -68,7 +70,7 @@ final class BatchCall {
         }
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         lines.subList(results.size(), part.end()).forEach(body::writeBytes);
-        Request request = Request.of("POST", "/v1/batch")
+        Request request = Request.of("POST", PATH)
                 .body(body.toByteArray())
                 .header("Content-Type", "application/x-ndjson")
                 .series(part.key())

@@ -268,7 +268,9 @@ final class Call {
     /** @param refusal a proxy's request to wait */
     private void failed(Attempts.Attempt attempt, @Nullable Throwable failure, Optional<Reply> refusal) {
         reasons.add(attempt.route(), failure);
-        if (!Hints.isUnsent(failure)) {
+        // A node runs only a batch before it has the whole request, and a proxy may cut one off at its limit.
+        boolean notRun = ForeignResponseException.showsTooLarge(failure) && !attempt.path().startsWith(BatchCall.PATH);
+        if (!Hints.isUnsent(failure) && !notRun) {
             attempts.endedWithUnknownOutcome();
             if (!(failure instanceof ForeignResponseException) || calls.nodes().leavesForeignConnections()) {
                 attempts.suspect(attempt);

@@ -1,5 +1,9 @@
 package io.canvass.client;
 
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +29,7 @@ public final class CanvassLock {
     private static final Duration DEFAULT_TTL = Duration.ofSeconds(10);
     private static final Duration MIN_STALE = Duration.ofMillis(500);
     private static final int MAX_WAITERS = 1000;
+    private static final String HOST = hostName();
     private static final Set<String> NO_PLACE = Set.of("lock-not-found", "precondition-failed", CanvassException.CLUSTER_CHANGED);
 
     private final Calls calls;
@@ -60,12 +65,22 @@ public final class CanvassLock {
         return new CanvassLock(calls, kind, name, null, DEFAULT_TTL);
     }
 
+    private static String hostName() {
+        // InetAddress also looks the name up, which can be slow or fail.
+        Path linux = Path.of("/proc/sys/kernel/hostname");
+        try {
+            return Files.isReadable(linux) ? Files.readString(linux).strip() : InetAddress.getLocalHost().getHostName();
+        } catch (IOException e) {
+            return "unknown-host";
+        }
+    }
+
     /** How long the lock outlives a crashed holder; the default is 10 s. Keep it well above the election timeout. */
     public CanvassLock ttl(Duration value) {
         return new CanvassLock(calls, kind, name, owner, value);
     }
 
-    /** The owner name that other clients see, random by default. Two owners must never have the same name. */
+    /** The unique owner name that other clients see. The default is the host name, an underscore and a random part. */
     public CanvassLock owner(String value) {
         return new CanvassLock(calls, kind, name, value, ttl);
     }
@@ -215,7 +230,7 @@ public final class CanvassLock {
 
     /** Returns this lock if it has an owner name, or else a copy with a random owner name. */
     CanvassLock withOwner() {
-        return owner == null ? owner(UUID.randomUUID().toString()) : this;
+        return owner == null ? owner(HOST + "_" + UUID.randomUUID()) : this;
     }
 
     /** Disposes of a lock that was granted after the caller stopped waiting. */

@@ -33,11 +33,10 @@ final class ForeignResponseException extends IOException {
         if (demandsCredentials(status)) {
             return ". A proxy or another server demands credentials of its own";
         }
-        return switch (status) {
-            case 403 -> ". A proxy or another server denies access, and may need credentials of its own";
-            case 413, 414, 431 -> ". The request is too large for a proxy";
-            default -> "";
-        };
+        if (isTooLarge(status)) {
+            return ". The request is too large for a proxy. Raise the proxy's limit, or send less";
+        }
+        return status == 403 ? ". A proxy or another server denies access, and may need credentials of its own" : "";
     }
 
     /** The user and the query of a URL can contain secrets. */
@@ -50,17 +49,27 @@ final class ForeignResponseException extends IOException {
         return status == 401 || status == 407 || status == 511;
     }
 
+    private static boolean isTooLarge(int status) {
+        return status == 413 || status == 414 || status == 431;
+    }
+
+    /** Whether the failure is a proxy's refusal of the request's size. */
+    static boolean showsTooLarge(@Nullable Throwable failure) {
+        return failure instanceof ForeignResponseException foreign && isTooLarge(foreign.status);
+    }
+
     boolean needsOtherSettings() {
-        return demandsTls || demandsCredentials(status);
+        return demandsTls || demandsCredentials(status) || isTooLarge(status);
     }
 
     boolean demandsTls() {
         return demandsTls;
     }
 
-    /** Whether the failure is a foreign response, other than those of a proxy whose node is busy or down. */
+    /** Whether the failure is a foreign response, other than a proxy's for a large request or a failing node. */
     static boolean suggestsWrongUrl(@Nullable Throwable failure) {
-        return failure instanceof ForeignResponseException foreign && !Reply.isTemporary(foreign.status);
+        return failure instanceof ForeignResponseException foreign
+                && !Reply.isTemporary(foreign.status) && !isTooLarge(foreign.status);
     }
 
     /** Whether the failure is a page, a redirect or another protocol. A proxy that has lost its route sends an error instead. */

@@ -22,7 +22,8 @@ final class Hints {
     private Hints() {}
 
     static String describe(URI node, @Nullable Throwable failure) {
-        return node + ": " + reason(failure) + "." + (hasCause(failure, SSLException.class) ? TLS : NODES);
+        String hint = hasCause(failure, SSLException.class) ? TLS : NODES;
+        return node + ": " + reason(failure) + "." + (ForeignResponseException.showsTooLarge(failure) ? "" : hint);
     }
 
     private static String reason(@Nullable Throwable failure) {

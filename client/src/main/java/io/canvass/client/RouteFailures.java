@@ -16,11 +16,13 @@ final class RouteFailures {
 
     private final Nodes nodes;
     // Guarded by this.
-    /** The routes that need other settings: TLS, a trusted certificate, or a proxy's credentials. */
+    /** The routes that need other settings: TLS, a trusted certificate, or a proxy's credentials or limits. */
     private final Set<URI> barred = new HashSet<>();
     private final Map<URI, String> wrongUrls = new LinkedHashMap<>();
     /** The routes whose last response was that of another service. */
     private final Set<URI> otherServices = new HashSet<>();
+    /** Whether the last failure was a route's second refusal of the request's size. */
+    private boolean tooLargeAgain;
     private long failures;
     private String last = "no node answered.";
     private @Nullable Throwable cause;
@@ -30,6 +32,7 @@ final class RouteFailures {
     }
 
     synchronized void add(URI route, @Nullable Throwable failure) {
+        tooLargeAgain = ForeignResponseException.showsTooLarge(failure) && barred.contains(route);
         // A name's other address may be unused, or unknown to a proxy. That must not hide why its first one failed.
         if (nodes.isUrl(route) || !(Hints.isUnreached(failure) || failure instanceof ForeignResponseException)) {
             add(route, Hints.describe(route, failure));
@@ -72,7 +75,9 @@ final class RouteFailures {
         if (areAllWrong(otherServices)) {
             return Optional.of(new UnavailableException("unavailable", "None of the URLs leads to Canvass. " + describe(), outcome, cause));
         }
-        if (!nodes.areAllAmong(barred)) {
+        // The other routes have had their turn. With an unknown outcome, one of them may still answer.
+        boolean othersFailed = tooLargeAgain && outcome == CanvassException.Outcome.NOT_APPLIED;
+        if (!nodes.areAllAmong(barred) && !(othersFailed && ForeignResponseException.showsTooLarge(cause))) {
             return Optional.empty();
         }
         return Optional.of(cause instanceof ForeignResponseException foreign

@@ -124,7 +124,6 @@ class TransportsTest {
                 response("404 Not Found|Kv-Cluster-Id: echoed", "404 page not found"),
                 response("404" + problem, "{\"type\":\"/problems/key-not-found\"}"),
                 response("407 Proxy Authentication Required", ""),
-                response("413 Too Large", "<html>"),
                 response("429 Too Many Requests", ""),
                 response("500" + problem, "{\"type\":\"about:blank\"}"),
                 response("500" + problem + "|Kv-Request-Id: kept", "{\"type\":\"about:blank\"}"),
@@ -154,6 +153,34 @@ class TransportsTest {
         assertThat(catchThrowableOfType(CanvassException.class, () -> client.put("k", "v")).outcome()).isEqualTo(CanvassException.Outcome.UNKNOWN);
         assertThatThrownBy(() -> clientOfOneRound(url).get("k"))
                 .hasMessageContainingAll(url + ": the response with HTTP status " + response.substring(9, 12) + " is not from Canvass", "Builder.nodes");
+    }
+
+    /** The client's timeout is longer than the test's. */
+    @ParameterizedTest
+    @ValueSource(ints = {413, 414, 431})
+    void aRequestThatIsTooLargeForAProxyIsOfferedOnlyToTheOtherUrls(int status) {
+        RawServer.Script refusal = sends(response(status + " Too Large", "<html>"));
+        RawServer proxy = server(refusal);
+        CanvassException failure =
+                catchThrowableOfType(CanvassException.class, () -> client(LONG, proxy.url()).put("k", "v"));
+
+        assertThat(failure).isNotInstanceOf(UnavailableException.class).hasMessageContaining("too large for a proxy");
+        assertThat(failure.type()).isEqualTo("http-" + status);
+        assertThat(failure.outcome()).isEqualTo(CanvassException.Outcome.NOT_APPLIED);
+        assertThat(proxy.count("PUT")).isEqualTo(1);
+        Batch batch = client(LONG, proxy.url()).batch().put("k", "v");
+        assertThat(catchThrowableOfType(CanvassException.class, batch::run).outcome())
+                .isEqualTo(CanvassException.Outcome.UNKNOWN);
+        assertThatThrownBy(() -> client(LONG, proxy.url()).watch("k", (revision, changes) -> {}))
+                .hasMessageContaining("too large for a proxy");
+
+        RawServer starting = server(sends(response("503 Unavailable|Content-Type: application/problem+json",
+                "{\"type\":\"/problems/starting\",\"outcome\":\"not-applied\"}")));
+        assertThatThrownBy(() -> client(LONG, proxy.url(), starting.url()).put("k", "v"))
+                .hasMessageContaining("too large for a proxy");
+
+        RawServer.Script once = first(Socket::getLocalPort, refusal);
+        assertThat(client(LONG, server(once).url(), server(once).url()).put("k", "v").revision()).isEqualTo(7);
     }
 
     /** The client's timeout is longer than the test's. */
