@@ -9,8 +9,10 @@ import io.canvass.kv.tasks.OutOfMemoryExit;
 import io.canvass.kv.tools.Kvctl;
 import org.springframework.boot.Banner;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.AutoConfigurationExcludeFilter;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.boot.context.TypeExcludeFilter;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
 import org.springframework.boot.context.event.ApplicationPreparedEvent;
 import org.springframework.boot.context.event.ApplicationStartedEvent;
@@ -18,17 +20,17 @@ import org.springframework.boot.web.server.context.WebServerPortFileWriter;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.ComponentScan;
-import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.ComponentScan.Filter;
+import org.springframework.context.annotation.FilterType;
 
 /** Entry point of the service and of {@code kvctl}, which share one jar. */
 @SpringBootApplication
 // Spring Boot would read every class of the application once more, to look for Jackson's mixins. There are none.
 @AutoConfigurationPackage(basePackages = "io.canvass.launch")
-// Reading classes is a large part of a start, so these scans leave out nested classes, and most packages offer only their
-// configuration. ArchitectureTest checks that no component is missed.
-@ComponentScan(resourcePattern = "*/*Configuration.class")
-@ComponentScan(resourcePattern = "{package:console|health|http|server|service}/**/{name:[^$]+}.class")
-@Import(StartLine.class)
+// Spring Boot's usual scan, except that EtcdConfiguration adds the components of the etcd port, and only if it is on.
+@ComponentScan(excludeFilters = {
+    @Filter(type = FilterType.CUSTOM, classes = {TypeExcludeFilter.class, AutoConfigurationExcludeFilter.class}),
+    @Filter(type = FilterType.REGEX, pattern = "io\\.canvass\\.kv\\.etcd\\.(?!EtcdConfiguration$).+")})
 public class CanvassApplication {
     /** How long the JVM caches DNS lookups. Its defaults are 30 seconds for a success and 10 for a failure. */
     private static final String NAME_SECONDS = "1";

@@ -179,14 +179,11 @@ class ArchitectureTest {
             .that().haveNameNotMatching(".*\\.(GuardedScheduler|client\\.GuardedTimer|transport\\.DialLoop)")
             .should().callCodeUnitWhere(describe("it hides exceptions", ArchitectureTest::createsScheduler));
 
-    /** The component scan would miss it. */
+    /** The scan of {@code EtcdConfiguration} would miss it. */
     @ArchTest
-    static final ArchRule NO_COMPONENT_IS_NESTED = noClasses().that().areNestedClasses().should().beMetaAnnotatedWith(Component.class);
-
-    /** See the scans of {@link CanvassApplication} and {@code EtcdConfiguration}. */
-    @ArchTest
-    static final ArchRule EVERY_COMPONENT_IS_SCANNED = noClasses().that().areMetaAnnotatedWith(Component.class).should().haveNameNotMatching(
-            "io\\.canvass\\.kv\\.(CanvassApplication|StartLine|\\w+\\.\\w+Configuration|(console|etcd|health|http|server|service)\\..+)");
+    static final ArchRule NO_ETCD_COMPONENT_IS_NESTED = noClasses()
+            .that().areNestedClasses().and().resideInAPackage("io.canvass.kv.etcd..")
+            .should().beMetaAnnotatedWith(Component.class);
 
     /** Operators name loggers in their settings, so a class that moves keeps its logger's name. */
     @ArchTest

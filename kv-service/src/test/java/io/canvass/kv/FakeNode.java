@@ -32,12 +32,10 @@ import io.canvass.raft.runtime.Host;
 import io.grpc.Channel;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.boot.test.context.TestConfiguration;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 
-/** The service's real wiring around a fake replica. */
-@TestConfiguration(proxyBeanMethods = false)
+/** The service's real wiring around a fake replica. Has no stereotype annotation, so that component scans skip it. */
 @EnableAutoConfiguration
 @AutoConfigurationPackage(basePackages = "io.canvass.launch")
 @Import({ConfigConfiguration.class, HealthConfiguration.class, StartLine.class})

@@ -32,7 +32,7 @@ import org.springframework.security.web.SecurityFilterChain;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Runs the server's jar with Spring Security and {@link Rules}. */
+/** Runs the server's jar with Spring Security, {@link Rules} and the manual's example of a filter. */
 @Tag("promise")
 class SpringSecurityIT {
     private static final Pattern PORT = Pattern.compile(" is up: .*HTTP on port ([0-9]+),");
@@ -96,6 +96,18 @@ class SpringSecurityIT {
         assertThat(status(user("GET /v1/kv/app/w1?wait=200ms", "").header("If-None-Match", "*"))).isEqualTo(304);
         assertThat(status(lock("first"))).isEqualTo(201);
         assertThat(status(lock("second"))).isEqualTo(409);
+    }
+
+    @Test
+    void theFilterOfTheManualIsFoundInANewPackageAndSeesRequests() throws Exception {
+        assertThat(Path.of("../../docs/operate/proxies.md")).content()
+                .contains(Files.readString(Path.of("src/test/java/io/canvass/kv/filters/RegionHeader.java")));
+        for (String line : List.of("PUT /v1/kv/app/f", "GET /v1/kv/app/f", "GET /v1/kv/app/missing",
+                "GET /v1/watch?prefix=app/f")) {
+            HttpResponse<Stream<String>> response = send(user(line, ""));
+            response.body().close();
+            assertThat(response.headers().firstValue("X-Region")).as(line).contains("eu-1");
+        }
     }
 
     @Test
