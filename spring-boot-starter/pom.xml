@@ -13,6 +13,7 @@
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
+    <excludePackageNames>org.*</excludePackageNames>
     <spring-cloud.version>5.1.0</spring-cloud.version>
   </properties>
 
@@ -140,6 +141,16 @@
               <version>${spring-boot.version}</version>
             </path>
           </annotationProcessorPaths>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <excludes>
+            <!-- An interface of Spring Boot 3, for the compiler. -->
+            <exclude>org/**</exclude>
+          </excludes>
         </configuration>
       </plugin>
       <plugin>

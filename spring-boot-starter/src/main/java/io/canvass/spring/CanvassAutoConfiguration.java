@@ -49,8 +49,9 @@ public final class CanvassAutoConfiguration {
         @Bean
         @ConditionalOnEnabledHealthIndicator("canvass")
         @ConditionalOnMissingBean(name = "canvassHealthIndicator")
-        HealthIndicator canvassHealthIndicator(CanvassClient client, ObjectProvider<ConfigStatus> configuration, Environment environment) {
-            return new CanvassHealthIndicator(client, configuration, Binder.get(environment));
+        HealthIndicator canvassHealthIndicator(CanvassClient client, ObjectProvider<ConfigStatus> configuration,
+                ObjectProvider<ElectionStatus> election, Environment environment) {
+            return new CanvassHealthIndicator(client, configuration, election, Binder.get(environment));
         }
     }
 }

@@ -90,8 +90,9 @@ final class Fallback {
             }
             Properties saved = new Properties();
             saved.load(new StringReader(text));
-            return Optional.of(new Copy(described ? header.group(1) : "", saved.stringPropertyNames().stream()
-                    .filter(location::contains).collect(Collectors.toMap(key -> key, saved::getProperty))));
+            return Optional.of(new Copy(described ? header.group(1) : "", location.withoutState(
+                    saved.stringPropertyNames().stream()
+                            .filter(location::contains).collect(Collectors.toMap(key -> key, saved::getProperty)))));
         } catch (IOException | IllegalArgumentException e) {
             // A damaged copy is no copy, and the next write replaces it.
             return Optional.empty();

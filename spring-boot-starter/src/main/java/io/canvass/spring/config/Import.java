@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 import io.canvass.spring.config.Location.Format;
 import org.springframework.boot.context.config.ConfigDataLocation;
@@ -70,7 +71,8 @@ record Import(ConfigDataLocation entry, List<Location> locations) {
     }
 
     boolean isEmptyIn(Map<Location, Content> contents) {
-        return locations.stream().map(contents::get).filter(Objects::nonNull).allMatch(Content::isEmpty);
+        return locations.stream().flatMap(location -> Stream.ofNullable(contents.get(location)))
+                .allMatch(Content::isEmpty);
     }
 
     @Override

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.event.ApplicationContextInitializedEvent;
@@ -26,6 +27,17 @@ final class ImportListener implements ApplicationListener<SpringApplicationEvent
 
     static Optional<ImportListener> of(SpringApplication application) {
         return application.getListeners().stream().filter(ImportListener.class::isInstance).map(ImportListener.class::cast).findFirst();
+    }
+
+    /** @param application null in a refresh of Spring Cloud that comes before the application has started */
+    static ImportListener register(@Nullable SpringApplication application) {
+        Optional<ImportListener> registered = Optional.ofNullable(application).flatMap(ImportListener::of);
+        ImportListener listener = registered.orElseGet(ImportListener::new);
+        if (application != null && registered.isEmpty()) {
+            // The application has replaced the listeners of spring.factories.
+            application.addListeners(listener);
+        }
+        return listener;
     }
 
     Optional<Imports> imports() {
@@ -55,7 +67,7 @@ final class ImportListener implements ApplicationListener<SpringApplicationEvent
     @Override
     public void onApplicationEvent(SpringApplicationEvent event) {
         if (event instanceof ApplicationEnvironmentPreparedEvent prepared) {
-            // A later post-processor may have set the nodes. On Spring Boot 3, the starter's own does not run.
+            // A later post-processor may have set the nodes.
             if (!readEarly) {
                 imports = read(prepared.getEnvironment());
             }

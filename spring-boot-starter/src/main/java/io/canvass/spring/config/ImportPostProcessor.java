@@ -1,7 +1,5 @@
 package io.canvass.spring.config;
 
-import java.util.Optional;
-
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.EnvironmentPostProcessor;
 import org.springframework.boot.SpringApplication;
@@ -16,15 +14,8 @@ final class ImportPostProcessor implements EnvironmentPostProcessor, Ordered {
         return ConfigDataEnvironmentPostProcessor.ORDER + 1;
     }
 
-    /** @param application null in a refresh of Spring Cloud that comes before the application has started */
     @Override
     public void postProcessEnvironment(ConfigurableEnvironment environment, @Nullable SpringApplication application) {
-        Optional<ImportListener> registered = Optional.ofNullable(application).flatMap(ImportListener::of);
-        ImportListener listener = registered.orElseGet(ImportListener::new);
-        if (application != null && registered.isEmpty()) {
-            // The application has replaced the listeners of spring.factories.
-            application.addListeners(listener);
-        }
-        listener.afterConfigFiles(environment);
+        ImportListener.register(application).afterConfigFiles(environment);
     }
 }

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 import io.canvass.client.CanvassClient;
@@ -27,6 +28,10 @@ record Location(String key, Format format) {
             Charset.forName("UTF-32LE"), Charset.forName("UTF-32BE"),
             StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE);
     private static final String BYTE_ORDER_MARK = "\uFEFF";
+    /** These keys are known by their values, because each application may have another prefix for them. */
+    private static final Pattern SHEDLOCK_EXPIRY = Pattern.compile("\\+?\\d+-\\d\\d-\\d\\dT[\\d:.]+Z");
+    private static final Pattern SERVICE_INSTANCE =
+            Pattern.compile("host=.*\n(?:metadata\\.[^\n]*\n)*+port=\\d+\nsecure=\\w+\nstatus=.*\n");
 
     enum Format { KEYS, YAML, PROPERTIES }
 
@@ -41,7 +46,20 @@ record Location(String key, Format format) {
 
     /** The values as text, by key. */
     Map<String, String> texts(Collection<Entry> entries) {
-        return entries.stream().collect(Collectors.toUnmodifiableMap(Entry::key, entry -> decode(entry.value()), (first, second) -> first));
+        return withoutState(entries.stream()
+                .collect(Collectors.toMap(Entry::key, entry -> decode(entry.value()), (first, second) -> first)));
+    }
+
+    /** Leaves out ShedLock's locks and the instances of services. A token for one prefix puts them under an import. */
+    Map<String, String> withoutState(Map<String, String> texts) {
+        return texts.entrySet().stream()
+                .filter(text -> format != Format.KEYS || !isState(text.getKey(), text.getValue()))
+                .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
+    }
+
+    private static boolean isState(String key, String text) {
+        return (key.contains("shedlock/") && SHEDLOCK_EXPIRY.matcher(text).matches())
+                || SERVICE_INSTANCE.matcher(text).matches();
     }
 
     /** The revision of each key. Two reads with the same result saw the same values. */

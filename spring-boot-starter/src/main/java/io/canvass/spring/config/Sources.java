@@ -64,8 +64,6 @@ final class Sources {
     /** A library that reloads all configuration may have put what it has read in the place of a source. */
     synchronized void restore() {
         MutablePropertySources sources = environment.getPropertySources();
-        // On Spring Boot 3, nothing fills the places in such a reload.
-        sources.stream().filter(PendingImport.class::isInstance).forEach(place -> sources.remove(place.getName()));
         live.stream().filter(source -> sources.contains(source.getName()) && !isLive(source.getName()))
                 .forEach(source -> sources.replace(source.getName(), source));
     }

@@ -4,12 +4,14 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.WeakHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 
 import io.canvass.client.CanvassLock;
+import io.canvass.client.DeniedException;
 import io.canvass.client.HeldLock;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
@@ -35,6 +37,7 @@ public final class Leadership implements Context {
     private final AtomicReference<@Nullable HeldLock> retired = new AtomicReference<>();
     private volatile boolean handedOver;
     private volatile @Nullable Term term;
+    private volatile Optional<String> denial = Optional.empty();
 
     private record Term(HeldLock held, CountDownLatch end) {}
 
@@ -82,7 +85,16 @@ public final class Leadership implements Context {
         try {
             while (true) {
                 try {
-                    lead(election.acquire(ChronoUnit.FOREVER.getDuration()).orElseThrow());
+                    // A call that waits in the queue would not show that a denial has ended.
+                    Duration wait = denial.isPresent() ? Duration.ZERO : ChronoUnit.FOREVER.getDuration();
+                    Optional<HeldLock> held = election.acquire(wait);
+                    denial = Optional.empty();
+                    if (held.isPresent()) {
+                        lead(held.get());
+                    }
+                } catch (DeniedException e) {
+                    denied(e);
+                    Thread.sleep(RETRY_MILLIS);
                 } catch (RuntimeException e) {
                     Thread.sleep(RETRY_MILLIS);
                     LOG.warn("The leader election for role \"" + role + "\" failed, trying again", e);
@@ -91,6 +103,19 @@ public final class Leadership implements Context {
         } catch (InterruptedException e) {
             // The application is stopping.
         }
+    }
+
+    private void denied(DeniedException reason) {
+        String text = "This instance may not run for the role \"" + role + "\". Check canvass.lock.prefix and the"
+                + " token's rights. " + reason.getMessage();
+        if (denial.isEmpty()) {
+            LOG.warn(text);
+        }
+        denial = Optional.of(text);
+    }
+
+    Optional<String> denial() {
+        return denial;
     }
 
     private void lead(HeldLock held) throws InterruptedException {

@@ -6,6 +6,7 @@ import io.canvass.client.CanvassClient;
 import io.canvass.spring.BackgroundTasks;
 import io.canvass.spring.CanvassAutoConfiguration;
 import io.canvass.spring.ConditionalOnCanvassEnabled;
+import io.canvass.spring.ElectionStatus;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -64,6 +65,12 @@ public final class LockAutoConfiguration {
         @ConditionalOnProperty(ROLE)
         BackgroundTasks canvassCampaign(Leadership leadership) {
             return new BackgroundTasks("canvass-leader", List.<Runnable>of(leadership::campaign));
+        }
+
+        @Bean
+        @ConditionalOnProperty(ROLE)
+        ElectionStatus canvassElectionStatus(Leadership leadership) {
+            return leadership::denial;
         }
 
         @Bean
