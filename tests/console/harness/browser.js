@@ -4,7 +4,6 @@ import { chromium } from 'playwright-core';
 import { ROOT } from './cluster.js';
 
 const SOURCES = join(ROOT, 'kv-service/src/main/resources/io/canvass/kv/console/ui');
-const PACKAGES = join(ROOT, 'tests/console/node_modules');
 /** A name of the loopback address that browsers do not treat as a secure context. */
 export const INSECURE_HOST = 'console.test';
 
@@ -35,17 +34,15 @@ export function launchBrowser() {
 
 /**
  * Serves the console from the checkout instead of the jar, so that a change needs no build. The content security policy
- * is still the node's.
+ * and the libraries are still the node's.
  * @param {import('playwright-core').BrowserContext} context
  * @param {import('./cluster.js').Cluster} cluster
  */
 export async function serveSources(context, cluster) {
     const policy = (await cluster.fetch('HEAD', '/ui/')).headers.get('Content-Security-Policy');
-    await context.route((url) => url.pathname.includes('/ui/'), (route) => {
+    await context.route((url) => /\/ui\/(?!lib\/)/.test(url.pathname), (route) => {
         const name = new URL(route.request().url()).pathname.split('/ui/')[1] || 'index.html';
-        const path = name === 'lib/diff.js' ? join(PACKAGES, 'diff/lib/index.mjs')
-            : name.startsWith('lib/') ? join(PACKAGES, name.slice('lib/'.length))
-            : join(SOURCES, name);
+        const path = join(SOURCES, name);
         const headers = policy ? { 'Content-Security-Policy': policy } : undefined;
         return route.fulfill(existsSync(path) ? { path, headers } : { status: 404 });
     });

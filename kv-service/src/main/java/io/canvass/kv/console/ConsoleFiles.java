@@ -2,6 +2,7 @@ package io.canvass.kv.console;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
@@ -15,7 +16,22 @@ import org.springframework.util.DigestUtils;
 final class ConsoleFiles {
     private static final String OWN = "/io/canvass/kv/console/ui/";
     private static final String LIT = "lib/lit-html/";
-    private static final String DIFF = "lib/diff.js";
+    /** The libraries that are one module, by WebJar, with that module's path. Each is served as lib/WEBJAR.js. */
+    private static final Map<String, String> MODULES = Map.ofEntries(
+            Map.entry("codemirror__commands", "dist/index.js"),
+            Map.entry("codemirror__language", "dist/index.js"),
+            Map.entry("codemirror__state", "dist/index.js"),
+            Map.entry("codemirror__view", "dist/index.js"),
+            Map.entry("crelt", "index.js"),
+            Map.entry("diff", "lib/index.mjs"),
+            Map.entry("js-yaml", "dist/js-yaml.mjs"),
+            Map.entry("lezer__common", "dist/index.js"),
+            Map.entry("lezer__highlight", "dist/index.js"),
+            Map.entry("marijn__find-cluster-break", "src/index.js"),
+            Map.entry("style-mod", "src/style-mod.js"),
+            Map.entry("w3c-keyname", "index.js"));
+    private static final Pattern MODULE = Pattern.compile("lib/([\\w-]+)\\.js");
+    private static final Pattern PACKAGE_IMPORT = Pattern.compile("(?m)^(import .* from )'@?([\\w/-]+)'");
     /** No segment is empty or starts with a dot, so a name cannot leave its folder, and each file has only one name. */
     private static final Pattern NAME = Pattern.compile("(?:[\\w-][\\w.-]*/){0,8}[\\w-][\\w.-]*\\.(\\w+)");
     private static final int MAX_NAME_LENGTH = 200;
@@ -53,20 +69,30 @@ final class ConsoleFiles {
         if (mediaType == null) {
             return Optional.empty();
         }
-        try (InputStream in = ConsoleFiles.class.getResourceAsStream(resource(name))) {
-            if (in == null) {
-                return Optional.empty();
-            }
-            byte[] content = in.readAllBytes();
-            return Optional.of(new File(mediaType, content, DigestUtils.md5DigestAsHex(content)));
+        return content(name).map(content -> new File(mediaType, content, DigestUtils.md5DigestAsHex(content)));
+    }
+
+    private static Optional<byte[]> content(String name) throws IOException {
+        Matcher module = MODULE.matcher(name);
+        if (module.matches() && MODULES.containsKey(module.group(1))) {
+            return resource(webJar(module.group(1)) + MODULES.get(module.group(1)))
+                    .map(ConsoleFiles::withRelativeImports);
+        }
+        boolean lit = name.startsWith(LIT) && name.endsWith(".js");
+        return resource(lit ? webJar("lit-html") + name.substring(LIT.length()) : OWN + name);
+    }
+
+    private static Optional<byte[]> resource(String path) throws IOException {
+        try (InputStream in = ConsoleFiles.class.getResourceAsStream(path)) {
+            return in == null ? Optional.empty() : Optional.of(in.readAllBytes());
         }
     }
 
-    private static String resource(String name) throws IOException {
-        if (name.equals(DIFF)) {
-            return webJar("diff") + "lib/index.mjs";
-        }
-        return name.startsWith(LIT) && name.endsWith(".js") ? webJar("lit-html") + name.substring(LIT.length()) : OWN + name;
+    /** A browser finds a package by name only through an import map, which is an inline script, and so forbidden. */
+    private static byte[] withRelativeImports(byte[] module) {
+        return PACKAGE_IMPORT.matcher(new String(module, StandardCharsets.UTF_8))
+                .replaceAll(found -> "$1'./" + found.group(2).replace("/", "__") + ".js'")
+                .getBytes(StandardCharsets.UTF_8);
     }
 
     /** A WebJar's folder is named after its version, which only the pom should state. */
