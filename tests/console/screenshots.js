@@ -6,6 +6,7 @@ import { setTimeout } from 'node:timers/promises';
 import { ROOT } from './harness/cluster.js';
 import { whileCutOff } from './harness/cut-off.js';
 import { finish, Session } from './harness/index.js';
+import { FIELD, press } from './harness/keys.js';
 import { verdict } from './harness/views.js';
 
 const FOLDER = join(ROOT, 'docs/images');
@@ -24,6 +25,7 @@ await cluster.call('GET', '/v1/auth/tokens/ops', { node });
 const page = await session.open('#/keys', { node, token, viewport: { width: 1120, height: 640 }, deviceScaleFactor: 1.5, reducedMotion: 'reduce' });
 
 await showKeys();
+await showEditor();
 await showLocks();
 await showElections();
 await session.end();
@@ -37,10 +39,28 @@ async function showKeys() {
         ['payments.json', JSON.stringify(settings, null, 2)],
         ['payments.json', JSON.stringify({ ...settings, timeoutMs: 4000, providers: ['card', 'invoice', 'wallet'] }, null, 2)],
     ];
-    for (const [key, body] of values) await cluster.call('PUT', `/v1/kv/shop/config/${key}`, { body });
+    const deploy = await cluster.token([{ right: 'write', prefix: 'shop/' }], 'deploy');
+    for (const [index, [key, body]] of values.entries()) {
+        await cluster.call('PUT', `/v1/kv/shop/config/${key}`,
+            { body, token: index < values.length - 1 ? deploy : token });
+    }
     await page.evaluate(() => { location.hash = '#/keys/shop/config/?key=shop/config/payments.json&view=history'; });
     await page.getByText('wallet').first().waitFor();
     await save('console-keys');
+}
+
+async function showEditor() {
+    const body = ['shop:', '  title: Corner shop', '  color: green', '  hours:', '    weekdays: "08:00-18:00"',
+        'spring:', '  datasource:', '    url: jdbc:postgresql://db.example.net:5432/shop', ''].join('\n');
+    await cluster.call('PUT', '/v1/kv/shop/config/shop.yaml', { body });
+    await page.getByRole('link', { name: 'shop.yaml' }).click();
+    await page.getByText('Corner shop').waitFor();
+    await press(page, 'Edit');
+    await page.locator(FIELD).fill(body.replace('  color', ' color'));
+    await page.getByText('Invalid YAML').waitFor();
+    await save('console-editor');
+    await press(page, 'Cancel');
+    await press(page, 'Discard');
 }
 
 async function showLocks() {

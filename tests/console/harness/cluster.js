@@ -86,10 +86,10 @@ export class Cluster {
     /**
      * Creates a token, and waits until every running node accepts it.
      * @param {{right: string, prefix?: string}[]} rights
+     * @param {string} [name] of its principal
      * @returns {Promise<string>}
      */
-    async token(rights) {
-        const name = `test-${randomBytes(4).toString('hex')}`;
+    async token(rights, name = `test-${randomBytes(4).toString('hex')}`) {
         await this.call('PUT', `/v1/auth/roles/${name}`, { json: { rights } });
         const { token } = await this.call('POST', '/v1/auth/tokens', { json: { name, roles: [name] } });
         for (const node of NODES.filter((n) => !this.#absent.has(n))) {

@@ -7,6 +7,8 @@ import { until } from './until.js';
 
 /** An element that would be found, and would log an error, if this were treated as HTML. */
 export const MARKUP = '<img class=injected src=x onerror=alert(1)>';
+/** The editable part of the field for a value. */
+export const FIELD = '.cm-content';
 export const WRITES = /\/v1\/kv64\//;
 
 /** @param {string | Buffer} key */
@@ -66,6 +68,18 @@ export function expectTexts(elements, expected) {
 /** @param {Page} page @param {string} name */
 export function press(page, name) {
     return page.getByRole('button', { name, exact: true }).last().click();
+}
+
+/** Presses Save in the editor, and again below the difference. @param {Page} page */
+export async function save(page) {
+    await press(page, 'Save');
+    await page.getByRole('dialog').getByRole('button', { name: 'Save', exact: true }).click();
+}
+
+/** @param {Page} page @param {string} text */
+export function expectTyped(page, text) {
+    const typed = () => page.locator('code-field').evaluate((field) => Reflect.get(field, 'value'));
+    return until(async () => assert.equal(await typed(), text));
 }
 
 /** @param {Page} page */

@@ -1,15 +1,11 @@
 // Changing keys. Nothing is overwritten unseen, and no typed text is lost.
 import assert from 'node:assert/strict';
 import { INSECURE_HOST } from '../harness/browser.js';
-import { signIn, test, until } from '../harness/index.js';
-import { expectTexts, goTo, linkTo, pathOf, press, put, stored, WRITES } from '../harness/keys.js';
+import { signIn, test } from '../harness/index.js';
+import { expectTexts, expectTyped, FIELD, goTo, linkTo, pathOf, press, put, save, stored, WRITES }
+    from '../harness/keys.js';
 
 const CONTENT = 'pre.value-text';
-
-/** @param {import('playwright-core').Page} page @param {string} text */
-function expectTyped(page, text) {
-    return until(async () => assert.equal(await page.locator('textarea').inputValue(), text));
-}
 
 /** @param {import('../harness/cluster.js').Cluster} cluster @param {string} token */
 async function revoke(cluster, token) {
@@ -23,14 +19,14 @@ test('an edit that meets a concurrent change shows both, and overwrites nothing 
     const page = await open(linkTo(key), { host: INSECURE_HOST });
     assert.equal(await page.evaluate(() => isSecureContext), Boolean(process.env.CANVASS_CONSOLE_SOURCES));
     await press(page, 'Edit');
-    await page.locator('textarea').fill('mine');
+    await page.locator(FIELD).fill('mine');
 
     // While the page is paused, only the condition of the write can notice the change.
     await press(page, 'Pause');
     // A read from before the pause may still be on its way, so the change comes only after the click.
     await page.route(WRITES, (route) => put(cluster, key, 'theirs').then(() => route.continue()), { times: 1 });
     errors.expect(412, WRITES);
-    await press(page, 'Save');
+    await save(page);
     await page.getByText('This key was changed while you were editing').waitFor();
     await expectTexts(page.locator(CONTENT), ['theirs']);
     await expectTyped(page, 'mine');
@@ -77,7 +73,7 @@ test('a new key replaces no existing one, and bad input is explained and kept', 
     const token = await cluster.token(['read', 'write'].map((right) => ({ right, prefix: `${prefix}app/` })));
     const page = await open(`#/keys/${prefix}app/`, { token });
     await page.getByRole('link', { name: 'New key' }).click();
-    await page.locator('textarea').fill('mine');
+    await page.locator(FIELD).fill('mine');
     /** @param {string} key @param {string | RegExp} message */
     const create = async (key, message) => {
         await page.getByLabel('Key', { exact: true }).fill(key);
@@ -114,6 +110,7 @@ test('an edit keeps the lease, line ends, a byte order mark and bytes that are n
         await page.keyboard.press('Control+End');
         await page.keyboard.type('é');
         await press(page, 'Save');
+        await page.getByRole('dialog').getByRole('button', { name: /^Save/ }).click();
         await page.getByText(`Saved ${key}`).waitFor();
         const saved = await stored(cluster, key);
         assert.deepEqual([saved?.bytes, saved?.lease], [Buffer.concat([Buffer.from(value), Buffer.from('é')]), lease]);
@@ -124,7 +121,7 @@ test('an edit keeps the lease, line ends, a byte order mark and bytes that are n
     await page.getByLabel('Upload a file').setInputFiles({ name: 'small.bin', mimeType: 'text/plain', buffer: file });
     await page.getByText('small.bin').waitFor();
     await page.getByLabel('Keep lease').uncheck();
-    await press(page, 'Save');
+    await save(page);
     await page.getByText('not UTF-8').waitFor();
     const saved = await stored(cluster, `${prefix}3`);
     assert.deepEqual([saved?.bytes, saved?.lease], [file, null]);
@@ -136,7 +133,7 @@ test('typed text outlasts navigation, a reload, a deletion and the token prompt,
     const token = await cluster.token(['read', 'write'].map((right) => ({ right, prefix })));
     const page = await open(linkTo(key), { token });
     await press(page, 'Edit');
-    await page.locator('textarea').fill('typed');
+    await page.locator(FIELD).fill('typed');
 
     await goTo(page, '#/locks');
     await page.getByRole('heading', { name: 'Locks and leases' }).waitFor();
@@ -153,7 +150,7 @@ test('typed text outlasts navigation, a reload, a deletion and the token prompt,
     await revoke(cluster, token);
     await signIn(page, stranger);
     await page.getByText('You need the read right to see this key').waitFor();
-    assert.equal(await page.locator('textarea').count(), 0);
+    assert.equal(await page.locator(FIELD).count(), 0);
     await revoke(cluster, stranger);
     await signIn(page, cluster.adminToken);
     await expectTyped(page, 'typed');
@@ -170,7 +167,7 @@ test('when the node dies during a save, the outcome is unknown, and saving again
     const [node] = await cluster.followers();
     const page = await open(linkTo(key), { node });
     await press(page, 'Edit');
-    await page.locator('textarea').fill('blue');
+    await page.locator(FIELD).fill('blue');
 
     // The cluster applies the write, and the node dies before the browser has the response.
     await page.route(WRITES, async (route) => {
@@ -181,7 +178,7 @@ test('when the node dies during a save, the outcome is unknown, and saving again
     errors.expect(/ERR_CONNECTION_RESET/, WRITES);
     errors.allow(/net::ERR_/, /\/v1\//);
     errors.allow(503, /\/v1\//);
-    await press(page, 'Save');
+    await save(page);
     await page.getByText('It is not known whether the key was saved').waitFor();
     await page.locator('body[data-connection=gone]').waitFor();
     await expectTyped(page, 'blue');
@@ -204,7 +201,7 @@ test('spaces that are easy to miss are marked, and a new key with one needs a co
     await Promise.all([' a', 'b c', 'd  e', 'f /g'].map((key) => put(cluster, prefix + key, 'x')));
     const page = await open(`#/keys/${prefix}?view=new`);
     await page.getByLabel('Key', { exact: true }).fill(`${prefix}h `);
-    await page.locator('textarea').fill('value ');
+    await page.locator(FIELD).fill('value ');
     await press(page, 'Create');
     await page.getByRole('dialog').getByText(`${prefix}h\\u0020`).waitFor();
     assert.equal(await stored(cluster, `${prefix}h `), undefined);

@@ -29,6 +29,21 @@ test('a restore shows its change first, overwrites no concurrent write, and is a
     assert.equal((await stored(cluster, key))?.version, 4);
 });
 
+test('the restore beside a difference overwrites no write that the page has not shown',
+    async ({ cluster, open, prefix, errors }) => {
+    const key = `${prefix}color`;
+    await put(cluster, key, 'green');
+    await put(cluster, key, 'mistake');
+    const page = await open(`${linkTo(key)}&view=history`);
+    await page.route((url) => url.pathname === pathOf(key) && !url.search,
+        (route) => put(cluster, key, 'theirs').then(() => route.continue()), { times: 1 });
+    errors.expect(412, WRITES);
+    await page.getByRole('button', { name: /^Restore revision .* now/ }).click();
+    await page.getByText('The key has changed in the meantime').waitFor();
+    await expectTexts(page.locator(CHANGED), ['theirs', 'green']);
+    assert.equal((await stored(cluster, key))?.text, 'theirs');
+});
+
 test('a deleted key is found by its name and restored byte for byte, unless it was created again', async ({ cluster, open, prefix, errors }) => {
     const key = `${prefix}gone`;
     const value = Buffer.from([0xff, 0xfe, 0x61, 0, 0x0d, 0, 0x0a, 0]);

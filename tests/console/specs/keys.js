@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test, until } from '../harness/index.js';
-import { assertFitsWidth, expectTexts, goTo, importKeys, linkTo, MARKUP, pathOf, press, put, stored } from '../harness/keys.js';
+import { assertFitsWidth, expectTexts, FIELD, goTo, importKeys, linkTo, MARKUP, pathOf, press, put, stored }
+    from '../harness/keys.js';
 
 const ROWS = '.rows .mono';
 const CONTENT = 'pre.value-text';
@@ -16,12 +17,12 @@ test('folders are browsed, searched and paged, and every page follows changes', 
     await page.getByText('Live', { exact: true }).waitFor();
     await put(cluster, `${prefix}added`, 'x');
     await expectTexts(page.locator(ROWS), ['added', 'color', 'eu/', 'many/']);
-    await expectTexts(page.locator('.changes .badge'), ['created']);
+    await expectTexts(page.locator('.changes a').first(), ['added']);
 
     await page.getByLabel('Search by prefix').pressSequentially('eu/p');
     await expectTexts(page.locator(ROWS), ['eu/port']);
     await page.getByLabel('Search by prefix').fill('');
-    await page.getByRole('link', { name: 'many/' }).click();
+    await page.locator('.rows').getByRole('link', { name: 'many/' }).click();
     await expectTexts(page.locator(ROWS), many.slice(0, 100));
     await press(page, 'Next');
     await expectTexts(page.locator(ROWS), many.slice(100));
@@ -41,7 +42,7 @@ test('keys that are too long for a URL are browsed, paged and shown', async ({ c
     await press(page, 'Next');
     await expectTexts(page.locator(ROWS), [...many.slice(100), 'z/']);
 
-    await page.getByRole('link', { name: 'n101' }).click();
+    await page.locator('.rows').getByRole('link', { name: 'n101' }).click();
     await expectTexts(page.locator(CONTENT), ['x']);
     await assertFitsWidth(page);
 });
@@ -50,11 +51,11 @@ test('a flood of changed bytes is not read in full, and the page ends up current
     const page = await open(`#/keys/${prefix}`);
     await page.getByText('Live', { exact: true }).waitFor();
     // In JSON, each of these bytes takes six, so the change exceeds what the page reads at a time.
-    await put(cluster, `${prefix}a`, Buffer.alloc(1 << 20, 1));
-    await page.getByText('Some changes may be missing').waitFor();
+    await Promise.all([page.waitForRequest(/v1\/watch/), put(cluster, `${prefix}a`, Buffer.alloc(1 << 20, 1))]);
 
     await put(cluster, `${prefix}last`, 'x');
     await expectTexts(page.locator(ROWS), ['a', 'last']);
+    await expectTexts(page.locator('.changes a'), ['last', 'a']);
 });
 
 test('odd keys and markup stay text, and each link opens its own key', async ({ cluster, open, prefix }) => {
@@ -79,8 +80,8 @@ test('odd keys and markup stay text, and each link opens its own key', async ({ 
     await expectTexts(page.locator(CONTENT), [`${MARKUP}${keys.length - 1}`]);
 
     await goTo(page, `#/keys/${folder}`);
-    await page.getByRole('link', { name: '../', exact: true }).click();
-    await page.getByRole('link', { name: /^x/ }).click();
+    await page.locator('.rows').getByRole('link', { name: '../', exact: true }).click();
+    await page.locator('.rows').getByRole('link', { name: /^x/ }).click();
     await press(page, 'Delete');
     await press(page, 'Delete');
     await page.getByText('This key does not exist').waitFor();
@@ -135,7 +136,7 @@ test('a restricted token sees its prefixes, and is offered only what it may do',
     await expectTexts(page.locator(ROWS), [`${prefix}app/`, `${prefix}team-a`]);
 
     await page.locator(ROWS).last().click();
-    await page.getByRole('link', { name: 'team-a1' }).click();
+    await page.locator('.rows').getByRole('link', { name: 'team-a1' }).click();
     await expectTexts(page.locator(CONTENT), ['x']);
     await page.getByText('Read only').waitFor();
     assert.equal(await page.getByRole('button', { name: /Edit|Delete/ }).count(), 0);
@@ -152,7 +153,7 @@ test('without a majority the keys are still shown, with a warning', async ({ clu
     const node = await cluster.leader();
     const others = await cluster.followers();
     const page = await open('#/keys/none/', { node });
-    errors.allow(503, /\/v1\/(kv|watch)\?/);
+    errors.allow(503, /\/v1\/(changes|kv|watch)\?/);
     await cluster.pause(...others);
     await goTo(page, linkTo(`${prefix}color`));
     await page.getByText('No leader confirms this data').waitFor();
@@ -206,11 +207,17 @@ test('keys are opened and edited by keyboard alone, on a narrow screen', async (
     await tabTo('button.edit');
     await assertFitsWidth(page);
     await page.keyboard.press('Enter');
-    await expectFocus('textarea');
+    await expectFocus(FIELD);
     await assertFitsWidth(page);
     await page.keyboard.press('ControlOrMeta+A');
     await page.keyboard.type('typed');
+    await tabTo('.editor .button.primary');
+    await page.keyboard.press('Shift+Tab');
+    await expectFocus(FIELD);
     await page.keyboard.press('Control+Enter');
+    await tabTo('dialog .button.primary');
+    await assertFitsWidth(page);
+    await page.keyboard.press('Enter');
     await expectTexts(page.locator(CONTENT), ['typed']);
     await page.keyboard.press('Escape');
     await expectFocus('.rows a');

@@ -4,7 +4,7 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { INSECURE_HOST } from '../harness/browser.js';
 import { signIn, test, until } from '../harness/index.js';
-import { expectTexts, goTo, importKeys, linkTo, press, put, stored, WRITES } from '../harness/keys.js';
+import { expectTexts, FIELD, goTo, importKeys, linkTo, press, put, save, stored, WRITES } from '../harness/keys.js';
 import { example } from '../harness/nginx.js';
 import { verdict } from '../harness/views.js';
 
@@ -40,12 +40,12 @@ async function record(target) {
 /** @param {Page} page @param {string} value */
 async function edit(page, value) {
     await press(page, 'Edit');
-    await page.locator('textarea').fill(value);
+    await page.locator(FIELD).fill(value);
 }
 
 /** @param {Page} page */
-async function save(page) {
-    await press(page, 'Save');
+async function expectSaved(page) {
+    await save(page);
     await page.getByText(/^Saved/).waitFor();
 }
 
@@ -68,14 +68,14 @@ test('editors, pages, history and recent changes stay as they are while the answ
     await expectTexts(page.locator('.rows .mono'), ['k200']);
     await page.locator('.rows a').click();
     await edit(page, 'jdbc:');
-    await outlastsAllNodes('textarea');
+    await outlastsAllNodes(FIELD);
     await page.keyboard.type('postgresql');
-    await save(page);
+    await expectSaved(page);
     assert.equal((await stored(cluster, key))?.text, 'jdbc:postgresql');
     await expectTexts(page.locator('.rows .mono'), ['k200']);
 
     await put(cluster, `${prefix}leased`, 'x', '?ttl=10m');
-    for (const [fragment, selector] of [[`${linkTo(key)}&view=history`, '.versions'], ['#/keys/?view=new', 'textarea'],
+    for (const [fragment, selector] of [[`${linkTo(key)}&view=history`, '.versions'], ['#/keys/?view=new', FIELD],
         ['#/locks/leases', '.leases'], ['#/elections', 'details'], ['#/cluster', '.members th a']]) {
         await goTo(page, fragment);
         await outlastsAllNodes(selector);
@@ -128,7 +128,7 @@ test('a key is saved over plain HTTP by host name, whatever the proxy sends as H
         const { url } = await proxy({ [HOST]: line, 'location /': 'location /kv/', 'http://canvass': 'http://canvass/' });
         const page = await open(linkTo(`${prefix}a`), { base: `${url}/kv`, host: INSECURE_HOST });
         await edit(page, line);
-        await save(page);
+        await expectSaved(page);
         assert.equal((await stored(cluster, `${prefix}a`))?.text, line);
     }
 });
@@ -141,7 +141,7 @@ test('behind basic authentication, a token signs in and saves', async ({ cluster
     const page = await open(linkTo(`${prefix}a`), { base: url.replace('//', '//ada:secret@'), token: null });
     await signIn(page, cluster.adminToken);
     await edit(page, 'new');
-    await save(page);
+    await expectSaved(page);
     assert.equal((await stored(cluster, `${prefix}a`))?.text, 'new');
 });
 
@@ -164,12 +164,12 @@ test('a proxy’s expired login and its size limit are named, and the typed text
         await page.locator('body[data-connection=ready]').waitFor();
     }
     assert.doesNotMatch(String(await notices()), /answer/);
-    await save(page);
+    await expectSaved(page);
     assert.equal((await stored(cluster, `${prefix}a`))?.text, 'typed');
 
     errors.expect(413, WRITES);
     await edit(page, 'more than ten bytes');
-    await press(page, 'Save');
+    await save(page);
     await page.getByText('A proxy answered with status 413').waitFor();
 });
 

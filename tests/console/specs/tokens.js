@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { signIn, test } from '../harness/index.js';
+import { expectTexts, FIELD, put } from '../harness/keys.js';
 import { verdict } from '../harness/views.js';
 
 test('a wrong token is refused, a right one lasts for the tab, and signing out asks before it discards an edit', async ({ cluster, open }) => {
@@ -17,7 +18,7 @@ test('a wrong token is refused, a right one lasts for the tab, and signing out a
     await verdict(page, 'Healthy').waitFor();
 
     await page.evaluate(() => { location.hash = '#/keys/?view=new'; });
-    await page.locator('.editor textarea').fill('unsaved');
+    await page.locator(FIELD).fill('unsaved');
     await page.getByRole('button', { name: 'Sign out' }).click();
     await Promise.all([page.waitForEvent('load'), page.getByRole('button', { name: 'Discard and sign out' }).click()]);
     await field.waitFor();
@@ -31,6 +32,20 @@ test('a token without the monitor right is told so, and is offered no action', a
     assert.equal(await page.getByRole('main').getByRole('button').count(), 0);
     await page.getByRole('link', { name: 'Elections' }).click();
     await page.getByText('You need the monitor right to see elections').waitFor();
+});
+
+test('a token without the monitor right starts at its keys or locks', async ({ cluster, open, prefix }) => {
+    await put(cluster, `${prefix}app/color`, 'green');
+    const read = (/** @type {string} */ folder) => ({ right: 'read', prefix: prefix + folder });
+    const page = await open('', { token: null });
+    await signIn(page, await cluster.token([read('app/eu/'), read('app/')]));
+    await expectTexts(page.locator('.rows .mono'), ['color']);
+
+    const several = await open('', { token: await cluster.token([read('app/'), read('web/')]) });
+    await expectTexts(several.locator('.rows .mono'), [`${prefix}app/`, `${prefix}web/`]);
+    const locks = await open('', { token: await cluster.token([{ right: 'lock', prefix }]) });
+    await locks.getByRole('heading', { name: 'Locks and leases' }).waitFor();
+    await verdict(await open(''), 'Healthy').waitFor();
 });
 
 test('a monitor may only look and check, and its revocation brings the prompt back over the page', async ({ cluster, open, errors }) => {

@@ -1,5 +1,5 @@
 import * as cluster from './cluster/page.js';
-import { startSession } from './core/session.js';
+import { may, startSession } from './core/session.js';
 import * as elections from './elections/page.js';
 import * as keys from './keys/page.js';
 import * as locks from './locks/page.js';
@@ -18,7 +18,12 @@ const pages = [
 if ('any' in AbortSignal && CSS.supports('color', 'light-dark(red, red)')) {
     startFrame(pages);
     await startSession();
-    startRouter(pages);
+    startRouter(pages, home);
 } else {
     document.body.textContent = 'This browser is too old for the console. It needs Chrome 123, Firefox 124 or Safari 17.5.';
+}
+
+/** Without the monitor right, the console starts at a page that the token may use. */
+function home() {
+    return may('monitor') ? undefined : may('lock') && !may('read') ? '#/locks' : keys.firstLink();
 }

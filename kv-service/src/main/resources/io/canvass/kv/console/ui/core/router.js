@@ -16,8 +16,11 @@ import { State } from './state.js';
 /** The name of the page that is shown. */
 export const currentPage = new State('');
 
-/** @param {Page[]} pages the first is the default */
-export function startRouter(pages) {
+/**
+ * @param {Page[]} pages
+ * @param {() => string | undefined} home the fragment to open if the URL names no page; by default the first page
+ */
+export function startRouter(pages, home) {
     const main = find(document, '#page', HTMLElement);
     let leave = new AbortController();
     /** @type {MountedPage} */
@@ -25,7 +28,13 @@ export function startRouter(pages) {
 
     function show() {
         const route = parse(location.hash);
-        const page = pages.find(({ name }) => name === route.page) ?? pages[0];
+        const named = pages.find(({ name }) => name === route.page);
+        const start = named ? undefined : home();
+        if (start) {
+            location.replace(start);
+            return;
+        }
+        const page = named ?? pages[0];
         if (page.name === currentPage.value) {
             mounted.update?.(route);
             return;

@@ -1,9 +1,10 @@
 // The latest changes below a prefix. They fill the place of a key while none is open.
-import { number, time } from '../core/format.js';
+import { number } from '../core/format.js';
 import { html, nothing, repeat } from '../core/html.js';
 import { empty } from '../parts/states.js';
 import { name } from '../parts/store.js';
-import { link } from './address.js';
+import { folderOf, link } from './address.js';
+import { authorOf, timeOf } from './author.js';
 
 /** @type {Record<string, string>} */
 const TONES = { created: 'ok', changed: 'info', deleted: 'danger' };
@@ -15,8 +16,8 @@ const TONES = { created: 'ok', changed: 'info', deleted: 'danger' };
 export function recentChanges(watch, { folder, search }) {
     const gap = watch?.polling ? html`
         <p class="pager hint">Other windows use the browser's connections for live changes. Click in this one to list its changes.</p>`
-        : watch?.interrupted ? html`
-        <p class="pager hint">Some changes may be missing here: they came too fast, or the page was not connected.</p>` : nothing;
+        : watch?.incomplete ? html`
+        <p class="pager hint">Some changes may be missing here. A key's history lists all its versions.</p>` : nothing;
     if (!watch || watch.changes.length === 0) {
         const promise = watch && !watch.polling ? 'Until then, changes in this folder appear here as they happen.' : '';
         return html`${empty('eye', 'Select a key to see its value', promise)}${gap}`;
@@ -25,16 +26,30 @@ export function recentChanges(watch, { folder, search }) {
         <div class="card-header"><h2>Recent changes</h2></div>
         <div class="table-scroll live">
             <table class="table changes">
-                <thead><tr><th>Key</th><th>Change</th><th class="numeric">Revision</th><th class="numeric">Seen at</th></tr></thead>
-                <tbody>${repeat(watch.changes, ({ key, revision }) => `${revision} ${key}`, ({ key, kind, revision, seenAt }) => html`
+                <thead><tr>
+                    <th>Key</th><th>Change</th><th class="numeric">Revision</th><th>Author</th><th>Time</th>
+                </tr></thead>
+                <tbody>${repeat(watch.changes, ({ key, revision }) => `${revision} ${key}`,
+                    ({ key, kind, revision, ...by }) => html`
                     <tr>
-                        <td><a class="mono" href=${link({ folder, search, key })}>${name(key)}</a></td>
+                        <td><a class="mono" href=${link({ folder, search, key })}>${name(within(folder, key))}</a></td>
                         <td><span class="badge ${TONES[kind]}">${kind}</span></td>
                         <td class="numeric">${number(revision)}</td>
-                        <td class="numeric muted">${time(seenAt)}</td>
+                        <td class="author">${authorOf(by)}</td>
+                        <td class="muted">${timeOf(by)}</td>
                     </tr>`)}
                 </tbody>
             </table>
         </div>
         ${gap}`;
+}
+
+/**
+ * Leaves out the open folder, as the list of keys does.
+ *
+ * @param {import('../core/bytes.js').Bytes} folder
+ * @param {import('../core/bytes.js').Bytes} key
+ */
+function within(folder, key) {
+    return (key.startsWith(folder) && key.slice(folderOf(folder).length)) || key;
 }

@@ -8,6 +8,7 @@ import { icon } from '../parts/icons.js';
 import { banner, empty, missingRight } from '../parts/states.js';
 import { name, whenRead } from '../parts/store.js';
 import { link } from './address.js';
+import { authorOf, timeOf } from './author.js';
 import { askToDelete } from './deletion.js';
 import { drafts } from './drafts.js';
 import { draftOf, Editor } from './editor.js';
@@ -96,7 +97,11 @@ export class Detail {
                 ${store.isLong(this.#key) ? nothing
                     : html`<a href=${link({ ...here, view: 'history' })} aria-current=${history ? 'true' : nothing}>History</a>`}
             </nav>
-            ${history ? history.view((old) => link({ ...here, revision: old }), (old) => this.#restoreButton(old, entry, here))
+            ${history ? history.view({
+                linkTo: (old) => link({ ...here, revision: old }),
+                onVersion: (old) => this.#restoreButton(old, entry, here),
+                onDifference: (from, to) => this.#restoreNowButton(from, to, entry, here),
+            })
                 : past ? whenRead(past, 'This version could not be read', (old) => this.#version(old, html`
                     ${banner('info', `This is the version of revision ${number(old.revision)}`, html`
                         <div class="row">${this.#restoreButton(old, entry, here)}<a href=${link(here)}>Show the current value</a></div>`)}`))
@@ -109,23 +114,46 @@ export class Detail {
      * @param {Address} here the address of the current value
      */
     #restoreButton({ revision, version }, current, here) {
-        const restored = () => {
+        return !version || revision === current.revision || !this.#may('write') ? nothing : html`
+            <button class="button small" aria-label="Restore revision ${revision}"
+                @click=${() => this.#restore(revision, here).ask()}>Restore…</button>`;
+    }
+
+    /**
+     * The page already shows the difference to the current value, so this button asks nothing.
+     *
+     * @param {store.Entry} old
+     * @param {store.Entry} compared
+     * @param {store.Entry} current
+     * @param {Address} here
+     */
+    #restoreNowButton(old, compared, current, here) {
+        const isCurrent = current.revision ? store.isSameVersion(compared, current) : !compared.version;
+        return !old.version || !isCurrent || !this.#may('write') ? nothing : html`
+            <button class="button small primary"
+                @click=${() => this.#restore(old.revision, here).now({ old, current })}>
+                Restore revision ${number(old.revision)} now</button>`;
+    }
+
+    /**
+     * @param {number} revision
+     * @param {Address} here
+     */
+    #restore(revision, here) {
+        return new Restore(this.#key, revision, () => {
             this.#host.changed();
             if (!this.#scope.signal.aborted) {
                 location.assign(link(here));
                 this.#host.focus('.detail h2');
             }
-        };
-        return !version || revision === current.revision || !this.#may('write') ? nothing : html`
-            <button class="button small" aria-label="Restore revision ${revision}"
-                @click=${() => new Restore(this.#key, revision, restored).ask()}>Restore…</button>`;
+        });
     }
 
     /**
      * @param {store.Entry} entry
      * @param {unknown} notice
      */
-    #version({ value, revision, createRevision = 0, version = 0, lease }, notice) {
+    #version({ value, revision, createRevision = 0, version = 0, lease, author, time }, notice) {
         return html`
             <div class="card-body stack">
                 ${notice}
@@ -135,6 +163,8 @@ export class Detail {
                     <div><dt>Version</dt><dd>${number(version)}</dd></div>
                     <div><dt>Created at revision</dt><dd>${number(createRevision)}</dd></div>
                     <div><dt>Lease</dt><dd>${lease ? html`<a class="mono" href="#/locks/leases?lease=${lease}">${lease}</a>` : 'None'}</dd></div>
+                    ${author === undefined ? nothing : html`<div><dt>Author</dt><dd>${authorOf({ author })}</dd></div>`}
+                    ${time === undefined ? nothing : html`<div><dt>Time</dt><dd>${timeOf({ time })}</dd></div>`}
                 </dl>
             </div>`;
     }
@@ -158,7 +188,7 @@ export class Detail {
     /** @param {store.Entry} entry */
     #edit(entry) {
         this.#editor = this.#editorOf(draftOf(this.#key, entry));
-        this.#host.focus('.editor :is(textarea, [type=file])');
+        this.#host.focus('.editor :is(code-field, [type=file])');
     }
 
     /** @param {import('./drafts.js').Draft} draft */

@@ -57,7 +57,9 @@ function split(before, after) {
     if (oldJson && newJson && oldJson !== newJson) {
         return { lines: [oldJson.split('\n'), newJson.split('\n')], note: 'Compared as indented JSON.' };
     }
-    return { lines: [old ? old.split('\n') : [], now ? now.split('\n') : []] };
+    // A carriage return is shown only if some line lacks one.
+    const end = /(?<!\r)\n/.test(old) || /(?<!\r)\n/.test(now) ? '\n' : '\r\n';
+    return { lines: [old ? old.split(end) : [], now ? now.split(end) : []] };
 }
 
 /**

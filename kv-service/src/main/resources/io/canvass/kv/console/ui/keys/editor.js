@@ -2,18 +2,20 @@
 import { ApiError } from '../core/api.js';
 import { fromArray, toArray } from '../core/bytes.js';
 import { bytes, number } from '../core/format.js';
-import { guard, html, nothing } from '../core/html.js';
+import { find, guard, html, nothing } from '../core/html.js';
 import { connection, identity, mayUseKey } from '../core/session.js';
 import { confirm } from '../parts/confirm.js';
 import { icon } from '../parts/icons.js';
 import { banner, errorBanner } from '../parts/states.js';
 import { name } from '../parts/store.js';
-import { hasInvisible, nameText, text } from '../parts/text.js';
+import { text } from '../parts/text.js';
 import { toast } from '../parts/toast.js';
+import { CodeField } from './code-field.js';
 import { difference } from './diff.js';
 import { drafts } from './drafts.js';
-import { isJson } from './formats.js';
+import { problemText, review } from './review.js';
 import * as store from './store.js';
+import { syntaxProblem } from './syntax.js';
 import { asEscapedText, asLine, asPlainText, toBytes } from './typing.js';
 import { ValueView } from './value.js';
 
@@ -21,6 +23,8 @@ const MAX_KEY_BYTES = 1024;
 // The highest setting of kv.value.max-size. The node checks its own.
 const MAX_FILE_BYTES = 8 * 1024 * 1024;
 const MAX_ESCAPED_BYTES = 64 * 1024;
+// A longer text is checked only when it is saved, because the check would interrupt typing.
+const MAX_CHARS_CHECKED_LIVE = 256 * 1024;
 const COMPARE_AFTER_MS = 250;
 const ESCAPES = html`Write a byte as <code>\\xFF</code>, a carriage return as <code>\\r</code> and a backslash as <code>\\\\</code>.`;
 
@@ -52,6 +56,8 @@ export class Editor {
     /** Counts the pauses in typing. Comparing a large value takes too long to do it for each keystroke. */
     #pauses = 0;
     #pauseTimer = 0;
+    /** @type {import('./syntax.js').Problem | undefined} as of the last pause */
+    #problem;
     /** @type {store.Entry | undefined} the key that a new key's name turned out to belong to */
     #taken;
     #theirs;
@@ -69,6 +75,7 @@ export class Editor {
         this.#scope = scope;
         this.#events = events;
         this.#theirs = new ValueView(draft.key, scope.draw);
+        this.#check();
     }
 
     /** @param {store.Entry | undefined} latest the key as it is now */
@@ -78,7 +85,8 @@ export class Editor {
         const submit = (/** @type {Event} */ event) => {
             event.preventDefault();
             const form = /** @type {HTMLElement} */ (event.currentTarget);
-            void this.#submit(conflict).then(() => form.querySelector('.banner')?.scrollIntoView({ block: 'nearest' }));
+            void this.#submit(latest, conflict)
+                .then(() => form.querySelector('.banner')?.scrollIntoView({ block: 'nearest' }));
         };
         const action = conflict ? conflict.revision ? `Replace revision ${number(conflict.revision)}…` : 'Create it again…'
             : draft.unsure ? 'Save again' : draft.name ? 'Create' : 'Save';
@@ -162,19 +170,40 @@ export class Editor {
                     <button type="button" class="button small" ?disabled=${this.#saving} @click=${() => this.#change({ file: undefined })}>Remove file</button>
                 </div>`;
         }
+        const label = conflict ? 'Your text' : 'Value';
         return !typed ? html`<p class="value-text muted">This value is too large to edit as bytes. Upload a file to replace it.</p>` : html`
-            <label class="field">
-                <span>${conflict ? 'Your text' : 'Value'}</span>
-                <textarea class="input mono" name="value" rows="14" autocapitalize="off" spellcheck="false" ?readonly=${this.#saving}
-                    .value=${guard([this], () => typed.text)}
-                    @input=${(/** @type {Event} */ event) => this.#change({ typed: { ...typed, text: valueOf(event) } })}></textarea>
-            </label>
+            <div class="field">
+                <span aria-hidden="true">${label}</span>
+                <code-field class="mono" .initial=${guard([this], () => typed.text)}
+                    .options=${{ label, readOnly: this.#saving, problemLine: this.#problem?.line }}
+                    @edit=${(/** @type {Event} */ event) =>
+                        this.#change({ typed: { ...typed, text: valueOf(event) } })}></code-field>
+            </div>
+            ${this.#problemNotice()}
             <p class="hint">
                 ${typed.escaped ? html`The value is not plain text. ${ESCAPES}` : nothing}
                 ${typed.crlf ? 'Lines are saved with CRLF.' : nothing}
                 ${typed.bom ? 'The byte order mark is kept.' : nothing}
-                ${/^\s*(\{|\[\s*["{[])/.test(typed.text) && !isJson(typed.text) ? html`<span class="warn toned">This is not valid JSON.</span>` : nothing}
             </p>`;
+    }
+
+    /** The region is always there, so that a screen reader announces its changes. */
+    #problemNotice() {
+        const problem = this.#problem;
+        const show = (/** @type {{target: Element}} */ { target }) =>
+            problem && find(target.closest('form') ?? document, 'code-field', CodeField).moveTo(problem);
+        return html`
+            <div class="syntax warn toned">
+                <span role="status">${problem ? html`${icon('warn')} ${problemText(problem)}` : nothing}</span>
+                ${problem ? html`
+                    <button type="button" class="button small" @click=${show}>Go to line</button>` : nothing}
+            </div>`;
+    }
+
+    #check() {
+        const { key, name: newKey, typed } = this.#draft;
+        const value = typed?.text && typed.text.length <= MAX_CHARS_CHECKED_LIVE ? this.#valueIfValid() : undefined;
+        this.#problem = value === undefined ? undefined : syntaxProblem(newKey?.text ?? key, value);
     }
 
     /** @param {string | undefined} lease */
@@ -221,6 +250,7 @@ export class Editor {
         clearTimeout(this.#pauseTimer);
         this.#pauseTimer = window.setTimeout(() => {
             this.#pauses++;
+            this.#check();
             this.#scope.draw();
         }, COMPARE_AFTER_MS);
         this.#scope.draw();
@@ -251,40 +281,33 @@ export class Editor {
         }
     }
 
-    /** @param {store.Entry | undefined} conflict */
-    async #submit(conflict) {
-        if (!this.#canSave() || !await (conflict ? this.#confirmOver(conflict) : this.#confirmName())) {
+    /**
+     * @param {store.Entry | undefined} latest
+     * @param {store.Entry | undefined} conflict
+     */
+    async #submit(latest, conflict) {
+        if (!this.#canSave()) {
             return;
         }
-        this.#error = undefined;
-        this.#saving = true;
+        const draft = this.#draft;
         try {
-            await this.#save(this.#key(), this.#value());
+            const write = { key: this.#key(), value: this.#value() };
+            const repeated = draft.unsure && draft.attempt !== undefined && !conflict;
+            if (!repeated && !await review(draft, write, { latest, conflict })) {
+                return;
+            }
+            if (conflict) {
+                const { revision, clusterId, lease } = conflict;
+                this.#change({ revision, clusterId, lease, unsure: false });
+            }
+            this.#error = undefined;
+            this.#saving = true;
+            await this.#save(write.key, write.value);
         } catch (error) {
             this.#error = error;
         }
         this.#saving = false;
         this.#scope.draw();
-    }
-
-    #confirmName() {
-        const typed = this.#draft.name?.text ?? '';
-        return this.#draft.unsure || !hasInvisible(typed) || confirm({ title: 'Create a key with invisible characters?', action: 'Create', body: html`
-            <p class="mono">${nameText(typed)}</p>
-            <p>The marked spaces or characters are part of the key. A program that leaves them out will not find it.</p>` });
-    }
-
-    /** @param {store.Entry} conflict */
-    async #confirmOver({ revision, clusterId, lease }) {
-        const expiry = this.#draft.lease && !lease ? html`<p><b>It will have no lease and will not expire.</b></p>` : nothing;
-        const agreed = await confirm(revision === 0
-            ? { title: 'Create the key again?', body: html`<p>It was deleted. It will be created with your text.</p>${expiry}`, action: 'Create' }
-            : { title: `Replace revision ${number(revision)}?`, action: 'Replace', tone: 'danger', body: html`<p>
-                Your text replaces the current value, which stays in the history. If the key changes again first, nothing is saved.</p>${expiry}` });
-        if (agreed) {
-            this.#change({ revision, clusterId, lease, unsure: false });
-        }
-        return agreed;
     }
 
     /**

@@ -4,8 +4,18 @@ import { html, live, nothing, repeat } from '../core/html.js';
 import { Remote, Slot } from '../core/remote.js';
 import { empty } from '../parts/states.js';
 import { Pages, whenRead } from '../parts/store.js';
+import { authorOf, timeOf } from './author.js';
 import { difference } from './diff.js';
 import * as store from './store.js';
+
+const FROM_BACKUP = html`To restore an older version from a backup, run <code>kvctl undo KEY --backup FILE</code>.`;
+
+/**
+ * @typedef {object} Actions
+ * @property {(revision: number) => string} linkTo
+ * @property {(version: store.Version) => unknown} onVersion
+ * @property {(from: store.Entry, to: store.Entry) => unknown} onDifference
+ */
 
 export class History {
     /** @type {{from: number, to: number} | undefined} until the user chooses, the two newest versions are compared */
@@ -32,29 +42,31 @@ export class History {
         this.#page.refresh();
     }
 
-    /**
-     * @param {(revision: number) => string} linkTo
-     * @param {(version: store.Version) => unknown} actionOn
-     */
-    view(linkTo, actionOn) {
-        return whenRead(this.#page, 'The history could not be read', ({ versions, more }) => {
+    /** @param {Actions} actions */
+    view({ linkTo, onVersion, onDifference }) {
+        return whenRead(this.#page, 'The history could not be read', (page) => {
+            const { versions, more } = page;
             const [newest, previous] = versions;
             if (!newest && this.#pages.start === undefined) {
-                return empty('clock', 'No history', 'The key has never existed, or its versions have been compacted.');
+                return empty('clock', 'No history', html`
+                    The key has never existed, or its versions have been compacted. ${FROM_BACKUP}`);
             }
             const pair = this.#chosen ?? { from: (previous ?? newest)?.revision ?? 0, to: newest?.revision ?? 0 };
             return html`
                 <div class="table-scroll">
                     <table class="table versions">
                         <thead><tr>
-                            <th>From</th><th>To</th><th>Revision</th><th>Version</th><th class="numeric">Size</th>
+                            <th>From</th><th>To</th><th>Revision</th><th>Version</th><th>Author</th><th>Time</th>
+                            <th class="numeric">Size</th>
                             <th><span class="visually-hidden">Actions</span></th>
                         </tr></thead>
-                        <tbody>${repeat(versions, ({ revision }) => revision, (version) => this.#row(version, pair, linkTo, actionOn(version)))}</tbody>
+                        <tbody>${repeat(versions, ({ revision }) => revision,
+                            (version) => this.#row(version, pair, linkTo, onVersion(version)))}</tbody>
                     </table>
                 </div>
                 ${this.#pages.view(count(versions.length, 'retained version'), more ? String(versions.at(-1)?.revision) : undefined, ['Newer', 'Older'])}
-                ${this.#comparison(pair)}`;
+                ${this.#comparison(pair, onDifference)}
+                <p class="pager hint reach">${reach(page)}</p>`;
         });
     }
 
@@ -64,7 +76,7 @@ export class History {
      * @param {(revision: number) => string} linkTo
      * @param {unknown} action
      */
-    #row({ revision, version, size }, pair, linkTo, action) {
+    #row({ revision, version, size, author, time }, pair, linkTo, action) {
         /** @param {'from' | 'to'} side */
         const radio = (side) => html`
             <input type="radio" name=${side} aria-label="Compare ${side} revision ${revision}" .checked=${live(pair[side] === revision)}
@@ -78,6 +90,8 @@ export class History {
                     ${version ? number(version) : html`<span class="badge danger">deleted</span>`}
                     ${version === 1 ? html`<span class="badge ok">created</span>` : nothing}
                 </td>
+                <td class="author">${authorOf({ author })}</td>
+                <td class="muted">${timeOf({ time })}</td>
                 <td class="numeric muted">${version ? bytes(size) : ''}</td>
                 <td class="numeric">${action}</td>
             </tr>`;
@@ -89,16 +103,40 @@ export class History {
         this.#scope.draw();
     }
 
-    /** @param {{from: number, to: number}} pair */
-    #comparison({ from, to }) {
+    /**
+     * @param {{from: number, to: number}} pair
+     * @param {Actions['onDifference']} actionOn
+     */
+    #comparison({ from, to }, actionOn) {
         const values = this.#compared.show([from, to], (scope) => from === to ? undefined : new Remote(() => Promise.all([
             store.getVersion(this.#key, from, scope.signal),
             store.getVersion(this.#key, to, scope.signal),
         ]), scope));
         return values && html`
             <div class="card-body stack comparison">
-                <h3>From revision ${number(from)} to ${number(to)}</h3>
+                <div class="row spread">
+                    <h3>From revision ${number(from)} to ${number(to)}</h3>
+                    ${values.value ? actionOn(...values.value) : nothing}
+                </div>
                 ${whenRead(values, 'The versions could not be read', ([before, after]) => difference(before.value, after.value))}
             </div>`;
     }
+}
+
+/**
+ * Compaction keeps the version that was current at its revision, so a key's history can be older than that revision.
+ *
+ * @param {store.Versions} page
+ */
+function reach({ versions, more, compactRevision }) {
+    const oldest = more ? undefined : versions.at(-1);
+    if (compactRevision === 0) {
+        return 'History is complete: nothing has been compacted.';
+    }
+    const since = oldest?.time === undefined ? nothing : html` (${timeOf(oldest)})`;
+    if (oldest?.version === 1) {
+        return html`History reaches back to the creation of this key at revision ${number(oldest.revision)}${since}.`;
+    }
+    return html`History reaches back to revision ${number(oldest?.revision ?? compactRevision)}${since}.
+        Older versions were compacted, by hand or by the limits of <code>kv.history</code>. ${FROM_BACKUP}`;
 }

@@ -1,8 +1,8 @@
 // The page Keys: a list on one side, and a key, a new key or the recent changes on the other.
-import { fromText, toArray } from '../core/bytes.js';
+import { fromArray, fromText, toArray } from '../core/bytes.js';
 import { find, html, keyed, nothing, render } from '../core/html.js';
 import { Slot, unconfirmed } from '../core/remote.js';
-import { connection, identity, may, mayUseKey } from '../core/session.js';
+import { connection, grantedPrefixes, identity, may, mayUseKey } from '../core/session.js';
 import { icon } from '../parts/icons.js';
 import { banner, errorBanner } from '../parts/states.js';
 import { name, unconfirmedBanner } from '../parts/store.js';
@@ -25,6 +25,12 @@ import { Watch } from './watch.js';
 export function mount(root, { route, signal }) {
     const page = new KeysPage(root, parse(route), signal);
     return { update: (/** @type {import('../core/router.js').Route} */ next) => page.go(parse(next)) };
+}
+
+/** Opens the prefix that covers all that the token may read, or else the list of its prefixes. */
+export function firstLink() {
+    const [first = '', ...others] = grantedPrefixes('read').map(fromArray).sort();
+    return link({ folder: others.every((prefix) => prefix.startsWith(first)) ? first : '' });
 }
 
 class KeysPage {

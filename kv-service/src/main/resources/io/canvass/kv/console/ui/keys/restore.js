@@ -53,6 +53,12 @@ export class Restore {
         this.#draw();
     }
 
+    /** @param {Plan} plan whose difference the user has seen */
+    async now(plan) {
+        this.#plan = plan;
+        await (obstacle(plan) ? this.#draw() : this.#write(plan));
+    }
+
     /** @param {Plan} plan */
     async #write({ old, current }) {
         const attempt = this.#unsure ?? store.newAttempt();
@@ -89,7 +95,7 @@ export class Restore {
         const plan = this.#plan;
         const refusal = plan && obstacle(plan);
         this.#dialog.show(html`
-            <p class="mono restore">${name(this.#key)}</p>
+            <p class="mono review">${name(this.#key)}</p>
             ${this.#notice()}
             ${plan ? refusal ?? preview(plan) : this.#error ? nothing : loading()}`, html`
             <button class="button" autofocus @click=${this.#dialog.close}>${this.#busy || this.#unsure || refusal ? 'Close' : 'Cancel'}</button>

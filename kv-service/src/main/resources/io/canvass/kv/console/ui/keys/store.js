@@ -11,7 +11,9 @@ const VERSIONS_PER_PAGE = 10;
 
 /** @typedef {import('../core/bytes.js').Bytes} Bytes */
 /** @typedef {{key: Bytes, folder?: boolean, size?: number, lease?: string, revision?: number}} Row */
-/** @typedef {{revision: number, version?: number, size: number}} Version a deletion has no version number */
+/** @typedef {import('./author.js').Authorship} Authorship */
+/** @typedef {{revision: number, version?: number, size: number} & Authorship} Version a deletion has no number */
+/** @typedef {{versions: Version[], more: boolean, compactRevision: number}} Versions newest first */
 
 /**
  * @typedef {object} Entry
@@ -22,11 +24,13 @@ const VERSIONS_PER_PAGE = 10;
  * @property {number} [createRevision]
  * @property {number} [version]
  * @property {string} [lease]
+ * @property {string} [author]
+ * @property {string} [time]
  */
 
 /**
  * @typedef {{key?: string, key64?: string, value?: string, value64?: string, size?: number, revision: number,
- *     createRevision?: number, version?: number, lease?: string}} Item
+ *     createRevision?: number, version?: number, lease?: string} & Authorship} Item
  * @typedef {{items: Item[], folders?: string[], folders64?: string[], more: boolean}} Items
  */
 
@@ -153,7 +157,7 @@ export function isSameVersion(a, b) {
  * @param {Bytes} key
  * @param {string | undefined} before a revision
  * @param {AbortSignal} signal
- * @returns {Promise<{versions: Version[], more: boolean}>} newest first
+ * @returns {Promise<Versions>}
  */
 export async function history(key, before, signal) {
     const page = await historyPage(key, before, signal);
@@ -163,24 +167,26 @@ export async function history(key, before, signal) {
     }
     // One large value fills a response, but a comparison needs two.
     const older = await historyPage(key, String(only.revision), signal);
-    return { versions: [only, ...older.versions], more: older.more };
+    return { ...page, versions: [only, ...older.versions], more: older.more };
 }
 
 /**
  * @param {Bytes} key
  * @param {string | undefined} before
  * @param {AbortSignal} signal
- * @returns {Promise<{versions: Version[], more: boolean}>}
+ * @returns {Promise<Versions>}
  */
 async function historyPage(key, before, signal) {
     try {
-        /** @type {Items} */
-        const { items, more } = await read(pathOf(key), { history: true, before, limit: VERSIONS_PER_PAGE }, signal);
-        const versions = items.map(({ revision, version, value, value64 }) => ({ revision, version, size: fromJson(value, value64).length }));
-        return { versions, more };
+        const query = { history: true, before, limit: VERSIONS_PER_PAGE };
+        /** @type {Items & {compactRevision: number}} */
+        const { items, more, compactRevision } = await read(pathOf(key), query, signal);
+        const versions = items
+            .map(({ value, value64, ...item }) => ({ ...item, size: fromJson(value, value64).length }));
+        return { versions, more, compactRevision };
     } catch (error) {
         if (error instanceof ApiError && error.status === 404) {
-            return { versions: [], more: false };
+            return { versions: [], more: false, compactRevision: 0 };
         }
         throw error;
     }

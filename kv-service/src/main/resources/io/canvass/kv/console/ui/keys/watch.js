@@ -1,6 +1,6 @@
-// One watch for the whole page. It only says when to read again, so a gap in it, or a compaction, loses nothing but lines
-// in the list of recent changes.
-import { ApiError, stream } from '../core/api.js';
+// One watch for the whole page. It says when to read again, and extends the list of recent changes. Each connection
+// reads that list again, so a gap in the watch, or a compaction, loses nothing.
+import { ApiError, requestJson, stream } from '../core/api.js';
 import { fromJson, toBase64Url } from '../core/bytes.js';
 import { poll } from '../core/poll.js';
 import { takeTurn } from './turns.js';
@@ -8,20 +8,23 @@ import { takeTurn } from './turns.js';
 const KEPT_CHANGES = 20;
 const NOTIFY_EVERY_MS = 400;
 const RECONNECT_MS = 1000;
+const LIST_TIMEOUT_MS = 3000;
 const PROGRESS_SECONDS = 5;
 // A watch carries every value. Above this rate, the page disconnects for a moment instead of reading them all.
 const WINDOW_MS = 2000;
 const MAX_WINDOW_CHARS = 2 * 1024 * 1024;
 const EXPLAINED_ELSEWHERE = ['unreachable', 'proxy-login', 'unauthenticated'];
 
-/** @typedef {{key: import('../core/bytes.js').Bytes, revision: number, kind: string, seenAt: number}} Change */
-/** @typedef {{event?: string, revision: number, changes?: {type: string, key?: string, key64?: string, version?: number}[]}} Line */
+/** @typedef {import('./author.js').Authorship} Authorship */
+/** @typedef {{key: import('../core/bytes.js').Bytes, revision: number, kind: string} & Authorship} Change */
+/** @typedef {{type: string, key?: string, key64?: string, version?: number}} Changed */
+/** @typedef {{event?: string, revision: number, changes?: Changed[]} & Authorship} Line */
 
 export class Watch {
     /** @type {Change[]} newest first */
     changes = [];
     /** Whether changes may be missing from the list. */
-    interrupted = false;
+    incomplete = false;
     connected = false;
     /** @type {ApiError | undefined} why the node refuses the watch */
     refusal;
@@ -60,35 +63,71 @@ export class Watch {
         const end = new AbortController();
         this.#turn.onChange(() => end.abort(), end.signal);
         document.addEventListener('visibilitychange', () => end.abort(), { signal: end.signal });
+        const range = prefix ? { prefix64: toBase64Url(prefix) } : { prefix };
+        /** @type {number | undefined} */
+        let listed;
         try {
             const response = await stream('v1/watch', {
                 // A node that is cut off ends the stream, so that a load balancer can choose another.
-                query: { ...(prefix ? { prefix64: toBase64Url(prefix) } : { prefix }), progress: `${PROGRESS_SECONDS}s`, 'require-leader': true },
+                query: { ...range, progress: `${PROGRESS_SECONDS}s`, 'require-leader': true },
                 headers: { Accept: 'application/x-ndjson' },
                 signal: AbortSignal.any([signal, end.signal]),
             });
             this.connected = true;
             this.refusal = undefined;
-            for await (const line of linesOf(response, end)) {
-                this.#record(JSON.parse(line));
+            this.#notify();
+            for await (const json of linesOf(response, end)) {
+                /** @type {Line} */
+                const line = JSON.parse(json);
+                if (!line.changes) {
+                    listed ??= await this.#list(range, signal);
+                } else if (line.revision > (listed ?? 0)) {
+                    this.#record(line);
+                }
                 this.#notify();
             }
         } finally {
-            this.interrupted ||= this.connected;
+            this.incomplete ||= this.connected;
             end.abort();
         }
     }
 
-    /** @param {Line} line */
-    #record({ revision, changes = [] }) {
-        const added = changes.slice(-KEPT_CHANGES).map(({ type, key, key64, version }) => ({
-            key: fromJson(key, key64),
-            revision,
-            kind: type === 'delete' ? 'deleted' : version === 1 ? 'created' : 'changed',
-            seenAt: Date.now(),
-        }));
-        this.changes = [...added, ...this.changes].slice(0, KEPT_CHANGES);
+    /**
+     * The stream is already open, so no change falls between the two.
+     *
+     * @param {Record<string, string | undefined>} range
+     * @param {AbortSignal} signal
+     * @returns {Promise<number | undefined>} the list's revision; after a failure, the next progress event tries again
+     */
+    async #list(range, signal) {
+        try {
+            const options = { query: { ...range, limit: KEPT_CHANGES }, signal, timeoutMs: LIST_TIMEOUT_MS };
+            /** @type {{revision: number, items: (Changed & Line)[], more: boolean}} */
+            const { revision, items, more } = await requestJson('v1/changes', options);
+            this.changes = items.map((item) => changeOf(item, item));
+            this.incomplete = more && items.length < KEPT_CHANGES;
+            return revision;
+        } catch {
+            this.incomplete = true;
+            return undefined;
+        }
     }
+
+    /** @param {Line} line */
+    #record(line) {
+        const added = (line.changes ?? []).slice(-KEPT_CHANGES).map((changed) => changeOf(changed, line));
+        this.changes = [...added.reverse(), ...this.changes].slice(0, KEPT_CHANGES);
+    }
+}
+
+/**
+ * @param {Changed} changed
+ * @param {Line} line
+ * @returns {Change}
+ */
+function changeOf({ type, key, key64, version }, { revision, author, time }) {
+    const kind = type === 'delete' ? 'deleted' : version === 1 ? 'created' : 'changed';
+    return { key: fromJson(key, key64), revision, kind, author, time };
 }
 
 /**

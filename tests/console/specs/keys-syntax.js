@@ -1,0 +1,130 @@
+// The editor for files: its layout, its warnings, and the difference before a save.
+import assert from 'node:assert/strict';
+import { test } from '../harness/index.js';
+import { expectTexts, expectTyped, FIELD, linkTo, MARKUP, press, put, save, stored } from '../harness/keys.js';
+
+const CHANGED = 'dialog .diff :is(.removed, .added) td:last-child';
+
+test('a typo is named with its place, and is saved only after the difference and a warning',
+    async ({ cluster, open, prefix }) => {
+    const key = `${prefix}shop.yaml`;
+    const file = `\ufeffshop:\r\n  title: a\r\n  color: ${MARKUP}`;
+    await put(cluster, key, file);
+    const page = await open(linkTo(key));
+    await press(page, 'Edit');
+    for (const name of ['ArrowDown', 'ArrowDown', 'Delete']) await page.keyboard.press(name);
+    await page.getByRole('status').getByText('Invalid YAML in line 3, column 2').waitFor();
+    assert.equal(await page.getByRole('textbox', { name: 'Value' }).getAttribute('aria-invalid'), 'true');
+    await expectTexts(page.locator('.cm-line.problem'), [`color: ${MARKUP}`]);
+    await press(page, 'Go to line');
+    await page.keyboard.type('s');
+
+    await press(page, 'Save');
+    await page.getByRole('dialog').getByText('Invalid YAML in line 3').waitFor();
+    await expectTexts(page.locator(CHANGED), [`color: ${MARKUP}`, `scolor: ${MARKUP}`]);
+    await page.keyboard.press('Escape');
+    await page.getByRole('dialog').waitFor({ state: 'hidden' });
+    assert.equal((await stored(cluster, key))?.version, 1);
+
+    await press(page, 'Save');
+    await press(page, 'Save anyway');
+    await page.getByText(`Saved ${key}`).waitFor();
+    assert.equal((await stored(cluster, key))?.text, file.replace('  color', ' scolor'));
+});
+
+test('YAML and JSON are checked in each encoding, and other values are not', async ({ open }) => {
+    const page = await open('#/keys/none/');
+    const utf16 = (/** @type {string} */ text) => Buffer.from(`\ufeff${text}`, 'utf16le');
+    /** @type {[string, string | Buffer, string | null][]} a key, a value, and the place of its problem */
+    const cases = [
+        ['a.yaml', '', null],
+        ['a.yaml', '# Only a comment\n---\n', null],
+        ['a.yaml', 'a: 1\n---\na: 2\nb: &b {c: 1}\nd:\n  <<: *b\n  c: ${X:2}\n', null],
+        ['a.yaml', '{a: 1}', null],
+        ['a.YML', 'a: 1\n---\nb: 1\nb: 2\n', 'YAML 4:1'],
+        ['a.yaml', 'a:\n\tb: 1\n', 'YAML 2:1'],
+        ['a.yaml', 'a:\tb\n', 'YAML 1:3'],
+        ['a.yaml', 'a: b\tc\t\nd: "\t" #\t\ne: |\n  f\n  \tg\n', null],
+        ['a.yaml', 'a: *missing\n', 'YAML 1:12'],
+        ['a.yaml', 'a: @version@\n', 'YAML 1:4'],
+        ['a.yaml', 'a: {{ b }}\n', 'YAML 1:4'],
+        ['a.yaml', 'a: [b?c]\n', 'YAML 1:6'],
+        ['a.yaml', 'a: b?c\nd: [\t"e?"]\n', null],
+        ['a.yaml', '# A comment\ncolor:green\n', 'YAML 2:1'],
+        ['a.yaml', 'a:\n  b:\u00a0c\n', 'YAML 2:5'],
+        ['a.yaml', `a: ${'['.repeat(100_000)}`, 'YAML 1:103'],
+        ['a.yaml', Buffer.from('a: 1\nb: \xe9\n', 'latin1'), 'YAML 2:4'],
+        ['a.yaml', utf16('a: é\r\n'), null],
+        ['a.yaml', utf16('a: 1\r\na: 2\r\n').swap16(), 'YAML 2:1'],
+        ['a.yaml', Buffer.from('fffe0000610000003a000000', 'hex'), null],
+        ['app.v1/data', '# A comment\na: 1\na: 2\n', 'YAML 3:1'],
+        ['note', 'Note: a: b', null],
+        ['a.properties', 'a: 1\na: 2\n', null],
+        ['a.json', '\ufeff{"a": [1, -2.5e3, true, null, {}, [], "\\u00e9"]}\r\n', null],
+        ['a.json', '', 'JSON 1:1'],
+        ['a.json', '{\n  "a": [[], {}],\n}', 'JSON 3:1'],
+        ['a.json', '{"a": 1\n "b": 2}', 'JSON 2:2'],
+        ['a.json', '{"a": "b\n"}', 'JSON 1:7'],
+        ['a.json', '[1, 2}', 'JSON 1:6'],
+        ['a.json', '[01]', 'JSON 1:3'],
+        ['a.json', '{} {}', 'JSON 1:4'],
+        ['settings', '{a: 1}', 'JSON 1:2'],
+    ];
+    const found = await page.evaluate(async (values) => {
+        const { syntaxProblem } = await import(new URL('keys/syntax.js', document.baseURI).href);
+        return values.map(([key, value]) => syntaxProblem(key, value))
+            .map((problem) => problem ? `${problem.format} ${problem.line}:${problem.column}` : null);
+    }, cases.map(([key, value]) => [key, Buffer.from(value).toString('latin1')]));
+    assert.deepEqual(found.map((place, at) => `${at} ${place}`), cases.map(([, , place], at) => `${at} ${place}`));
+});
+
+test('lines are numbered, and keep their indentation when they wrap or break', async ({ cluster, open, prefix }) => {
+    const key = `${prefix}a.yaml`;
+    const long = `    text: ${'word '.repeat(60)}end`;
+    await put(cluster, key, `a:\n${long}`);
+    const page = await open(linkTo(key));
+    await press(page, 'Edit');
+    await expectTexts(page.locator('.cm-lineNumbers .cm-gutterElement:visible'), ['1', '2']);
+    const starts = await page.locator('.cm-line').last().evaluate((line) => {
+        const range = document.createRange();
+        range.selectNodeContents(line);
+        range.setStart(line.firstChild ?? line, '    '.length);
+        return [...range.getClientRects()].map(({ left, top }) => ({ left, top }));
+    });
+    const rows = starts.filter(({ top }, at) => top !== starts[at - 1]?.top);
+    assert.ok(rows.length > 1 && rows.every(({ left }) => Math.abs(left - rows[0].left) < 2), JSON.stringify(rows));
+
+    for (const name of ['Control+End', 'Enter', 'b']) await page.keyboard.press(name);
+    await expectTyped(page, `a:\n${long}\n    b`);
+    await page.keyboard.press('Control+z');
+    await expectTyped(page, `a:\n${long}`);
+
+    await page.locator('.cm-scroller').evaluate((scroller) => {
+        document.execCommand('insertText', false, '1');
+        scroller.dispatchEvent(new Event('scroll'));
+    });
+    await page.keyboard.type('2');
+    await expectTyped(page, `a:\n${long}12`);
+});
+
+test('a file of the largest size is edited, checked and saved whole', async ({ cluster, open, prefix }) => {
+    const key = `${prefix}large.yaml`;
+    const lines = Array.from({ length: 65_536 }, (_, line) => `k${line}: `.padEnd(22, 'v'));
+    const file = lines.join('\r\n');
+    await put(cluster, key, file);
+    const page = await open(linkTo(key));
+    await press(page, 'Edit');
+    await page.locator(FIELD).press('Control+End');
+    await page.keyboard.type(': ');
+    await press(page, 'Save');
+    await page.getByRole('dialog').getByText('Invalid YAML in line 65,536, column 23').waitFor();
+    await press(page, 'Cancel');
+
+    await page.locator(FIELD).press('Backspace');
+    await page.keyboard.type('x');
+    await save(page);
+    await page.getByText(`Saved ${key}`).waitFor();
+    const saved = await stored(cluster, key);
+    assert.equal(saved?.bytes.length, 1536 * 1024);
+    assert.ok(saved.text === `${file}:x`);
+});
