@@ -153,7 +153,7 @@ final class CheckpointRun implements AutoCloseable {
         lease.promisedUntil = now + ttl;
         lease.ledAtRenewal = led;
         leases.put(id, lease);
-        var _ = write(leader.orElseThrow(), LeaseMachine.grant(id, ttl));
+        var _ = write(leader.orElseThrow(), LeaseCommands.grant(id, ttl));
         return id;
     }
 
@@ -164,7 +164,7 @@ final class CheckpointRun implements AutoCloseable {
             return;
         }
         Node to = leader.orElseThrow();
-        Command command = LeaseMachine.renewal(List.of(id));
+        Command command = LeaseCommands.renewal(List.of(id));
         long until = now + lease.ttl;
         // A renewal whose outcome is lost may still restart the TTL.
         lease.ledAtRenewal = led;

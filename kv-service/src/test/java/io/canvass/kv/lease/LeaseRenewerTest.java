@@ -59,7 +59,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class LeaseRenewerTest {
     private static final long EPOCH = 7;
     private static final long TTL_MILLIS = 10_000;
-    private static final Command RENEWAL = LeaseMachine.renewal(List.of(1L));
+    private static final Command RENEWAL = LeaseCommands.renewal(List.of(1L));
 
     private final AtomicLong millis = new AtomicLong();
     private final LoopbackPeers peers = new LoopbackPeers();
@@ -92,7 +92,7 @@ class LeaseRenewerTest {
         LeaseService service = new LeaseService(leader.times);
         service.attach(Statuses.CLUSTER);
         peers.serve("kv-0", service);
-        commit(LeaseMachine.grant(1, TTL_MILLIS));
+        commit(LeaseCommands.grant(1, TTL_MILLIS));
         millis.set(TTL_MILLIS - 1000);
     }
 
@@ -120,9 +120,9 @@ class LeaseRenewerTest {
     @Test
     void aFullBatchRestartsTheRemainingTimeAndAnswersAsTheLogWould() {
         List<Long> ids = LongStream.rangeClosed(1, ApplyLimits.MAX_RENEWED_LEASES + 1).boxed().toList();
-        ids.forEach(id -> commit(LeaseMachine.grant(id, id)));
-        assertThat(renew(LeaseMachine.renewal(ids))).isEmpty();
-        Command full = LeaseMachine.renewal(ids.subList(0, ApplyLimits.MAX_RENEWED_LEASES));
+        ids.forEach(id -> commit(LeaseCommands.grant(id, id)));
+        assertThat(renew(LeaseCommands.renewal(ids))).isEmpty();
+        Command full = LeaseCommands.renewal(ids.subList(0, ApplyLimits.MAX_RENEWED_LEASES));
 
         Optional<Result> renewed = renew(full);
 
@@ -149,17 +149,17 @@ class LeaseRenewerTest {
     @Test
     void aFormerLeadersRenewalDoesNotCount() {
         follower.epoch++;
-        follower.apply(LeaseMachine.revoke(9));
+        follower.apply(LeaseCommands.revoke(9));
 
         assertThat(renew(RENEWAL)).isEmpty();
     }
 
     @Test
     void aLeaderThatIsBehindRenewsNeitherARevokedLeaseNorItsSuccessor() {
-        follower.apply(LeaseMachine.revoke(1));
+        follower.apply(LeaseCommands.revoke(1));
         assertThat(renew(RENEWAL)).isEmpty();
 
-        follower.apply(LeaseMachine.grant(1, TTL_MILLIS));
+        follower.apply(LeaseCommands.grant(1, TTL_MILLIS));
         assertThat(renew(RENEWAL)).isEmpty();
     }
 
@@ -189,7 +189,7 @@ class LeaseRenewerTest {
         List<Authority> principals = List.of(principal("a", Right.RIGHT_WRITE), principal("b", Right.RIGHT_LOCK),
                 principal("c", Right.RIGHT_READ), principal("d", Right.RIGHT_ADMIN), Authority.newBuilder().setPrincipal("e").build());
         for (int i = 0; i < principals.size(); i++) {
-            commit(by(principals.get(i).toBuilder().setSharesLeases(true).build(), LeaseMachine.grant(2 + i, TTL_MILLIS)));
+            commit(by(principals.get(i).toBuilder().setSharesLeases(true).build(), LeaseCommands.grant(2 + i, TTL_MILLIS)));
         }
         Set<Boolean> seen = new HashSet<>();
         for (Authority principal : principals) {
@@ -232,7 +232,7 @@ class LeaseRenewerTest {
     @Test
     void anInvalidCallChangesNothing() {
         assertThat(calls.extend(raft.leadership(), Command.getDefaultInstance()).join().getEpoch()).isZero();
-        assertThat(calls.extend(raft.leadership(), LeaseMachine.revoke(1)).join().getEpoch()).isZero();
+        assertThat(calls.extend(raft.leadership(), LeaseCommands.revoke(1)).join().getEpoch()).isZero();
         ExtendCalls foreign = new ExtendCalls(peers, new UUID(9, 9));
         assertThat(foreign.extend(raft.leadership(), RENEWAL).join().getEpoch()).isZero();
         assertThat(leftMillis(1)).isEqualTo(1000);
@@ -269,7 +269,7 @@ class LeaseRenewerTest {
     @Test
     void requestsInFlightGetTheirOwnAnswers() {
         List<CompletableFuture<ExtendResponse>> answers = IntStream.range(0, ExtendCalls.MAX_OPEN)
-                .mapToObj(i -> calls.extend(raft.leadership(), LeaseMachine.renewal(List.of(i % 3 == 0 ? 1L : 9L))))
+                .mapToObj(i -> calls.extend(raft.leadership(), LeaseCommands.renewal(List.of(i % 3 == 0 ? 1L : 9L))))
                 .toList();
 
         for (int i = 0; i < answers.size(); i++) {

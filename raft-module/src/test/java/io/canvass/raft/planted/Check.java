@@ -71,27 +71,18 @@ record Check(
             "io.canvass.raft.simulation.ProgressRuns",
             fault -> List.of("310"));
 
-    /** Simulates the service's forwarding of writes. */
-    static final Check FORWARDING = new Check(
-            "runs of forwarding",
-            "forwarding",
-            Set.of("replica"),
-            "io.canvass.kv.replica.ForwardingRuns",
-            fault -> List.of("1000"));
-
-    /** Simulates the service's renewal and expiry of leases. */
-    static final Check RENEWALS = new Check(
-            "runs of renewals",
-            "renewals",
-            Set.of("lease", "store"),
-            "io.canvass.kv.lease.RenewalRuns",
-            fault -> List.of("1000"));
+    static final Check NODES = new Check(
+            "runs of the whole node",
+            "nodes",
+            Set.of("replica", "lease", "store", "service", "watch", "members"),
+            "io.canvass.kv.simulation.NodeRuns",
+            fault -> List.of("200"));
 
     /** All checks, in the order of the table's columns. A new kind of check needs a runner class and an entry here. */
     static final List<Check> ALL = List.of(UNIT_TESTS, SCRIPTS, SIMULATOR, EXPLORATION);
 
     static Check named(String word) {
-        return Stream.concat(ALL.stream(), Stream.of(PROGRESS, FORWARDING, RENEWALS, RUNS))
+        return Stream.concat(ALL.stream(), Stream.of(PROGRESS, NODES, RUNS))
                 .filter(check -> check.word().equals(word))
                 .findFirst()
                 .orElseThrow(() -> new PlantedFaultException("'" + word + "' is not a known check"));

@@ -1,6 +1,5 @@
 package io.canvass.raft.runtime;
 
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.PriorityQueue;
 import java.util.Queue;
@@ -17,6 +16,7 @@ public final class VirtualLoop extends ScheduledThreadPoolExecutor {
     private final Wakeup wakeup;
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private final Queue<Timer> timers = new PriorityQueue<>();
+    private long made;
 
     /** The superclass gets no tasks, and only records the shutdown. */
     public VirtualLoop(VirtualHost host, String name, LongSupplier clock) {
@@ -31,7 +31,6 @@ public final class VirtualLoop extends ScheduledThreadPoolExecutor {
             for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
                 task.run();
             }
-            timers.removeIf(Timer::isCancelled);
             long waitNanos = timers.isEmpty() ? TimeUnit.HOURS.toNanos(1) : timers.element().getDelay(TimeUnit.NANOSECONDS);
             if (waitNanos <= 0) {
                 timers.remove().run();
@@ -41,18 +40,25 @@ public final class VirtualLoop extends ScheduledThreadPoolExecutor {
         }
     }
 
+    /** The tasks and timers that wait. */
+    public int waiting() {
+        return tasks.size() + timers.size();
+    }
+
     @Override
     public void execute(Runnable task) {
         tasks.add(task);
         wakeup.signal();
     }
 
-    /** Only for the loop's own thread. */
     @Override
     public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
-        Timer timer = new Timer(task, clock.getAsLong() + unit.toNanos(delay));
-        timers.add(timer);
-        return timer;
+        return new Timer(task, 0).in(unit.toNanos(delay));
+    }
+
+    @Override
+    public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, long first, long delay, TimeUnit unit) {
+        return new Timer(task, unit.toNanos(delay)).in(unit.toNanos(first));
     }
 
     @Override
@@ -61,21 +67,49 @@ public final class VirtualLoop extends ScheduledThreadPoolExecutor {
     }
 
     private final class Timer extends FutureTask<Boolean> implements ScheduledFuture<Boolean> {
-        private final long dueNanos;
+        private final long number = made++;
+        private final long periodNanos;
+        private long dueNanos;
 
-        Timer(Runnable task, long dueNanos) {
+        Timer(Runnable task, long periodNanos) {
             super(task, true);
-            this.dueNanos = dueNanos;
+            this.periodNanos = periodNanos;
+        }
+
+        Timer in(long nanos) {
+            dueNanos = clock.getAsLong() + Math.min(nanos, Long.MAX_VALUE / 2);
+            timers.add(this);
+            if (this.equals(timers.peek())) {
+                wakeup.signal();
+            }
+            return this;
+        }
+
+        @Override
+        public void run() {
+            if (periodNanos == 0) {
+                super.run();
+            } else if (runAndReset()) {
+                var _ = in(periodNanos);
+            }
+        }
+
+        @Override
+        protected void done() {
+            if (isCancelled()) {
+                timers.remove(this);
+            }
         }
 
         @Override
         public long getDelay(TimeUnit unit) {
-            return unit.convert(Duration.ofNanos(dueNanos - clock.getAsLong()));
+            return unit.convert(dueNanos - clock.getAsLong(), TimeUnit.NANOSECONDS);
         }
 
         @Override
         public int compareTo(Delayed other) {
-            return Long.compare(dueNanos, ((Timer) other).dueNanos);
+            Timer timer = (Timer) other;
+            return dueNanos != timer.dueNanos ? Long.compare(dueNanos, timer.dueNanos) : Long.compare(number, timer.number);
         }
     }
 }

@@ -72,7 +72,7 @@ final class ScriptedProcess extends VirtualHost implements RaftListener {
                 cluster.directoryOf(replica), Long.MAX_VALUE, 1, Long.MAX_VALUE, 0, Long.MAX_VALUE, Long.MAX_VALUE, 0);
         RaftNodeConfig config = new RaftNodeConfig(
                 replica.config(), NEVER, RaftNodeConfig.MAX_PENDING_PROPOSALS, Map.of(), compactsOnCommand);
-        raft = startNode(config, replica.store(), transport, replica.machine(), this);
+        raft = RaftNode.start(config, replica.store(), transport, replica.machine(), this, this);
         cluster.settle();
     }
 

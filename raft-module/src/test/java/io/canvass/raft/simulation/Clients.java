@@ -137,7 +137,7 @@ final class Clients {
     private <T> void ask(
             SimulatedReplica replica,
             long id,
-            Function<RaftNode<Machine.Answer>, CompletableFuture<T>> request,
+            Function<RaftNode<?>, CompletableFuture<T>> request,
             BiConsumer<Request, T> answered) {
         // Unlike whenComplete, handle makes no further exception for each failure.
         var _ = request.apply(replica.raft()).handle((answer, failure) -> simulation.judged(() -> {
@@ -165,14 +165,14 @@ final class Clients {
         }
     }
 
-    private void written(long id, Request request, Applied<Machine.Answer> applied) {
+    private void written(long id, Request request, Applied<?> applied) {
         if (applied.index() <= request.floor()) {
             throw new InvariantViolation("LinearizableWrites", "a write submitted after " + request.floor() + " was"
                     + " acknowledged has the earlier index " + applied.index());
         }
         acknowledged = Math.max(acknowledged, applied.index());
         Entry entry = request.replica().memory().get((int) applied.index() - 1);
-        workload.answered(id, entry, applied.result());
+        workload.answered(id, entry, (Machine.Answer) applied.result());
     }
 
     private void haveRead(long id, Request request, boolean byLease) {

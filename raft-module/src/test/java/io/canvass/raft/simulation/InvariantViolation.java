@@ -16,7 +16,7 @@ public final class InvariantViolation extends AssertionError {
         this.invariant = invariant;
     }
 
-    String invariant() {
+    public String invariant() {
         return invariant;
     }
 }

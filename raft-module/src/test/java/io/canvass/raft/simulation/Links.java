@@ -2,12 +2,15 @@ package io.canvass.raft.simulation;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
+import io.canvass.raft.core.Entry;
 import io.canvass.raft.core.Lane;
 import io.canvass.raft.core.Message;
 import io.canvass.raft.core.ReplicaKey;
@@ -18,11 +21,16 @@ final class Links {
     /** A connection, which carries the dialler's requests and their responses. */
     record Connection(SimulatedReplica dialler, SimulatedReplica acceptor, Lane lane) {}
 
+    /** TCP gives a connection up if its data is not acknowledged for this long. */
+    static final long DEAD_LINK_NANOS = 3 * RunOptions.TIMEOUT_NANOS;
+    private static final int NARROW_BYTES = 1400;
+
     private final Simulation simulation;
     private final RandomGenerator random;
     private final List<Predicate<Connection>> silenced = new ArrayList<>();
     private final Map<Integer, LongSupplier> delays = new HashMap<>();
 
+    private final Set<SimulatedReplica> narrow = new HashSet<>();
     private boolean carriesLargeProbes;
 
     Links(Simulation simulation, RandomGenerator random) {
@@ -40,7 +48,25 @@ final class Links {
         delays.put(server.number(), nanos);
     }
 
+    /** Drops the large messages to and from this server, as a wrong MTU does. */
+    void narrow(SimulatedReplica server) {
+        narrow.add(server);
+    }
+
+    boolean isTooLarge(SimulatedReplica from, SimulatedReplica to, long bytes) {
+        return bytes > NARROW_BYTES && (narrow.contains(from) || narrow.contains(to));
+    }
+
+    boolean isTooLarge(Network.Envelope envelope) {
+        return !narrow.isEmpty() && isTooLarge(envelope.from(), envelope.to(), switch (envelope.message()) {
+            case Message.AppendRequest append -> append.entries().stream().mapToLong(Entry::sizeBytes).sum();
+            case Message.SnapshotRequest _ -> Long.MAX_VALUE;
+            default -> 0;
+        });
+    }
+
     void repair() {
+        narrow.clear();
         silenced.clear();
         delays.clear();
     }
@@ -77,7 +103,7 @@ final class Links {
     }
 
     boolean probeLarge(SimulatedReplica from, ReplicaKey key) {
-        if (carriesLargeProbes) {
+        if (carriesLargeProbes && !isTooLarge(from, simulation.replica(key.nodeId()), Long.MAX_VALUE)) {
             Connection connection = new Connection(from, simulation.replica(key.nodeId()), Lane.SNAPSHOT);
             SimulatedTransport asking = from.transport();
             carry(connection, connection.acceptor(), drawDelay(connection),
@@ -104,7 +130,7 @@ final class Links {
         });
     }
 
-    private boolean isSilent(Connection connection) {
+    boolean isSilent(Connection connection) {
         return !silenced.isEmpty() && silenced.stream().anyMatch(which -> which.test(connection));
     }
 }

@@ -13,6 +13,7 @@ final class MachineClock {
     private final LocalClock sinceBeginning;
 
     private long started;
+    private long wallOffsetMillis;
 
     MachineClock(EventQueue agenda, int permille) {
         this.agenda = agenda;
@@ -42,6 +43,15 @@ final class MachineClock {
     /** The earliest virtual time, not before now, at which the clock reaches this reading. */
     long whenReads(long reading) {
         return clock.whenReads(reading, agenda.now());
+    }
+
+    long wallMillis() {
+        return agenda.now() / 1_000_000 + wallOffsetMillis;
+    }
+
+    /** Sets the wall clock forward or back. */
+    void shiftWallClock(long millis) {
+        wallOffsetMillis += millis;
     }
 
     /** The time that this machine has measured since the run began. */

@@ -104,6 +104,9 @@ final class Network {
                 from, from.key(), from.life(), to, send.lane(), send.correlation(), send.message(), null);
         if (simulation.links().drops(envelope)) {
             trace(envelope, "is dropped silently");
+        } else if (simulation.links().isTooLarge(envelope)) {
+            trace(envelope, "is too large for its link");
+            simulation.agenda().in(Links.DEAD_LINK_NANOS, () -> breakStreams(from, to, send.lane()));
         } else if (onStreams) {
             sendOnStream(envelope, send);
         } else {
@@ -196,6 +199,9 @@ final class Network {
 
     /** Resets the connections that one server has opened to another. */
     void reset(SimulatedReplica from, SimulatedReplica to) {
+        if (simulation.hasApplication()) {
+            simulation.application().reset(from.number(), to.number());
+        }
         if (!onStreams) {
             from.streamLost(to.key(), Lane.CONTROL);
             from.streamLost(to.key(), Lane.DATA);

@@ -319,6 +319,14 @@ record RunOptions(
         return cluster.leaseReads() && !cluster.leaseless().contains(number) ? config.withLease(leaseNanos()) : config;
     }
 
+    static RaftConfig withVersion(RaftConfig config, int version) {
+        return new RaftConfig(
+                config.clusterId(), config.self(), config.electionTimeoutNanos(), config.heartbeatNanos(),
+                config.commitDelayNanos(), config.maxAppendBytes(), config.maxInflightAppends(), config.maxInflightBytes(),
+                config.maxUncommittedBytes(), config.maxPendingReads(), config.maxTailBytes(), version, config.leaseReads(),
+                config.leaseNanos());
+    }
+
     /** The longest lease that the clock drift allows. Runs with clock jumps have no leases. */
     private long leaseNanos() {
         // With drift d, a voter's T can be as short as T / (1 + d), and the leader's clock can run at (1 - d).

@@ -35,8 +35,18 @@ final class SilentNodes extends TurboFilter {
             @Nullable String format,
             Object @Nullable [] parameters,
             @Nullable Throwable throwable) {
-        return Thread.currentThread().isVirtual() && Thread.currentThread().getName().startsWith(SimulatedProcess.THREADS)
-                ? FilterReply.DENY
-                : FilterReply.NEUTRAL;
+        Thread thread = Thread.currentThread();
+        if (!thread.getName().startsWith(SimulatedProcess.THREADS)) {
+            return FilterReply.NEUTRAL;
+        }
+        Object last = throwable != null || parameters == null || parameters.length == 0
+                ? throwable
+                : parameters[parameters.length - 1];
+        // The service's background tasks survive an exception, and only log it.
+        if (level.isGreaterOrEqual(Level.ERROR) && last instanceof Throwable failure
+                && logger.getName().startsWith("io.canvass.kv")) {
+            thread.getUncaughtExceptionHandler().uncaughtException(thread, failure);
+        }
+        return FilterReply.DENY;
     }
 }

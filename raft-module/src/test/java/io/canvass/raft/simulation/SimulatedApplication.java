@@ -29,6 +29,10 @@ final class SimulatedApplication implements ApplicationVitals {
         cutOffNanos = simulation.now();
     }
 
+    boolean isCutOff() {
+        return cutOffNanos != NEVER;
+    }
+
     void hangReads() {
         readsHangNanos = simulation.now();
     }

@@ -16,7 +16,7 @@ import io.canvass.raft.runtime.StateMachine;
  * The state machine of one process. It can lag far behind the log, and a crash preserves at least its flushed state. A
  * checkpoint stores only its position; the simulation supplies the entries up to there.
  */
-final class SimulatedMachine implements StateMachine<Machine.Answer> {
+final class SimulatedMachine<R> implements StateMachine<R> {
     private static final String POSITION = "position";
     private static final int MOST_OTHER_FILES = 3;
 
@@ -24,31 +24,24 @@ final class SimulatedMachine implements StateMachine<Machine.Answer> {
     private final SimulatedReplica replica;
     private final SimulatedProcess process;
     private final RandomGenerator random;
-    private Machine machine;
+    private final Application.State<R> machine;
 
-    /** @param content the initial state */
     SimulatedMachine(
             Simulation simulation,
             SimulatedReplica replica,
             SimulatedProcess process,
             RandomGenerator random,
-            List<Entry> content) {
+            Application.State<R> machine) {
         this.simulation = simulation;
         this.replica = replica;
         this.process = process;
         this.random = random;
-        this.machine = filled(content);
+        this.machine = machine;
     }
 
-    private Machine filled(List<Entry> content) {
-        Machine made = simulation.machines().make();
-        made.apply(content);
-        made.restored(replica.clock());
-        return made;
-    }
-
-    Machine machine() {
-        return machine;
+    @Override
+    public long timeMillis() {
+        return machine.timeMillis();
     }
 
     @Override
@@ -57,13 +50,13 @@ final class SimulatedMachine implements StateMachine<Machine.Answer> {
     }
 
     @Override
-    public List<Machine.Answer> apply(List<Entry> entries) {
+    public List<R> apply(List<Entry> entries) {
         return apply(entries, index -> true);
     }
 
     /** Applies a prefix of the entries as one batch. */
     @Override
-    public List<Machine.Answer> apply(List<Entry> entries, LongPredicate awaited) {
+    public List<R> apply(List<Entry> entries, LongPredicate awaited) {
         long slowest = simulation.options().pace().slowestApplyNanos();
         long entryNanos = replica.application().entryNanos();
         long done = simulation.now() + entryNanos + (slowest == 0 ? 0 : 1 + random.nextLong(slowest));
@@ -71,14 +64,10 @@ final class SimulatedMachine implements StateMachine<Machine.Answer> {
         int most = entryNanos > 0 ? 1 : entries.size();
         int count = slowest == 0 ? most : 1 + random.nextInt(most);
         return simulation.judged(() -> {
-            List<Entry> batch = entries.subList(0, count);
-            List<Machine.Answer> answers = machine.apply(batch, replica.clock());
-            for (int i = 0; i < count; i++) {
-                Entry entry = batch.get(i);
+            List<R> answers = machine.apply(entries.subList(0, count), awaited);
+            for (Entry entry : entries.subList(0, answers.size())) {
                 simulation.observers().forEach(observer -> observer.applied(replica, entry.index()));
-                simulation.clients().applied(replica, entry, answers.get(i));
             }
-            simulation.clients().workload().stands(replica.number(), replica.life(), machine);
             return answers;
         });
     }
@@ -99,6 +88,7 @@ final class SimulatedMachine implements StateMachine<Machine.Answer> {
     public void checkpoint(Path directory) {
         LogPosition position = replica.positionOf(machine.applied());
         simulation.keepSnapshot(position, replica.memory());
+        machine.checkpoint(position);
         try {
             Files.writeString(directory.resolve(POSITION), position.epoch() + " " + position.index());
             for (int i = random.nextInt(MOST_OTHER_FILES + 1); i > 0; i--) {
@@ -120,11 +110,9 @@ final class SimulatedMachine implements StateMachine<Machine.Answer> {
         LogPosition position = new LogPosition(Long.parseLong(words[0]), Long.parseLong(words[1]));
         process.busyFor(1 + random.nextLong(RunOptions.TIMEOUT_NANOS / 3));
         simulation.guard(() -> {
-            machine.close();
-            machine = filled(simulation.snapshot(position));
+            machine.install(position);
             replica.flushed(position.index());
             simulation.tally().count(Tally.Count.SNAPSHOT_INSTALLED);
-            simulation.clients().workload().stands(replica.number(), replica.life(), machine);
             simulation.observers().forEach(observer -> observer.installed(replica));
         });
         process.busyFor(1 + random.nextLong(RunOptions.TIMEOUT_NANOS / 10));
@@ -132,9 +120,4 @@ final class SimulatedMachine implements StateMachine<Machine.Answer> {
 
     @Override
     public void close() {}
-
-    /** Called when the process ends. */
-    void drop() {
-        machine.close();
-    }
 }

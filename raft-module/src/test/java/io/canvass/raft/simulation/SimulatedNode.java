@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.random.RandomGenerator;
 
 import io.canvass.raft.core.Effect;
@@ -20,25 +21,25 @@ import io.canvass.raft.runtime.LogPolicy;
 import io.canvass.raft.runtime.RaftListener;
 import io.canvass.raft.runtime.RaftNode;
 import io.canvass.raft.runtime.RaftNodeConfig;
+import io.canvass.raft.runtime.StateMachine;
 import org.jspecify.annotations.Nullable;
 
 /** A production node that runs on a simulated process, store, transport and state machine. */
 final class SimulatedNode implements SimulatedProcess.Steps, RaftListener {
     private static final int MOST_KEPT_FOR_PEERS = 100;
 
-    RaftListener roleListener = RaftListener.NONE;
-
     private final Simulation simulation;
     private final SimulatedReplica replica;
     private final PlantedFault planted;
     private final RandomGenerator random;
     private final SimulatedProcess process;
-    private final SimulatedMachine machine;
+    private final MachineClock clock;
     private final SimulatedTransport transport;
     private final SimulatedStore store;
     /** The core's view of the log, including unsynced entries. */
     private final List<Entry> memory;
-    private @Nullable RaftNode<Machine.Answer> raft;
+    private Application.@Nullable State<?> state;
+    private @Nullable RaftNode<?> raft;
     private @Nullable RaftCore core;
     private boolean closing;
     private long lastWrite;
@@ -57,13 +58,30 @@ final class SimulatedNode implements SimulatedProcess.Steps, RaftListener {
         this.random = random;
         this.process = new SimulatedProcess(simulation, clock, random, this);
         this.memory = new ArrayList<>(log);
-        this.machine = new SimulatedMachine(
-                simulation, replica, process, random, memory.subList(0, (int) replica.flushed()));
+        this.clock = clock;
         this.transport = new SimulatedTransport(simulation, replica, random, replica.disk().formattedWith());
         this.store = new SimulatedStore(simulation, replica, process, random);
     }
 
     void start() {
+        if (simulation.hasApplication()) {
+            simulation.application().start(new Server(simulation, replica, this, clock));
+        } else {
+            start(new MachineState(simulation, replica, stored()), RaftListener.NONE).use(replica.application());
+        }
+    }
+
+    /** The entries that the state has when the process starts. */
+    List<Entry> stored() {
+        return memory.subList(0, (int) replica.flushed());
+    }
+
+    SimulatedStore store() {
+        return store;
+    }
+
+    <R> RaftNode<R> start(Application.State<R> initial, RaftListener listener) {
+        state = initial;
         int kept = simulation.options().bounds().keptEntries();
         LogPolicy policy = kept == RunOptions.KEEPS_ALL
                 ? null
@@ -82,8 +100,11 @@ final class SimulatedNode implements SimulatedProcess.Steps, RaftListener {
                 RaftNodeConfig.MAX_PENDING_PROPOSALS,
                 Map.of(),
                 policy);
-        raft = process.start(config, store, transport, machine, this);
-        raft.use(replica.application());
+        StateMachine<R> machine = new SimulatedMachine<>(simulation, replica, process, random, initial);
+        RaftListener listeners = RaftListener.ofAll(List.of(this, listener));
+        RaftNode<R> started = RaftNode.start(config, store, transport, machine, listeners, process);
+        raft = started;
+        return started;
     }
 
     /** Returns true on the first call only. */
@@ -93,9 +114,13 @@ final class SimulatedNode implements SimulatedProcess.Steps, RaftListener {
         return first;
     }
 
+    boolean isClosing() {
+        return closing;
+    }
+
     void end() {
         process.end();
-        machine.drop();
+        state().drop();
     }
 
     SimulatedProcess process() {
@@ -107,14 +132,18 @@ final class SimulatedNode implements SimulatedProcess.Steps, RaftListener {
     }
 
     Machine machine() {
-        return machine.machine();
+        return ((MachineState) state()).machine();
+    }
+
+    Application.State<?> state() {
+        return Objects.requireNonNull(state, "The replica was not started");
     }
 
     List<Entry> memory() {
         return memory;
     }
 
-    RaftNode<Machine.Answer> raft() {
+    RaftNode<?> raft() {
         if (raft == null) {
             throw new IllegalStateException(replica.key() + " was not started");
         }
@@ -205,12 +234,11 @@ final class SimulatedNode implements SimulatedProcess.Steps, RaftListener {
 
     @Override
     public void roleChanged(RoleName role, long epoch, ReplicaKey leader) {
-        if (role == RoleName.LEADER) {
-            machine().leads(epoch, replica.clock());
-        } else {
-            machine().follows();
+        if (state instanceof MachineState driven && role == RoleName.LEADER) {
+            driven.machine().leads(epoch, replica.clock());
+        } else if (state instanceof MachineState driven) {
+            driven.machine().follows();
         }
-        roleListener.roleChanged(role, epoch, leader);
         replica.trace("is " + role + " of epoch " + epoch + ", leader " + leader.nodeId());
     }
 

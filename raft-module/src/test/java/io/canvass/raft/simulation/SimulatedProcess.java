@@ -14,13 +14,7 @@ import java.util.random.RandomGenerator;
 import io.canvass.raft.core.Input;
 import io.canvass.raft.core.Outcome;
 import io.canvass.raft.core.RaftCore;
-import io.canvass.raft.runtime.RaftListener;
-import io.canvass.raft.runtime.RaftNode;
-import io.canvass.raft.runtime.RaftNodeConfig;
-import io.canvass.raft.runtime.StateMachine;
 import io.canvass.raft.runtime.VirtualHost;
-import io.canvass.raft.storage.RaftStore;
-import io.canvass.raft.transport.Transport;
 
 /**
  * One incarnation of a replica's process. Its production threads take turns on the simulator's thread, in virtual time.
@@ -30,13 +24,20 @@ final class SimulatedProcess extends VirtualHost {
     /** The name prefix of a simulated process's threads. */
     static final String THREADS = "simulated-";
 
+    private static final long LONGEST_PARK_NANOS = 100_000 * RunOptions.TIMEOUT_NANOS;
     private static final long NOT_SET = Long.MAX_VALUE;
 
     /** Intercepts the core's steps, and may alter their inputs and outcomes. */
     interface Steps {
-        Outcome start(RaftCore core, long nowNanos);
+        Steps PLAIN = new Steps() {};
 
-        Outcome step(RaftCore core, Input input);
+        default Outcome start(RaftCore core, long nowNanos) {
+            return core.start(nowNanos);
+        }
+
+        default Outcome step(RaftCore core, Input input) {
+            return core.step(input);
+        }
     }
 
     private final Simulation simulation;
@@ -47,6 +48,7 @@ final class SimulatedProcess extends VirtualHost {
     private final Map<Thread, Alarm> alarms = new LinkedHashMap<>();
     private final Set<Thread> busy = new LinkedHashSet<>();
     private final Deque<Runnable> held = new ArrayDeque<>();
+    private int alive;
     private boolean asked;
     private boolean paused;
     /** Volatile because the JDK's cleaner threads also read it. */
@@ -60,15 +62,13 @@ final class SimulatedProcess extends VirtualHost {
         SilentNodes.install();
     }
 
-    <R> RaftNode<R> start(
-            RaftNodeConfig config, RaftStore store, Transport transport, StateMachine<R> machine, RaftListener listener) {
-        return startNode(config, store, transport, machine, listener);
-    }
-
     // ---- turns
 
     private void offerTurn(Runnable turn) {
-        if (!ended) {
+        if (!ended && !simulation.isOwnThread()) {
+            simulation.report(new InvariantViolation(
+                    "Repeatable", "a simulated thread waited for a monitor or for " + Thread.currentThread().getName()));
+        } else if (!ended) {
             simulation.agenda().soon(() -> run(turn));
         }
     }
@@ -175,7 +175,12 @@ final class SimulatedProcess extends VirtualHost {
     @Override
     public void parkNanos(long nanos) {
         Thread thread = Thread.currentThread();
-        alarms.computeIfAbsent(thread, Alarm::new).await(clock.read() + nanos);
+        alarms.computeIfAbsent(thread, Alarm::new).await(clock.read() + Math.min(nanos, LONGEST_PARK_NANOS));
+    }
+
+    /** Ends each limited wait early, so that its thread looks at the time again. */
+    void wakeAll() {
+        alarms.keySet().forEach(LockSupport::unpark);
     }
 
     /** Blocks the calling thread until this virtual time, to simulate disk I/O. */
@@ -213,7 +218,7 @@ final class SimulatedProcess extends VirtualHost {
 
     @Override
     public long currentTimeMillis() {
-        return simulation.now() / 1_000_000;
+        return clock.wallMillis();
     }
 
     @Override
@@ -223,7 +228,41 @@ final class SimulatedProcess extends VirtualHost {
 
     @Override
     public Thread newThread(String name, Runnable task) {
-        return threads.name(THREADS + name).unstarted(task);
+        return newThread(threads, name, task);
+    }
+
+    /** Creates a thread that the operating system is sometimes slow to run. */
+    Thread newThread(String name, Runnable task, LongSupplier lagNanos) {
+        return newThread(Turns.threads(turn -> {
+            long lag = ended || !simulation.isOwnThread() ? 0 : lagNanos.getAsLong();
+            if (lag == 0) {
+                offerTurn(turn);
+            } else {
+                simulation.agenda().in(lag, () -> run(turn));
+            }
+        }), name, task);
+    }
+
+    private Thread newThread(Thread.Builder.OfVirtual builder, String name, Runnable task) {
+        if (simulation.hasApplication()) {
+            builder.uncaughtExceptionHandler((thread, failure) -> simulation.report(failure instanceof InvariantViolation known
+                    ? known
+                    : new InvariantViolation("NoUnexpectedFailure", thread.getName() + " failed: " + failure, failure)));
+        }
+        return builder.name(THREADS + name).unstarted(() -> {
+            alive++;
+            try {
+                task.run();
+            } finally {
+                alive--;
+                alarms.remove(Thread.currentThread());
+            }
+        });
+    }
+
+    /** The number of threads that have started and not ended. */
+    int alive() {
+        return alive;
     }
 
     @Override

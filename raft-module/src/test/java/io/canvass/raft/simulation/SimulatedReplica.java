@@ -89,7 +89,7 @@ final class SimulatedReplica {
     }
 
     long applied() {
-        return node == null ? flushed : node.machine().applied();
+        return node == null ? flushed : node.state().applied();
     }
 
     Machine machine() {
@@ -214,7 +214,7 @@ final class SimulatedReplica {
         return running().transport().streams();
     }
 
-    RaftNode<Machine.Answer> raft() {
+    RaftNode<?> raft() {
         return running().raft();
     }
 
@@ -258,12 +258,14 @@ final class SimulatedReplica {
         simulation.settle();
         life++;
         config = simulation.options().configOf(number, key(), life);
+        if (simulation.hasApplication()) {
+            config = RunOptions.withVersion(config, simulation.application().versionOf(number, isForeign()));
+        }
         clock.boot(random, simulation.options().planted().startedAgoNanos());
         List<Entry> log = afterCrash();
         trace("starts, life " + life + ", holds " + log.size() + " entries, " + disk.hardState());
         SimulatedNode started = new SimulatedNode(simulation, this, clock, random, log);
         node = started;
-        simulation.clients().workload().stands(number, life, started.machine());
         started.start();
         simulation.settle();
     }
@@ -278,7 +280,7 @@ final class SimulatedReplica {
         trace("crashes");
         SimulatedNode ending = running();
         simulation.network().crashing(this);
-        long applied = ending.machine().applied();
+        long applied = ending.state().applied();
         flushed += applied > flushed ? random.nextLong(applied - flushed + 1) : 0;
         node = null;
         ending.end();
@@ -302,6 +304,9 @@ final class SimulatedReplica {
                 .start();
         // Submit requests after the close has begun but before the node's loop sees it.
         simulation.agenda().soon(() -> {
+            if (simulation.hasApplication()) {
+                return;
+            }
             simulation.clients().propose(this, 1);
             simulation.clients().read(this, 1);
         });
@@ -326,6 +331,10 @@ final class SimulatedReplica {
         config = simulation.options().configOf(number, Simulation.keyOf(number, directory), life);
         flushed = 0;
         lost = true;
+    }
+
+    void shiftWallClock(long millis) {
+        clock.shiftWallClock(millis);
     }
 
     /** Sets the clock rate, which persists across restarts. */
@@ -391,7 +400,7 @@ final class SimulatedReplica {
     }
 
     /** Calls its node now, or after a pause ends. Does nothing if it is down. */
-    void ask(Consumer<RaftNode<Machine.Answer>> request) {
+    void ask(Consumer<RaftNode<?>> request) {
         SimulatedNode asked = node;
         if (asked != null) {
             asked.process().run(() -> request.accept(asked.raft()));

@@ -1,5 +1,8 @@
 package io.canvass.raft.simulation;
 
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 import io.canvass.raft.core.Configuration;
@@ -15,6 +18,7 @@ final class SimulatedTransport extends TransportModel {
     private final SimulatedReplica replica;
     private final Streams streams;
     private final Redials redials;
+    private final Map<SimulatedReplica, PeerConnection> last = new HashMap<>();
 
     SimulatedTransport(
             Simulation simulation, SimulatedReplica replica, RandomGenerator random, Configuration configuration) {
@@ -69,7 +73,27 @@ final class SimulatedTransport extends TransportModel {
     @Override
     protected PeerConnection connectionTo(Configuration.Member member) {
         SimulatedReplica peer = simulation.replica(member.key().nodeId());
+        if (simulation.hasApplication()) {
+            return asInProduction(member, peer);
+        }
         return connection(
                 member, simulation.network().isOpen(replica, peer), peer.key(), peer.config().protocolVersion());
+    }
+
+    /** An application also uses the age of a connection, and knows nothing of a peer that it has never reached. */
+    private PeerConnection asInProduction(Configuration.Member member, SimulatedReplica peer) {
+        boolean answers = simulation.network().isOpen(replica, peer);
+        boolean connected = answers && member.key().matches(peer.key());
+        PeerConnection before = last.get(peer);
+        PeerConnection now = new PeerConnection(
+                member.key(),
+                member.address(),
+                connected,
+                before != null && before.connected() == connected ? before.sinceNanos() : replica.hostNanos(),
+                "",
+                answers ? Optional.of(new Seen(peer.key(), 0, peer.config().protocolVersion()))
+                        : Optional.ofNullable(before).flatMap(PeerConnection::seen));
+        last.put(peer, now);
+        return now;
     }
 }

@@ -8,12 +8,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import com.google.common.jimfs.Jimfs;
 import io.canvass.raft.core.Bytes;
@@ -30,6 +32,8 @@ final class Simulation {
 
     private final RunOptions options;
     private final Machine.Kind machines;
+    private final @Nullable Application application;
+    private final Thread owner = Thread.currentThread();
     private final EventQueue agenda = new EventQueue();
     private final Trace trace;
     private final Network network;
@@ -40,7 +44,9 @@ final class Simulation {
     private final List<Observer> observers;
     private final Map<LogPosition, List<Entry>> snapshots = new HashMap<>();
     private @Nullable FileSystem files;
-    private @Nullable InvariantViolation found;
+    private volatile @Nullable InvariantViolation found;
+    private long skippedNanos;
+    private double threadLagShare;
     private final Tally tally = new Tally();
     private final SplittableRandom leadersPace;
     private long diskStallNanos = 2 * RunOptions.TIMEOUT_NANOS;
@@ -50,6 +56,11 @@ final class Simulation {
     }
 
     Simulation(RunOptions options, Machine.Kind machines, long seed, boolean traced) {
+        this(options, machines, null, seed, traced);
+    }
+
+    Simulation(RunOptions options, Machine.Kind machines, @Nullable Application application, long seed, boolean traced) {
+        this.application = application;
         this.options = options;
         this.machines = machines;
         SplittableRandom random = new SplittableRandom(seed);
@@ -63,7 +74,7 @@ final class Simulation {
             replicas.add(new SimulatedReplica(this, number, random.split(), bootstrap));
         }
         Failover failover = new Failover(tally);
-        observers = List.of(
+        List<Observer> safety = List.of(
                 tally,
                 new RareEvents(this),
                 new ElectionSafety(),
@@ -78,9 +89,9 @@ final class Simulation {
                 failover,
                 new StableLeadership(this, failover),
                 new SlowIsNotDead(this),
-                new StateHashes(),
-                new Timers(),
-                new Bounds());
+                new StateHashes());
+        // These two read the whole log at each step, or assume the load of the simulator's own clients.
+        observers = hasApplication() ? safety : Stream.concat(safety.stream(), Stream.of(new Timers(), new Bounds())).toList();
     }
 
     /** @param directory the number of the server's directory, from 0 */
@@ -93,7 +104,10 @@ final class Simulation {
         for (int number = 0; number < options.voters() + options.cluster().observers(); number++) {
             ReplicaKey key = keyOf(number, 0);
             ReplicaKey named = options.cluster().knowsDirectories() ? key : ReplicaKey.ofNode(key.nodeId());
-            members.add(options.memberOf(number, named));
+            // An application records its members' versions itself.
+            members.add(hasApplication()
+                    ? new Configuration.Member(named, key.nodeId() + ":7000")
+                    : options.memberOf(number, named));
         }
         Configuration configuration = new Configuration(
                 members.subList(0, options.voters()), members.subList(options.voters(), members.size()));
@@ -160,9 +174,50 @@ final class Simulation {
             if (!Thread.currentThread().isVirtual()) {
                 throw violation;
             }
-            found = found == null ? violation : found;
+            report(violation);
             while (true) {
                 LockSupport.park();
+            }
+        }
+    }
+
+    /** Ends the run after the current event. Any thread may call it. */
+    synchronized void report(InvariantViolation violation) {
+        found = found == null ? violation : found;
+    }
+
+    boolean isOwnThread() {
+        return Thread.currentThread().isVirtual() || Thread.currentThread().equals(owner);
+    }
+
+    boolean hasApplication() {
+        return application != null;
+    }
+
+    Application application() {
+        return Objects.requireNonNull(application);
+    }
+
+    /** The share of an application's turns that come late. */
+    double threadLagShare() {
+        return threadLagShare;
+    }
+
+    void threadLagShare(double share) {
+        threadLagShare = share;
+    }
+
+    /** The idle time that only the application's clocks have seen. */
+    long skippedNanos() {
+        return skippedNanos;
+    }
+
+    void skip(long nanos) {
+        skippedNanos += nanos;
+        for (SimulatedReplica replica : replicas) {
+            replica.shiftWallClock(nanos / 1_000_000);
+            if (replica.isUp()) {
+                replica.running().process().wakeAll();
             }
         }
     }

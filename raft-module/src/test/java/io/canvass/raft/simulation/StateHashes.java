@@ -26,7 +26,7 @@ final class StateHashes implements Observer {
     }
 
     private void judge(SimulatedReplica replica, long index) {
-        long hash = replica.machine().hash();
+        long hash = replica.running().state().hash();
         Long first = hashes.putIfAbsent(index, hash);
         if (first != null && first != hash) {
             throw new InvariantViolation("SameLogSameState", replica.key() + " has another state at index " + index);

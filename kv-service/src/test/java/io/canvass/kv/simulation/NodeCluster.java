@@ -1,0 +1,154 @@
+package io.canvass.kv.simulation;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.service.Refusal;
+import io.canvass.kv.service.Repeat;
+import io.canvass.kv.store.model.Commands;
+import io.canvass.kv.upkeep.HistoryLimit;
+import io.canvass.raft.core.LogPosition;
+import io.canvass.raft.simulation.Application;
+import io.canvass.raft.simulation.ClusterRun;
+import io.canvass.raft.simulation.Server;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+
+/** Whole nodes on a {@link ClusterRun}, and what their clients know about them. */
+final class NodeCluster implements Application, AutoCloseable {
+    static final int NEWEST = Commands.NEWEST_VERSION;
+    private static final long UNSOUND = Long.MAX_VALUE;
+
+    final ClusterRun run;
+    final History history;
+    final Map<String, Long> counts = new TreeMap<>();
+    /** The applied index of each state that a process has left behind. */
+    final Map<Path, Long> keptStates = new HashMap<>();
+    final Path folder = Folders.create();
+    /** The version with which each server starts next. */
+    final int[] versions;
+    private final Map<String, String> settings = new TreeMap<>();
+    private final Map<Integer, NodeProcess> processes = new TreeMap<>();
+    private final long[] soundSinceNanos;
+    private boolean closing;
+
+    NodeCluster(Function<Application, ClusterRun> simulator) {
+        run = simulator.apply(this);
+        history = new History(run);
+        versions = new int[run.servers()];
+        Arrays.fill(versions, NEWEST);
+        soundSinceNanos = new long[run.servers()];
+        Arrays.fill(soundSinceNanos, UNSOUND);
+        // It reads RocksDB's files at a limited rate, in real time.
+        set("check.scrub-interval", "0s");
+    }
+
+    /** @param name without {@code kv.}; it applies to the nodes that start from now on */
+    void set(String name, Object value) {
+        settings.put("kv." + name, value.toString());
+    }
+
+    void count(String what) {
+        counts.merge(what, 1L, Long::sum);
+    }
+
+    // ---- processes
+
+    @Override
+    public int versionOf(int server, boolean hasNewDisk) {
+        return hasNewDisk ? NEWEST : versions[server];
+    }
+
+    @Override
+    public void start(Server server) {
+        Path data = folder.resolve(server.config().self().directoryId().toString());
+        try {
+            Files.createDirectories(data);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        set("node.id", server.config().self().nodeId());
+        set("data-dir", data);
+        set("raft.protocol-version", server.config().protocolVersion());
+        set("read.lease.enabled", server.config().leaseReads());
+        Binder binder = new Binder(new MapConfigurationPropertySource(settings));
+        KvProperties bound = binder.bindOrCreate(KvProperties.PREFIX, KvProperties.class);
+        processes.put(server.number(), new NodeProcess(this, server, bound, HistoryLimit.of(bound.history(), binder)));
+        count("node started");
+    }
+
+    void ended(int server) {
+        NodeProcess ended = processes.get(server);
+        if (ended != null && !closing) {
+            processes.values().forEach(process -> process.channels.values()
+                    .forEach(channel -> channel.connection().ifPresent(connection -> connection.ended(ended))));
+            processes.remove(server);
+            Refusal lost = Refusal.unknown("The connection to the node was lost.", Repeat.SAFE);
+            ended.requests.forEach(request -> request.completeExceptionally(lost));
+        }
+    }
+
+    @Override
+    public void reset(int from, int to) {
+        process(from).map(process -> process.channels.get(to)).flatMap(SimulatedChannel::connection).ifPresent(Connection::reset);
+    }
+
+    Optional<NodeProcess> process(int server) {
+        return Optional.ofNullable(processes.get(server));
+    }
+
+    Collection<NodeProcess> processes() {
+        return processes.values();
+    }
+
+    boolean isReady(int server) {
+        return process(server).filter(NodeProcess::isReady).isPresent();
+    }
+
+    Path snapshot(LogPosition position) {
+        return folder.resolve("snapshot-" + position.index());
+    }
+
+    // ---- what the guarantees cover
+
+    /** From now on, this node's clients may get no error. */
+    void declareSound(int server) {
+        soundSinceNanos[server] = run.now();
+    }
+
+    void declareUnsound(int server) {
+        soundSinceNanos[server] = UNSOUND;
+    }
+
+    boolean isSoundSince(int server, long nanos) {
+        return soundSinceNanos[server] < nanos;
+    }
+
+    boolean isSound(int server) {
+        return soundSinceNanos[server] != UNSOUND;
+    }
+
+    boolean isClosing() {
+        return closing;
+    }
+
+    @Override
+    public void close() {
+        closing = true;
+        try {
+            run.close();
+        } finally {
+            Folders.delete(folder);
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package io.canvass.kv.simulation;
+
+import java.util.List;
+import java.util.stream.LongStream;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class NodeRunsTest {
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4})
+    void theGuaranteesHold(long seed) {
+        assertThat(NodeRuns.requirePassing(seed, 0).counts()).containsKeys("write", "read", "renewal", "lock held", "event");
+    }
+
+    /** Objects have other identity hashes in the second run, and RocksDB's threads another timing. */
+    @ParameterizedTest
+    @ValueSource(longs = {17, 22})
+    void aSeedGivesTheSameTraceTwice(long seed) {
+        List<String> first = NodeRun.of(seed, true).trace();
+
+        assertThat(first).hasSizeGreaterThan(1000).isEqualTo(NodeRun.of(seed, true).trace());
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(longs = {100, 200, 300})
+    void theyHoldInAHundredMoreSeeds(long first) {
+        LongStream.range(first, first + 100).forEach(seed -> NodeRuns.requirePassing(seed, 0));
+    }
+
+    @Tag("long")
+    @Test
+    void theyHoldForAYearAndNothingGrows() {
+        assertThat(NodeRuns.requirePassing(1, 365).counts())
+                .containsKeys("backup", "token rotated", "rolling restart", "node replaced", "wall clock jumped");
+    }
+}
