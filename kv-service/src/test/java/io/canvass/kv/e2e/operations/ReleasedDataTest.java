@@ -11,6 +11,7 @@ import io.canvass.kv.e2e.harness.Http;
 import io.canvass.kv.replica.Replication;
 import io.canvass.kv.store.model.Commands;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -79,6 +80,31 @@ class ReleasedDataTest {
         }
     }
 
+    @Test
+    void aBackupOfUpgradedDataKeepsTheAuthorsOfItsValues() throws IOException {
+        String token = allKeys(unpack("state-format-8")).token();
+        String tokenFile = Files.writeString(folder.resolve("token"), token).toString();
+        String backup = folder.resolve("upgraded.snapshot").toString();
+        Path restored = folder.resolve("restored");
+        String history = "/v1/kv/new?history=true";
+        try (Http http = new Http(PATIENCE, token)) {
+            JsonNode written;
+            try (ConfigurableApplicationContext node = Fixtures.start(folder.resolve("data"), AUTHENTICATION)) {
+                String url = ready(node);
+                assertThat(http.put(url + "/v1/kv/new", "v").status()).isEqualTo(201);
+                written = http.get(url + history).json().requiredAt("/items/0");
+                assertThat(io.canvass.kv.tools.Kvctl.run(
+                        "snapshot", "save", backup, "--url", url, "--token-file", tokenFile)).isZero();
+            }
+            assertThat(io.canvass.kv.tools.Kvctl.run(
+                    "restore", backup, "--data-dir", restored.toString(), "--node-id", "new")).isZero();
+            try (ConfigurableApplicationContext node = Fixtures.start(restored, AUTHENTICATION, "--kv.node.id=new")) {
+                assertThat(written.propertyNames()).contains("author", "time");
+                assertThat(http.get(ready(node) + history).json().required("items").values()).containsExactly(written);
+            }
+        }
+    }
+
     private List<Answer> unpack(String fixture) throws IOException {
         Fixtures.unpack(fixture, folder);
         List<Answer> answers = Files.readAllLines(folder.resolve("answers.ndjson")).stream()
@@ -119,7 +145,7 @@ class ReleasedDataTest {
             assertThat(http.get(url + "/v1/kv/new?history=true").json().required("items").values())
                     .hasSize(written)
                     .allMatch(version -> version.has("author") && version.has("time"));
-            assertThat(http.get(url + "/v1/kv/app/many/20?history=true").json().required("items").values())
+            assertThat(http.get(url + "/v1/kv/app/many/01?history=true").json().required("items").values())
                     .isNotEmpty()
                     .noneMatch(version -> version.has("author") || version.has("time"));
         }
