@@ -16,11 +16,14 @@ enum Bound {
     RESIGNATIONS(0, "times that a leader is told to resign"),
     DUPLICATES(0, "duplicated requests"),
     EVIDENCE(0, "times that a follower accepts evidence, true or false, that its leader is gone"),
+    READS(0, "linearizable reads, on any replica; one on a follower also makes the leader announce to it"),
+    DEMOTIONS(0, "1: a leader may make one of the other voters an observer"),
     DEPTH(1000, "longest path, in choices"),
     STATES(100_000_000, "distinct states after which the search stops"),
     LED(0, "1: begins with n1 leading epoch 1, followed by all; 0: with all Unattached in epoch 0, T after the start"),
     LEASE_READS(0, "1: turn lease reads on"),
     OLD_PEER(0, "1: n3 has no Pre-Vote"),
+    FOLLOWER_COMMIT(0, "1: the configuration records the newest protocol for all, even for an old peer"),
     SYMMETRY(1, "1: states that differ only by a rotation of the replicas' names are one state");
 
     final int usual;
@@ -33,7 +36,8 @@ enum Bound {
 
     /** The bounds that limit how often an event may happen. The remaining count for each is part of the explored state. */
     static final Bound[] SPENT = {
-        TIMEOUTS, TURNS, HEARTBEATS, PAUSES, RESTARTS, SLOW_WRITES, PROPOSALS, RESIGNATIONS, DUPLICATES, EVIDENCE
+        TIMEOUTS, TURNS, HEARTBEATS, PAUSES, RESTARTS, SLOW_WRITES, PROPOSALS, RESIGNATIONS, DUPLICATES, EVIDENCE,
+        READS, DEMOTIONS
     };
 
     String option() {

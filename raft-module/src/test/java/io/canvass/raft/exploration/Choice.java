@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
  * @param replica the number of the affected replica
  * @param flight the message that arrives or is lost, or null
  * @param slow whether the step's writes stay pending
- * @param number the message number, the number of writes that complete or survive a crash, or the number of the peer
- *     that is reported gone, from 1
+ * @param number the message number, the number of writes that complete or survive a crash, the number of the peer
+ *     that is reported gone or demoted, from 1, or the highest index that anyone has committed before a read
  */
 record Choice(Kind kind, int replica, @Nullable Flight flight, boolean slow, int number) {
     enum Kind {
@@ -29,6 +29,8 @@ record Choice(Kind kind, int replica, @Nullable Flight flight, boolean slow, int
         RESTART('c'),
         PROPOSE('w'),
         RESIGN('q'),
+        READ('g'),
+        DEMOTE('m'),
         /** The transport reports that a peer is gone. It saw that after the leader's last message. */
         EVIDENCE('e'),
         /** The transport reports that a peer is gone. It saw that no later than the leader's last message. */

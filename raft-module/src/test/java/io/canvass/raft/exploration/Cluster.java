@@ -66,7 +66,7 @@ final class Cluster {
                 usual.maxUncommittedBytes(),
                 usual.maxPendingReads(),
                 usual.maxTailBytes(),
-                isCapped(number) ? 0 : RaftConfig.PRE_VOTE_VERSION,
+                isCapped(number) ? 0 : RaftConfig.NEWEST_VERSION,
                 bounds.has(Bound.LEASE_READS));
     }
 
@@ -76,8 +76,11 @@ final class Cluster {
 
     Entry bootstrap() {
         List<Configuration.Member> voters = new ArrayList<>();
+        short recorded = (short) (bounds.has(Bound.FOLLOWER_COMMIT) ? RaftConfig.NEWEST_VERSION : 0);
         for (int number = 0; number < VOTERS; number++) {
-            voters.add(new Configuration.Member(keyOf(number), "n" + (number + 1) + ":7000"));
+            ReplicaKey key = keyOf(number);
+            voters.add(new Configuration.Member(
+                    key, key.nodeId() + ":7000", "", Configuration.Promotion.AUTO, (short) 0, recorded));
         }
         return new Entry(1, 0, EntryKind.CONFIGURATION, 0, Configuration.ofVoters(voters).encode());
     }

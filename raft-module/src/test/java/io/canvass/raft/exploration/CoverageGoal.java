@@ -30,8 +30,15 @@ enum CoverageGoal {
     TRUE_EVIDENCE,
     /** A replica has accepted evidence against a leader that still leads. */
     FALSE_EVIDENCE,
+    /** A follower has committed more than its leader. */
+    FOLLOWER_AHEAD_OF_ITS_LEADER,
+    /** An announcement is in flight, and its sender has crashed. */
+    ANNOUNCEMENT_OF_A_DEAD_LEADER,
+    ANNOUNCED_READ_INDEX,
+    OBSERVER,
 
-    // No state shows the following goals. FailoverChecker reports the steps that reach them.
+    // No state shows the following goals. Run and FailoverChecker report the steps that reach them.
+    READ_SERVED,
     /** A follower grants a pre-vote T after its leader's last message, while its own timer still runs. */
     GRANT_BEFORE_THE_OWN_TURN,
     /** A replica becomes Candidate less than T after its leader's last message. */
@@ -74,7 +81,19 @@ enum CoverageGoal {
             case CANDIDATE -> count(space, state, Role.Candidate.class) > 0;
             case TRUE_EVIDENCE -> anyReportedGone(space, state, Replica::isJustStarted);
             case FALSE_EVIDENCE -> anyReportedGone(space, state, Replica::leads);
-            case GRANT_BEFORE_THE_OWN_TURN,
+            case FOLLOWER_AHEAD_OF_ITS_LEADER -> anyReplica(space, state, replica -> replica.leads()
+                    && anyReplica(space, state, other -> other.epoch() == replica.epoch()
+                            && other.applied() > replica.applied()
+                            && other.log().get((int) other.applied() - 1).epoch() == replica.epoch()));
+            case ANNOUNCEMENT_OF_A_DEAD_LEADER -> anyFlight(space, state, flight -> flight.unanswerable()
+                    && flight.message() instanceof Message.AppendRequest append
+                    && append.syncedIndex() > 0);
+            case ANNOUNCED_READ_INDEX -> anyFlight(space, state, flight ->
+                    flight.message() instanceof Message.ReadIndexResponse answer && answer.syncedIndex() > 0);
+            case OBSERVER -> anyReplica(space, state, replica ->
+                    !replica.core().committedConfiguration().observers().isEmpty());
+            case READ_SERVED,
+                    GRANT_BEFORE_THE_OWN_TURN,
                     CANDIDATE_ON_EVIDENCE,
                     EVIDENCE_UNDONE_BY_CONTACT,
                     STALE_EVIDENCE_IGNORED,

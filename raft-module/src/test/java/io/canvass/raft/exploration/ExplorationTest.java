@@ -12,6 +12,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Explores small models completely. The invariants must hold, and the interesting situations must occur. */
 @Tag("promise")
 class ExplorationTest {
+    private static final String FOLLOWERS_COMMIT =
+            "--led 1 --follower-commit 1 --proposals 1 --heartbeats 0 --in-flight 3";
+
     private static Report explore(String options) {
         Report report = new Exploration(Bounds.parse(List.of(options.split(" ", -1))), line -> {}).run();
         Exploration.Finding finding = report.finding();
@@ -59,6 +62,53 @@ class ExplorationTest {
                 explore("--led 1 --timeouts 1 --in-flight 3 --heartbeats 2 --restarts 1 --slow-writes 1"),
                 150_000,
                 EnumSet.of(CoverageGoal.WRITE_LEFT_UNDONE, CoverageGoal.JUST_STARTED, CoverageGoal.VOTE_REQUEST_OF_A_DEAD_CANDIDATE));
+    }
+
+    @Test
+    void readsCoverWhatAFollowerHasCommitted() {
+        assertSeen(
+                explore(FOLLOWERS_COMMIT + " --timeouts 0 --reads 2"),
+                1_000,
+                EnumSet.of(
+                        CoverageGoal.FOLLOWER_AHEAD_OF_ITS_LEADER,
+                        CoverageGoal.ANNOUNCED_READ_INDEX,
+                        CoverageGoal.READ_SERVED));
+    }
+
+    @Test
+    @Tag("long")
+    void aLeaderCrashesAroundItsAnnouncement() {
+        assertSeen(
+                explore(FOLLOWERS_COMMIT + " --timeouts 0 --reads 1 --restarts 1 --slow-writes 1"),
+                1_000,
+                EnumSet.of(CoverageGoal.ANNOUNCEMENT_OF_A_DEAD_LEADER, CoverageGoal.WRITE_LEFT_UNDONE));
+    }
+
+    @Test
+    @Tag("long")
+    void followersCommitAroundAnElection() {
+        assertSeen(
+                explore(FOLLOWERS_COMMIT + " --timeouts 1 --reads 1"),
+                1_000,
+                EnumSet.of(CoverageGoal.FOLLOWER_AHEAD_OF_ITS_LEADER, CoverageGoal.LEADER_OF_THE_SECOND_EPOCH));
+    }
+
+    @Test
+    @Tag("long")
+    void followersCommitAroundAChangeOfMembers() {
+        assertSeen(
+                explore(FOLLOWERS_COMMIT + " --timeouts 0 --reads 1 --demotions 1"),
+                1_000,
+                EnumSet.of(CoverageGoal.FOLLOWER_AHEAD_OF_ITS_LEADER, CoverageGoal.OBSERVER));
+    }
+
+    @Test
+    @Tag("long")
+    void followersCommitBesideAnOldPeer() {
+        assertSeen(
+                explore(FOLLOWERS_COMMIT + " --timeouts 0 --reads 2 --old-peer 1"),
+                1_000,
+                EnumSet.of(CoverageGoal.FOLLOWER_AHEAD_OF_ITS_LEADER, CoverageGoal.READ_SERVED));
     }
 
     @Test

@@ -54,7 +54,7 @@ final class Fingerprint {
             case ReplicaKey key -> out.writeByte(key.isNone() ? -1 : names[Cluster.numberOf(key)]);
             case UUID id -> {} // There is only one cluster, and node IDs determine the directory IDs.
             case Configuration.Member member -> {}
-            case Configuration configuration -> {}
+            case Configuration configuration -> writeObservers(configuration);
             case Entry entry -> writeEntry(entry);
             case Entry[] ring -> {
                 for (Entry entry : ring) {
@@ -86,7 +86,14 @@ final class Fingerprint {
         out.writeByte(entry.kind().code());
         if (entry.kind() != EntryKind.CONFIGURATION) {
             out.writeUTF(named(entry.data().toUtf8()));
+        } else if (entry.index() > 1) {
+            writeObservers(Configuration.decode(entry.data()));
         }
+    }
+
+    /** The members never change, so the observers determine a configuration. */
+    private void writeObservers(Configuration configuration) throws IOException {
+        writeNames(configuration.observers().stream().map(member -> member.key().nodeId()).toList());
     }
 
     private void writeNames(Collection<?> texts) throws IOException {

@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
+import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.Entry;
+import io.canvass.raft.core.EntryKind;
 import io.canvass.raft.core.Message;
 import io.canvass.raft.core.ReplicaKey;
 
@@ -133,10 +135,18 @@ record History(
                 }
                 continue;
             }
-            long durable = all.stream().filter(one -> one.disk().holds(entry)).count();
+            // Two voters are a majority both before and after a demotion.
+            Configuration members = inForceAt(replica, index);
+            long durable = all.stream().filter(one -> members.isVoter(one.key()) && one.disk().holds(entry)).count();
             if (durable < Cluster.MAJORITY) {
                 throw new Violation("CommittedOnQuorum", replica.key().nodeId() + " commits " + entry + ", durable on "
                         + durable);
+            }
+            for (Replica other : all) {
+                // A follower can commit after the next leader was elected.
+                if (other.leads() && other.epoch() > replica.epoch() && !other.log().contains(entry)) {
+                    throw new Violation("LeaderCompleteness", other.key().nodeId() + " leads without " + entry);
+                }
             }
             entries.add(entry);
             epochs.add(replica.epoch());
@@ -144,6 +154,14 @@ record History(
         return entries.size() == committed.size()
                 ? this
                 : new History(votes, leaders, List.copyOf(entries), List.copyOf(epochs));
+    }
+
+    private static Configuration inForceAt(Replica replica, int index) {
+        return replica.log().subList(0, index).reversed().stream()
+                .filter(entry -> entry.kind() == EntryKind.CONFIGURATION)
+                .map(entry -> Configuration.decode(entry.data()))
+                .findFirst()
+                .orElseThrow();
     }
 
     /** If two logs have an entry with the same index and epoch, they must be identical up to it. */

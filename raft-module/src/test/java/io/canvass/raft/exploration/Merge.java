@@ -25,6 +25,8 @@ enum Merge {
     LOSS,
     /** A deadline. All overdue deadlines are equivalent. */
     DUE,
+    /** Like {@link #DUE}, but it may be unset. */
+    DUE_OR_NEVER,
     /** A deadline that is never reached (see {@link Cluster#COMMIT_DELAY}). It only matters whether it is set. */
     FAR,
     /** Used only for health reports, lease reads or transfers. */
@@ -36,6 +38,7 @@ enum Merge {
     ROUND,
     CORRELATIONS,
     SESSION,
+    READ_ID,
     /** A write token, relative to the last durable token. */
     TOKEN,
     /** A counter whose value does not affect behaviour. */
@@ -76,11 +79,17 @@ enum Merge {
         table.put("Round.contacts", CONTACTS);
         table.put("Elections.preVoteRounds", ZERO);
         table.put("LeaderRequests.commitAtFirstContact", FORGOTTEN);
-        table.put("ForwardedReads.lastReadId", COUNTER);
+        table.put("ForwardedReads.lastReadId", READ_ID);
+        table.put("ForwardedReads$Asked.readId", READ_ID);
+        table.put("ForwardedReads$Asked.deadlineNanos", DUE);
+        table.put("LeaderReads$Asker$Peer.readId", READ_ID);
+        table.put("LeaderReads$Asker$Peer.correlation", ZERO);
         table.put("Replication.config", SHARE);
         table.put("LogSender.config", SHARE);
         table.put("Replication.nextHeartbeatNanos", DUE);
         table.put("LogSender.commitNoticeNanos", FAR);
+        table.put("LogSender.promptNoticeNanos", DUE_OR_NEVER);
+        table.put("Progress.promptUntilNanos", DUE);
         table.put("Progress.session", SESSION);
         table.put("Progress.matchedNanos", PAST);
         table.put("Progress.contactNanos", PAST);
@@ -123,6 +132,7 @@ enum Merge {
             case PAST -> naming.past((Long) value);
             case LOSS -> naming.loss((Long) value);
             case DUE -> naming.due((Long) value);
+            case DUE_OR_NEVER -> (Long) value == Outcome.NEVER ? value : Long.valueOf(naming.due((Long) value));
             case FAR -> (Long) value == Outcome.NEVER ? value : Long.valueOf(Cluster.NOW + Cluster.COMMIT_DELAY);
             case FORGOTTEN -> -1L;
             case COUNTER -> NEXT;
@@ -131,6 +141,7 @@ enum Merge {
             case ROUND -> naming.round((RoundId) value);
             case CORRELATIONS -> correlations((Map<?, ?>) value, naming);
             case SESSION -> Naming.CURRENT_SESSION;
+            case READ_ID -> Naming.readId((Long) value);
             case TOKEN -> naming.token((Long) value);
             case ZERO -> 0L;
             case KEEP, SHARE, SCRATCH -> throw new IllegalStateException(this + " changes nothing");

@@ -10,6 +10,7 @@ import io.canvass.raft.core.ElectionTimer;
 import io.canvass.raft.core.Entry;
 import io.canvass.raft.core.HardState;
 import io.canvass.raft.core.Input;
+import io.canvass.raft.core.MemberChange;
 import io.canvass.raft.core.Outcome;
 import io.canvass.raft.core.RaftCore;
 import io.canvass.raft.core.ResignReason;
@@ -100,6 +101,10 @@ final class Moves {
             }
             case TIMER -> new Input.TimeReached(clock);
             case PROPOSE -> new Input.Propose(clock, 0, List.of(new Input.Proposal(1, Bytes.ofUtf8("command"))));
+            // The request's ID is the index that the read must reach, so no state has to remember it.
+            case READ -> new Input.Read(clock, List.of((long) choice.number()));
+            case DEMOTE ->
+                new Input.ChangeMembers(clock, 1, new MemberChange.Demote(Cluster.keyOf(choice.number() - 1)), true);
             case RESIGN -> new Input.Resign(clock, ResignReason.REQUESTED);
             case EVIDENCE -> new Input.PeerGone(clock, Cluster.keyOf(choice.number() - 1), clock);
             case STALE_EVIDENCE ->

@@ -95,6 +95,11 @@ record Naming(
         return Math.max(sequence - durableToken, 0);
     }
 
+    /** Drops the high bits, which count the replica's starts. See {@link Space#mayRestart}. */
+    static long readId(long id) {
+        return (int) id;
+    }
+
     long correlation(String peer, long value) {
         Long current = correlations.get(peer);
         return current != null && current == value ? CURRENT_CORRELATION : STALE;
@@ -174,7 +179,8 @@ record Naming(
                                 m.commitIndex(),
                                 m.readSequence(),
                                 sentAt(m.epoch(), m.sentAtNanos()),
-                                m.leaderCommitIndex()),
+                                m.leaderCommitIndex(),
+                                m.syncedIndex()),
                         0,
                         until);
             case Message.AppendResponse m -> flight.with(renamed(peer, m), 0, until);
@@ -184,8 +190,27 @@ record Naming(
             case Message.TransferResponse m -> flight.with(m, 0, until);
             case Message.SnapshotRequest m -> throw new IllegalStateException("The model has no snapshots: " + m);
             case Message.SnapshotResponse m -> throw new IllegalStateException("The model has no snapshots: " + m);
-            case Message.ReadIndexRequest m -> throw new IllegalStateException("The model has no reads: " + m);
-            case Message.ReadIndexResponse m -> throw new IllegalStateException("The model has no reads: " + m);
+            case Message.ReadIndexRequest m ->
+                flight.with(
+                        new Message.ReadIndexRequest(
+                                m.clusterId(),
+                                m.to(),
+                                m.epoch(),
+                                readId(m.readId()),
+                                m.takesAnnouncements()),
+                        0,
+                        until);
+            case Message.ReadIndexResponse m ->
+                flight.with(
+                        new Message.ReadIndexResponse(
+                                m.epoch(),
+                                m.leader(),
+                                readId(m.readId()),
+                                m.confirmed(),
+                                m.readIndex(),
+                                m.syncedIndex()),
+                        0,
+                        until);
         };
     }
 

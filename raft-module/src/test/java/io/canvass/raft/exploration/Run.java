@@ -98,7 +98,10 @@ final class Run {
                 core.status().leader(),
                 outcome.effects());
         memory = StepChecker.judge(step, memory);
-        failover = new FailoverChecker(step, failover, reached).judge();
+        // That checker knows only the turns of three voters.
+        failover = core.configuration().voters().size() == Cluster.VOTERS
+                ? new FailoverChecker(step, failover, reached).judge()
+                : FailoverChecker.Memory.NONE;
         boolean leftOffice = was instanceof Role.Leader && !(core.role() instanceof Role.Leader);
         if (isPreVote(input) && !leftOffice && !print().equals(printBefore)) {
             throw new Violation("PreVoteIsPure", "a pre-vote changed " + node());
@@ -147,12 +150,22 @@ final class Run {
                     throw new Violation("CoreHolds", "nothing is compacted: " + install);
                 case Effect.Halt halt -> throw new Violation("CoreHolds", node() + " halts: " + halt.reason());
                 case Effect.ReadLog read -> reads.addLast(read);
-                case Effect.Complete c -> {}
+                case Effect.Complete complete -> judge(complete);
                 case Effect.RoleChanged c -> {}
                 case Effect.RoundEnded e -> {}
             }
         }
         deadline = outcome.nextDeadlineNanos();
+    }
+
+    private void judge(Effect.Complete complete) {
+        if (complete.result() instanceof Effect.Result.ReadAt at) {
+            if (at.index() < complete.requestId()) {
+                throw new Violation("LinearizableReads", node() + " may read at index " + at.index() + ", but "
+                        + complete.requestId() + " was already committed");
+            }
+            reached.add(CoverageGoal.READ_SERVED);
+        }
     }
 
     /** Completes a restarted leader's log reads immediately. */
@@ -165,6 +178,10 @@ final class Run {
     }
 
     private void say(Effect.Send send) {
+        if (send.message() instanceof Message.ReadIndexResponse answer
+                && answer.readIndex() > core.status().commitIndex()) {
+            throw new Violation("ReadIndexIsCommitted", node() + " sends " + answer);
+        }
         boolean unanswerable = asked != null && asked.unanswerable();
         if (unanswerable && send.message() instanceof Message.Response) {
             return;

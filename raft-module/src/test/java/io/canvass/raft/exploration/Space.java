@@ -162,7 +162,13 @@ final class Space {
         if (replica.leads() && isLeft(state, Bound.RESIGNATIONS)) {
             choices.add(Choice.of(Choice.Kind.RESIGN, number));
         }
+        if (isLeft(state, Bound.READS)) {
+            choices.add(Choice.of(Choice.Kind.READ, number, history(state).committed().size()));
+        }
         for (int peer = 0; peer < Cluster.VOTERS; peer++) {
+            if (peer != number && replica.leads() && isLeft(state, Bound.DEMOTIONS)) {
+                addWithSlowDisk(choices, state, Choice.of(Choice.Kind.DEMOTE, number, peer + 1));
+            }
             if (peer != number && isLeft(state, Bound.EVIDENCE)) {
                 choices.add(Choice.of(Choice.Kind.EVIDENCE, number, peer + 1));
                 choices.add(Choice.of(Choice.Kind.STALE_EVIDENCE, number, peer + 1));
@@ -172,10 +178,18 @@ final class Space {
             if (count > 0) {
                 choices.add(Choice.of(Choice.Kind.SYNC, number, count));
             }
-            if (isLeft(state, Bound.RESTARTS)) {
+            if (isLeft(state, Bound.RESTARTS) && mayRestart(replica)) {
                 choices.add(Choice.of(Choice.Kind.RESTART, number, count));
             }
         }
+    }
+
+    /**
+     * A follower that has sent a read does not restart. Its read IDs would repeat in the canonical form, so a response
+     * that the leader still holds would match a later read.
+     */
+    static boolean mayRestart(Replica replica) {
+        return Naming.readId((Long) Shape.read(Shape.read(replica.core(), "forwardedReads"), "lastReadId")) == 0;
     }
 
     /**
@@ -211,6 +225,8 @@ final class Space {
             case RESTART -> bounds.spend(left, Bound.RESTARTS);
             case PROPOSE -> bounds.spend(left, Bound.PROPOSALS);
             case RESIGN -> bounds.spend(left, Bound.RESIGNATIONS);
+            case READ -> bounds.spend(left, Bound.READS);
+            case DEMOTE -> bounds.spend(left, Bound.DEMOTIONS);
             case EVIDENCE, STALE_EVIDENCE -> bounds.spend(left, Bound.EVIDENCE);
         };
     }

@@ -12,7 +12,8 @@ final class Symmetry {
     private final int[][] renamings;
 
     Symmetry(Bounds bounds) {
-        renamings = bounds.has(Bound.SYMMETRY) && !bounds.has(Bound.OLD_PEER) ? ROTATIONS : NONE;
+        boolean alike = !bounds.has(Bound.OLD_PEER) && !bounds.has(Bound.DEMOTIONS);
+        renamings = bounds.has(Bound.SYMMETRY) && alike ? ROTATIONS : NONE;
     }
 
     int[][] renamings() {

@@ -118,6 +118,8 @@ final class Walk {
                 + 1);
         boolean counted = choice.kind() == Choice.Kind.SYNC
                 || choice.kind() == Choice.Kind.RESTART
+                || choice.kind() == Choice.Kind.READ
+                || choice.kind() == Choice.Kind.DEMOTE
                 || choice.kind().isEvidence();
         return name + (counted ? ":" + choice.number() : "") + (choice.slow() ? "!" : "");
     }
@@ -199,6 +201,8 @@ final class Walk {
                     case RESTART -> node + " crashes and starts again"
                             + (before.writes().isEmpty() ? "" : ", " + choice.number() + " of its writes were done");
                     case PROPOSE -> node + " is given a command";
+                    case READ -> node + " is asked for a read, which must reach index " + choice.number();
+                    case DEMOTE -> node + " is told to demote n" + choice.number();
                     case RESIGN -> node + " is told to resign";
                     case EVIDENCE -> node + " gets evidence that n" + choice.number() + " is gone";
                     case STALE_EVIDENCE -> node + " gets stale evidence that n" + choice.number() + " is gone";
