@@ -5,6 +5,7 @@ import io.canvass.kv.e2e.faults.HealthReports;
 import io.canvass.kv.e2e.faults.IdempotentWrites;
 import io.canvass.kv.e2e.faults.JavaClientUnderFaults;
 import io.canvass.kv.e2e.faults.KillLoop;
+import io.canvass.kv.e2e.faults.UncommittedAcknowledgement;
 import io.canvass.kv.e2e.faults.WatchBursts;
 import io.canvass.kv.e2e.manual.Guide;
 import io.canvass.kv.e2e.operations.EtcdctlCommands;
@@ -26,6 +27,7 @@ import org.junit.platform.suite.api.Suite;
 @SelectClasses({
     Guide.class, SameAsEtcd.class, EtcdctlCommands.class, FreshReads.class, IdempotentWrites.class, HealthReports.class,
     WatchBursts.class, LeaseRenewals.class, JavaClientUnderFaults.class,
-    LeaderShutdown.class, RollingRestart.class, UndoFailover.class, KillLoop.class
+    LeaderShutdown.class, RollingRestart.class, UndoFailover.class, UncommittedAcknowledgement.class,
+    KillLoop.class
 })
 class SharedClusterIT {}
