@@ -28,10 +28,17 @@ final class Announcements implements Observer {
     private final Map<Read, Long> floors = new HashMap<>();
     /** The highest index that was announced to a process in an epoch. */
     private final Map<Received, Long> announced = new HashMap<>();
+    /** Each replica's commit index, or a higher one that it was told. */
+    private final Map<Integer, Long> known = new HashMap<>();
     private long committed;
 
     Announcements(Simulation simulation) {
         this.simulation = simulation;
+    }
+
+    @Override
+    public void started(SimulatedReplica replica) {
+        known.put(replica.number(), replica.core().status().commitIndex());
     }
 
     @Override
@@ -47,19 +54,29 @@ final class Announcements implements Observer {
             Received by = new Received(replica.number(), replica.life(), received.message().epoch());
             announced.merge(by, syncedIndexOf(received.message()), Math::max);
         }
-        if (commit > committed) {
-            committed = commit;
-            if (!(step.before() instanceof Role.Leader) && !(step.after() instanceof Role.Leader)) {
-                committedFirst(replica, commit);
-            }
+        long told = known.merge(replica.number(), commitIndexOf(step.input()), Math::max);
+        if (commit > told && !(step.before() instanceof Role.Leader) && !(step.after() instanceof Role.Leader)) {
+            commitsByItself(replica, commit);
         }
+        known.put(replica.number(), Math.max(told, commit));
+        committed = Math.max(committed, commit);
         for (Effect effect : step.outcome().effects()) {
             if (effect instanceof Effect.Send send) {
-                sends(replica, send, commit);
+                sends(step, send, commit);
             } else if (effect instanceof Effect.Complete complete) {
                 completes(replica, complete);
             }
         }
+    }
+
+    private static long commitIndexOf(Input input) {
+        if (input instanceof Input.Received received) {
+            if (received.message() instanceof Message.AppendRequest append) {
+                return append.commitIndex();
+            }
+            return received.message() instanceof Message.ReadIndexResponse response ? response.readIndex() : 0;
+        }
+        return input instanceof Input.SnapshotInstalled installed ? installed.base().position().index() : 0;
     }
 
     private static long syncedIndexOf(Message message) {
@@ -69,7 +86,7 @@ final class Announcements implements Observer {
         return message instanceof Message.ReadIndexResponse response ? response.syncedIndex() : 0;
     }
 
-    private void committedFirst(SimulatedReplica follower, long index) {
+    private void commitsByItself(SimulatedReplica follower, long index) {
         long epoch = follower.hardState().epoch();
         Entry entry = follower.memory().get((int) index - 1);
         long allowed = announced.getOrDefault(new Received(follower.number(), follower.life(), epoch), 0L);
@@ -77,10 +94,13 @@ final class Announcements implements Observer {
             throw new InvariantViolation("FollowersCommitWhatIsAnnounced", follower.key() + " commits " + entry
                     + " in epoch " + epoch + ", in which " + allowed + " was announced");
         }
-        simulation.tally().count(Tally.Count.COMMITTED_BY_A_FOLLOWER_FIRST);
+        if (index > committed) {
+            simulation.tally().count(Tally.Count.COMMITTED_BY_A_FOLLOWER_FIRST);
+        }
     }
 
-    private void sends(SimulatedReplica leader, Effect.Send send, long commit) {
+    private void sends(Step step, Effect.Send send, long commit) {
+        SimulatedReplica leader = step.replica();
         if (send.message() instanceof Message.ReadIndexResponse response && response.readIndex() > commit) {
             throw new InvariantViolation("ReadIndexIsCommitted", leader.key() + " has committed " + commit
                     + ", but an earlier release would commit the index of " + response);
@@ -89,6 +109,12 @@ final class Announcements implements Observer {
         if (index > 0) {
             announces(leader, send.to(), index, commit);
             if (send.message() instanceof Message.ReadIndexResponse) {
+                if (!(step.input() instanceof Input.Received received
+                        && received.message() instanceof Message.ReadIndexRequest request
+                        && request.takesAnnouncements())) {
+                    throw new InvariantViolation("LinearizableReads",
+                            send.to() + " did not ask for an announcement, and would ignore that in " + send.message());
+                }
                 simulation.tally().count(Tally.Count.ANNOUNCED_READ_INDEX);
             }
         }

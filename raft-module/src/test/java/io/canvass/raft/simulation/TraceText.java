@@ -51,8 +51,8 @@ public final class TraceText {
                     + (m.last() ? ", last part" : "");
             case Message.SnapshotResponse m -> "snapshot " + m.result() + epoch + "s" + m.session() + leader(m);
             case Message.ReadIndexRequest m -> "ReadIndex" + epoch + "#" + m.readId();
-            case Message.ReadIndexResponse m -> "readIndex" + epoch + "#" + m.readId() + " " + m.confirmed() + " " + m.readIndex()
-                    + synced(m.syncedIndex());
+            case Message.ReadIndexResponse m -> "readIndex" + epoch + "#" + m.readId() + " " + m.confirmed()
+                    + " " + m.readIndex() + synced(m.syncedIndex());
         };
     }
 
