@@ -5,11 +5,11 @@
 (* elections; here an election is one step. README.md maps the model to    *)
 (* the code.                                                               *)
 (***************************************************************************)
-EXTENDS Naturals, Sequences, FiniteSets
+EXTENDS Naturals, Sequences, FiniteSets, TLC
 
 CONSTANTS
     Server, FirstVoters, First,
-    MaxEpoch, MaxLength, MaxCrashes, MaxChanges, Reads,
+    MaxEpoch, MaxLength, MaxChanges, Reads,
     \* Each of the following is TRUE in the code.
     LeaderSync,      \* the leader announces only what it has synced
     FollowerSync,    \* the follower commits only what it has synced
@@ -27,13 +27,13 @@ VARIABLES
     leads,
     commit,     \* a leader's commit index, or 0 until it has committed in its epoch
     announced,  \* the highest index that a leader has announced
-    sent,       \* all announcements ever sent: each may arrive late, repeatedly or never
+    sent,       \* at most one announcement, which may arrive late, repeatedly or never
     read,       \* one read
-    crashes, changes,
+    changes,
     committed,  \* history: the index and epoch of each entry that anyone has committed
     early       \* history: whether a follower was the first to commit a change of members or of leader
 
-vars == <<epoch, log, synced, leads, commit, announced, sent, read, crashes, changes, committed, early>>
+vars == <<epoch, log, synced, leads, commit, announced, sent, read, changes, committed, early>>
 
 Min(a, b) == IF a < b THEN a ELSE b
 Max(a, b) == IF a > b THEN a ELSE b
@@ -59,7 +59,6 @@ Init ==
     /\ announced = [s \in Server |-> 0]
     /\ sent = {}
     /\ read = [stage |-> "none"]
-    /\ crashes = 0
     /\ changes = 0
     /\ committed = {<<1, 1>>}
     /\ early = FALSE
@@ -84,20 +83,20 @@ Elect(c, others) ==
         /\ synced' = [s \in Server |-> IF s \in all THEN Len(log[s]) ELSE synced[s]]
         /\ log' = [log EXCEPT ![c] = Append(@, [epoch |-> e, voters |-> Voters(c)])]
         /\ Reset(all, {c})
-        /\ UNCHANGED <<sent, read, crashes, changes, committed, early>>
+        /\ UNCHANGED <<sent, read, changes, committed, early>>
 
 Follow(s, l) ==
     /\ leads[l] /\ epoch[s] < epoch[l]
     /\ epoch' = [epoch EXCEPT ![s] = epoch[l]]
     /\ Reset({s}, {})
-    /\ UNCHANGED <<log, synced, sent, read, crashes, changes, committed, early>>
+    /\ UNCHANGED <<log, synced, sent, read, changes, committed, early>>
 
 IsSettled(l) == commit[l] > 0 /\ log[l][commit[l]].voters = Voters(l)
 
 AppendOwn(l, voters) ==
     /\ leads[l] /\ Len(log[l]) < MaxLength
     /\ log' = [log EXCEPT ![l] = Append(@, [epoch |-> epoch[l], voters |-> voters])]
-    /\ UNCHANGED <<epoch, synced, leads, commit, announced, sent, read, crashes, committed, early>>
+    /\ UNCHANGED <<epoch, synced, leads, commit, announced, sent, read, committed, early>>
 
 Propose(l) == AppendOwn(l, Voters(l)) /\ UNCHANGED changes
 
@@ -113,12 +112,12 @@ Replicate(l, s) ==
         /\ Holds(s, l, i - 1) /\ ~Holds(s, l, i)
         /\ log' = [log EXCEPT ![s] = SubSeq(log[l], 1, i)]
         /\ synced' = [synced EXCEPT ![s] = Min(@, i - 1)]
-    /\ UNCHANGED <<epoch, leads, commit, announced, sent, read, crashes, changes, committed, early>>
+    /\ UNCHANGED <<epoch, leads, commit, announced, sent, read, changes, committed, early>>
 
 Sync(s) ==
     /\ synced[s] < Len(log[s])
     /\ synced' = [synced EXCEPT ![s] = @ + 1]
-    /\ UNCHANGED <<epoch, log, leads, commit, announced, sent, read, crashes, changes, committed, early>>
+    /\ UNCHANGED <<epoch, log, leads, commit, announced, sent, read, changes, committed, early>>
 
 LeaderCommits(l) ==
     /\ leads[l]
@@ -127,11 +126,9 @@ LeaderCommits(l) ==
         /\ IsMajority({s \in Server : epoch[s] = epoch[l] /\ synced[s] >= i /\ Holds(s, l, i)}, Voters(l))
         /\ commit' = [commit EXCEPT ![l] = i]
         /\ committed' = committed \cup Positions(l, i)
-    /\ UNCHANGED <<epoch, log, synced, leads, announced, sent, read, crashes, changes, early>>
+    /\ UNCHANGED <<epoch, log, synced, leads, announced, sent, read, changes, early>>
 
 Crash(s) ==
-    /\ crashes < MaxCrashes
-    /\ crashes' = crashes + 1
     /\ log' = [log EXCEPT ![s] = Disk(s)]
     /\ Reset({s}, {})
     /\ UNCHANGED <<epoch, synced, sent, read, changes, committed, early>>
@@ -146,12 +143,14 @@ MayAnnounce(l, s) ==
 
 Announcement(l, s, index) == [to |-> s, epoch |-> epoch[l], index |-> index]
 
+\* A follower's commit changes only the history, and further announcements only raise a read's index. Every violation
+\* therefore has a behaviour with one announcement.
 Announce(l, s) ==
-    /\ MayAnnounce(l, s)
+    /\ sent = {} /\ MayAnnounce(l, s)
     /\ \E i \in (commit[l] + 1)..(IF LeaderSync THEN synced[l] ELSE Len(log[l])) :
         /\ sent' = sent \cup {Announcement(l, s, i)}
         /\ announced' = [announced EXCEPT ![l] = Max(@, i)]
-    /\ UNCHANGED <<epoch, log, synced, leads, commit, read, crashes, changes, committed, early>>
+    /\ UNCHANGED <<epoch, log, synced, leads, commit, read, changes, committed, early>>
 
 FollowerCommits(m) ==
     LET s == m.to
@@ -160,7 +159,7 @@ FollowerCommits(m) ==
         /\ EntryEpoch => log[s][i].epoch = m.epoch
         /\ committed' = committed \cup Positions(s, i)
         /\ early' = (early \/ \E j \in 2..i : <<j, log[s][j].epoch>> \notin committed /\ log[s][j] # log[s][j - 1])
-        /\ UNCHANGED <<epoch, log, synced, leads, commit, announced, sent, read, crashes, changes>>
+        /\ UNCHANGED <<epoch, log, synced, leads, commit, announced, sent, read, changes>>
 
 -----------------------------------------------------------------------------
 (* A read. Every committed entry may have been acknowledged. *)
@@ -197,7 +196,7 @@ AnswerAfterRound(l) ==
 
 Read(s) ==
     /\ BeginRead(s) \/ AnswerAtOnce(s) \/ Register(s) \/ AnswerAfterRound(s)
-    /\ UNCHANGED <<epoch, log, synced, leads, commit, announced, sent, crashes, changes, committed, early>>
+    /\ UNCHANGED <<epoch, log, synced, leads, commit, announced, sent, changes, committed, early>>
 
 -----------------------------------------------------------------------------
 
@@ -210,6 +209,8 @@ Next ==
        \/ \E m \in sent : FollowerCommits(m)
 
 Spec == Init /\ [][Next]_vars
+
+Followers == Permutations(FirstVoters \ {First})
 
 \* Even if all servers crash now, each one that can then be elected has every committed entry.
 CommittedSurvives ==
