@@ -88,7 +88,7 @@ class ExplorationTest {
     @Tag("long")
     void followersCommitAroundAnElection() {
         assertSeen(
-                explore(FOLLOWERS_COMMIT + " --timeouts 1 --reads 1"),
+                explore(FOLLOWERS_COMMIT + " --timeouts 1 --reads 1 --restarts 1"),
                 1_000,
                 EnumSet.of(CoverageGoal.FOLLOWER_AHEAD_OF_ITS_LEADER, CoverageGoal.LEADER_OF_THE_SECOND_EPOCH));
     }
