@@ -3,6 +3,12 @@ package io.canvass.kv.console;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import io.canvass.kv.api.ApiTest;
@@ -17,6 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** The console's files and their headers. The pages have browser tests in {@code tests/console}. */
 class ConsoleRequestsTest extends ApiTest {
     private static final String LIT = "/ui/lib/lit-html/lit-html.js";
+    private static final Pattern IMPORT = Pattern.compile("(?m)^(?:import|export) .* from ['\"](.+)['\"]");
 
     @ParameterizedTest
     @ValueSource(strings = {LIT, "/ui/lib/lit-html/directives/repeat.js", "/ui/lib/diff.js"})
@@ -26,6 +33,22 @@ class ConsoleRequestsTest extends ApiTest {
         assertThat(reply.status()).isEqualTo(200);
         assertThat(reply.header("Content-Type").orElseThrow()).startsWith("text/javascript");
         assertThat(reply.text()).containsPattern("export ?\\{");
+    }
+
+    @Test
+    void aLibraryImportsOnlyFilesThatAreServed() {
+        Set<String> seen = new HashSet<>();
+        Deque<String> waiting = new ArrayDeque<>(List.of("./codemirror__commands.js", "./js-yaml.js"));
+        while (!waiting.isEmpty()) {
+            String name = waiting.pop();
+            if (seen.add(name)) {
+                assertThat(name).startsWith("./");
+                Wire.Reply reply = http.get("/ui/lib" + name.substring(1));
+                assertThat(reply.status()).as(name).isEqualTo(200);
+                IMPORT.matcher(reply.text()).results().forEach(found -> waiting.add(found.group(1)));
+            }
+        }
+        assertThat(seen).contains("./codemirror__view.js", "./marijn__find-cluster-break.js");
     }
 
     @Test
