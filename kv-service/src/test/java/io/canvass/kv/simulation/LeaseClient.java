@@ -22,6 +22,7 @@ import io.canvass.proto.kv.v1.Put;
 final class LeaseClient extends SimulatedClient {
     private static final Duration PROTECTED_TTL = Duration.ofSeconds(5);
     private static final Duration CHECKPOINTED_TTL = Duration.ofMinutes(1);
+    private static final long SLOW_NANOS = Duration.ofMillis(500).toNanos();
 
     private final List<Duration> ttls;
     private final List<Lease> abandoned = new ArrayList<>();
@@ -104,8 +105,19 @@ final class LeaseClient extends SimulatedClient {
             lease.renewed = arrived.get();
             lease.requireNotEarly();
             succeeded();
+            if (run.now() - sentNanos > SLOW_NANOS) {
+                requireTimeLeft(lease);
+            }
         }
         return true;
+    }
+
+    /** A renewal that met a fault must count for the leader, even if the next one would hide that it does not. */
+    private void requireTimeLeft(Lease lease) {
+        call("time to live", (node, _) -> node.services.leases.timed(lease.id))
+                .ifPresent(timed -> timed.remainingMillis().ifPresent(left -> Checks.require(
+                        since(lease.renewed).plusMillis(left + 1).compareTo(lease.ttl) >= 0, "LeasesLast",
+                        () -> "lease " + lease.id + " of " + lease.ttl + " has only " + left + " ms left after a renewal")));
     }
 
     /** Returns when the renewal arrived, or empty if the lease is gone. Each API has its own way. */

@@ -11,10 +11,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
+import io.canvass.kv.simulation.Plan.Kind;
+import io.canvass.kv.simulation.Plan.Mix;
 import io.canvass.kv.store.model.Commands;
 import io.canvass.raft.simulation.ClusterRun;
 import io.canvass.raft.simulation.InvariantViolation;
-import io.canvass.raft.simulation.ServerFault;
 
 /** One run of whole nodes, fully determined by its seed. */
 final class NodeRun {
@@ -24,70 +25,44 @@ final class NodeRun {
     private static final int RELEASED_VERSION = 11;
     private static final List<Duration> TTLS = IntStream.of(1, 2, 3, 5, 5, 5, 60).mapToObj(Duration::ofSeconds).toList();
 
+    final Plan plan;
     final NodeCluster cluster;
     final AccessTokens tokens = new AccessTokens();
     private final ClusterRun run;
-    private final Kind kind;
     private final SplittableRandom random;
     private final List<SimulatedClient> clients = new ArrayList<>();
     private final boolean bursts;
     private Duration pause = Duration.ofSeconds(1);
     private int stalls;
     private int harmed;
-    private long lastHarmNanos = Long.MIN_VALUE / 2;
+    private long firstHarmNanos;
+    private long overlapAfterNanos;
     private long countedNanos;
     private long countedSkipNanos;
     private boolean recovering;
 
-    enum Kind {
-        /** Any faults at once, on a bad network. Judges safety, and the recovery afterwards. */
-        STORM,
-        /** Lasting faults of a minority, and an operator's routines. Also judges progress at all times. */
-        MINORITY,
-        YEAR;
-
-        static Kind of(long seed) {
-            return seed % 2 == 0 ? STORM : MINORITY;
-        }
-    }
-
-    /** The clients of each node. Races need many requests of one kind at once. */
-    private enum Mix {
-        EVERYTHING(1, 2),
-        WRITES(4, 0),
-        LEASES(0, 6);
-
-        final int keyClients;
-        final int leaseClients;
-
-        Mix(int keyClients, int leaseClients) {
-            this.keyClients = keyClients;
-            this.leaseClients = leaseClients;
-        }
-    }
-
     /** @param violation empty if the run has passed */
     record Report(Optional<InvariantViolation> violation, Map<String, Long> counts, List<String> trace) {}
 
-    private NodeRun(long seed, Kind kind, boolean traced) {
-        this.kind = kind;
+    private NodeRun(long seed, Plan plan, boolean traced) {
+        this.plan = plan;
         random = new SplittableRandom(Long.reverse(seed));
-        int voters = kind == Kind.MINORITY && random.nextInt(3) == 0 ? 5 : 3;
-        cluster = new NodeCluster(nodes -> kind == Kind.STORM
+        cluster = new NodeCluster(nodes -> plan.kind() == Kind.STORM
                 ? ClusterRun.stormy(seed, nodes, traced)
-                : ClusterRun.calm(seed, voters, 1, nodes, traced));
+                : ClusterRun.calm(seed, plan.voters(), 1, nodes, traced));
         run = cluster.run;
+        run.trace("", plan::toString);
         cluster.set("watch.progress-interval", WatchClient.PROGRESS);
-        bursts = kind != Kind.YEAR && random.nextInt(3) == 0;
+        bursts = plan.kind() != Kind.YEAR && random.nextInt(3) == 0;
     }
 
     static Report of(long seed, boolean traced) {
-        NodeRun one = new NodeRun(seed, Kind.of(seed), traced);
-        return one.report(one.kind == Kind.STORM ? one::storm : one::minority);
+        NodeRun one = new NodeRun(seed, Plan.of(seed), traced);
+        return one.report(one.plan.kind() == Kind.STORM ? one::storm : one::minority);
     }
 
     static Report ofDays(long seed, int days, boolean traced) {
-        NodeRun one = new NodeRun(seed, Kind.YEAR, traced);
+        NodeRun one = new NodeRun(seed, Plan.YEAR, traced);
         return one.report(() -> one.year(days));
     }
 
@@ -99,7 +74,7 @@ final class NodeRun {
         } catch (InvariantViolation found) {
             violation = Optional.of(found);
         }
-        cluster.count(kind + " run");
+        cluster.count(plan.kind() + " run");
         cluster.counts.put("virtual seconds", run.now() / SECOND);
         cluster.counts.put("simulator's events", run.events());
         return new Report(violation, cluster.counts, run.trace());
@@ -117,7 +92,7 @@ final class NodeRun {
         drawVersions(Commands.ETCD_VERSION);
         stalls = 1;
         IntStream.range(0, run.servers()).forEach(run::start);
-        startClients(Mix.values()[random.nextInt(3)], random.nextBoolean() ? TTLS : TTLS.subList(0, 2));
+        startClients(random.nextBoolean() ? TTLS : TTLS.subList(0, 2));
         pass(random.nextLong(3 * SECOND), () -> false);
         pass(run.beginStorm(), () -> false);
         run.endStorm();
@@ -132,19 +107,10 @@ final class NodeRun {
         drawLimits();
         drawVersions(RELEASED_VERSION);
         form(random.nextInt(4) == 0);
-        boolean isLong = random.nextInt(8) == 0;
-        startClients(isLong || random.nextBoolean() ? Mix.EVERYTHING : random.nextBoolean() ? Mix.LEASES : Mix.WRITES, TTLS);
-        // Each run has only a few kinds of actions, because they can mask each other.
-        List<Enum<?>> actions = new ArrayList<>();
-        for (int kinds = 1 + random.nextInt(3); kinds > 0; kinds--) {
-            Enum<?>[] group = random.nextInt(3) == 0 ? Operator.Routine.values() : ServerFault.values();
-            actions.add(group[random.nextInt(group.length)]);
-        }
-        for (int number = 0; number < run.voters() / 2; number++) {
-            add(new Operator(this, number, actions));
-        }
-        pause = isLong ? pause.multipliedBy(4) : pause;
-        pass((isLong ? 125 : run.voters() == 3 ? 8 : 20) * SECOND, () -> false);
+        pause = plan.isLong() ? pause.multipliedBy(4) : pause;
+        startClients(TTLS);
+        IntStream.range(0, run.voters() / 2).forEach(number -> add(new Operator(this, number)));
+        pass((plan.isLong() ? 125 : run.voters() == 3 ? 8 : 26) * SECOND, () -> false);
     }
 
     private void year(int days) {
@@ -152,7 +118,7 @@ final class NodeRun {
         cluster.set("cluster.replace-after", "10s");
         pause = Duration.ofSeconds(4);
         form(true);
-        startClients(Mix.EVERYTHING, List.of(Duration.ofSeconds(5), Duration.ofHours(2), Duration.ofHours(96)));
+        startClients(List.of(Duration.ofSeconds(5), Duration.ofHours(2), Duration.ofHours(96)));
         YearOperator operator = new YearOperator(this, days);
         add(operator);
         pass(Long.MAX_VALUE / 2, operator::isDone);
@@ -192,24 +158,23 @@ final class NodeRun {
                 "NodesReturn", () -> "the cluster has not formed");
         IntStream.range(0, run.voters()).forEach(cluster::declareSound);
         if (authentication) {
-            Operator operator = new Operator(this, 0, List.of());
+            Operator operator = new Operator(this, 0);
             run.clients().execute(() -> tokens.creation(wallMillis()).forEach(operator::write));
             pass(SECOND, () -> false);
         }
     }
 
-    private void startClients(Mix mix, List<Duration> ttls) {
+    private void startClients(List<Duration> ttls) {
+        Mix mix = plan.mix();
         pause = mix == Mix.WRITES ? pause.dividedBy(2) : pause;
         LockClient.Lock ticket = new LockClient.Lock(false);
         LockClient.Lock key = new LockClient.Lock(true);
-        for (int server = 0; server < (kind == Kind.STORM ? Math.max(2, run.servers()) : run.voters()); server++) {
+        for (int server = 0; server < (plan.kind() == Kind.STORM ? Math.max(2, run.servers()) : run.voters()); server++) {
             int home = server % run.servers();
-            IntStream.range(0, mix.keyClients).forEach(_ -> add(new KeyClient(this, home)));
-            IntStream.range(0, mix.leaseClients).forEach(_ -> add(new LeaseClient(this, home, ttls)));
-            if (mix == Mix.EVERYTHING) {
-                add(new LockClient(this, home, ticket));
-                add(new LockClient(this, home, key));
-            }
+            IntStream.range(0, mix.keys).forEach(_ -> add(new KeyClient(this, home)));
+            IntStream.range(0, mix.leases).forEach(_ -> add(new LeaseClient(this, home, ttls)));
+            IntStream.range(0, mix.locks).forEach(_ -> add(new LockClient(this, home, ticket)));
+            IntStream.range(0, mix.etcdLocks).forEach(_ -> add(new LockClient(this, home, key)));
             add(new WatchClient(this, home, false));
         }
         add(new WatchClient(this, 0, true));
@@ -258,7 +223,7 @@ final class NodeRun {
     }
 
     boolean hasSoundMajority() {
-        return kind != Kind.STORM;
+        return plan.kind() != Kind.STORM;
     }
 
     long wallMillis() {
@@ -277,16 +242,19 @@ final class NodeRun {
 
     // ---- for the operators
 
-    /** A second fault may overlap the first, once the cluster has had time to deal with that. */
-    boolean mayHarm() {
-        return !recovering && (harmed == 0 || run.now() - lastHarmNanos > 10 * SECOND);
+    /** With five voters, short faults overlap a long one once the cluster has had time to deal with that. */
+    boolean mayHarm(boolean slowly) {
+        boolean overlaps = run.voters() > 3 && !slowly;
+        return !recovering && (overlaps ? harmed == 1 && run.now() - firstHarmNanos > overlapAfterNanos : harmed == 0);
     }
 
     void beginHarm(int server) {
         cluster.declareUnsound(server);
-        lastHarmNanos = run.now();
         if (++harmed > 1) {
             cluster.count("two lasting faults at once");
+        } else {
+            firstHarmNanos = run.now();
+            overlapAfterNanos = random.nextLong(8 * SECOND, 22 * SECOND);
         }
     }
 

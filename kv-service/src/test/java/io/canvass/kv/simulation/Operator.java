@@ -27,7 +27,7 @@ class Operator extends SimulatedClient {
     /** Leases may outlive a stall by its length and this time. */
     private static final Duration STALL_MARGIN = Duration.ofSeconds(13);
 
-    private final List<Enum<?>> actions;
+    private final boolean isSlow;
 
     enum Routine {
         HANDOVER,
@@ -36,10 +36,10 @@ class Operator extends SimulatedClient {
         ABSENT_MEMBER
     }
 
-    /** @param actions routines and {@link ServerFault}s */
-    Operator(NodeRun world, int number, List<Enum<?>> actions) {
+    /** @param number the second operator takes long to repair a fault */
+    Operator(NodeRun world, int number) {
         super(world, "operator", number);
-        this.actions = actions;
+        this.isSlow = number > 0;
     }
 
     @Override
@@ -49,10 +49,10 @@ class Operator extends SimulatedClient {
 
     @Override
     void act() {
-        pause(Duration.ofSeconds(3));
+        pause(Duration.ofSeconds(isSlow ? 1 : 3));
         int victim = random.nextBoolean() ? run.leader().orElse(0) : random.nextInt(run.voters());
-        if (world.mayHarm() && victim < run.voters() && cluster.isSound(victim)) {
-            Enum<?> action = actions.get(random.nextInt(actions.size()));
+        if (world.mayHarm(isSlow) && victim < run.voters() && cluster.isSound(victim)) {
+            Enum<?> action = world.plan.actions().get(random.nextInt(world.plan.actions().size()));
             run.trace("operator", () -> action + " n" + victim);
             cluster.count(action.name());
             if (action instanceof ServerFault fault) {
@@ -72,7 +72,8 @@ class Operator extends SimulatedClient {
         world.beginHarm(victim);
         world.beginStall();
         outside(() -> run.strike(victim, fault));
-        sleep(Duration.ofMillis(random.nextInt(3) == 0 ? random.nextInt(10_000, 35_000) : random.nextInt(6000)));
+        boolean lasts = isSlow || (run.voters() == 3 && random.nextInt(3) == 0);
+        sleep(Duration.ofMillis(lasts ? random.nextInt(isSlow ? 28_000 : 10_000, 35_000) : random.nextInt(9000)));
         outside(() -> run.repair(victim));
         run.in(STALL_MARGIN.toNanos(), world::endStall);
         awaitReturn(victim);

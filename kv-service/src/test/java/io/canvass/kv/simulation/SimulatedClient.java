@@ -66,12 +66,15 @@ abstract class SimulatedClient {
         }).start();
     }
 
-    /** After the faults, a load balancer sends requests only to ready nodes. */
     private void choose() {
         server = random.nextInt(4) == 0 ? home : server;
-        for (int tried = 0; tried < run.servers() && world.isRecovering() && !cluster.isReady(server); tried++) {
+        for (int tried = 0; tried < run.servers() && isAvoided(); tried++) {
             server = (server + 1) % run.servers();
         }
+    }
+
+    private boolean isAvoided() {
+        return world.isRecovering() ? !cluster.isReady(server) : world.plan.avoidsFaults() && !cluster.isSound(server);
     }
 
     /** Waits for a random time up to the limit. */

@@ -57,7 +57,8 @@ final class WatchClient extends SimulatedClient {
         run.trace("watch", () -> "leaves n" + server + " before revision " + next + ": " + feed.end);
         if (run.now() < leaveNanos && !feed.end.equals(Feed.COMPACTED)) {
             cluster.count("watch ended by its node");
-            Checks.require(!cluster.isSoundSince(server, begun), "WatchesStay", () -> "n" + server + " ended a watch: "
+            // A stream may be silent while it waits for a leader, or in etcd's API for its next progress.
+            Checks.require(!stream.isDone() || !cluster.isSoundSince(server, begun), "WatchesStay", () -> "n" + server + " ended a watch: "
                     + (stream.isCompletedExceptionally() ? stream.exceptionNow().getMessage() : feed.end));
             server = (server + 1) % run.servers();
         }

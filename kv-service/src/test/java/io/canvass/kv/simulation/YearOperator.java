@@ -20,7 +20,7 @@ final class YearOperator extends Operator {
 
     /** @param days fewer than 365 shrink the calendar */
     YearOperator(NodeRun world, int days) {
-        super(world, 0, List.of());
+        super(world, 0);
         this.days = days;
     }
 

@@ -76,7 +76,7 @@ record Check(
             "nodes",
             Set.of("replica", "lease", "store", "service", "watch", "members"),
             "io.canvass.kv.simulation.NodeRuns",
-            fault -> List.of("200"));
+            fault -> List.of("2000"));
 
     /** All checks, in the order of the table's columns. A new kind of check needs a runner class and an entry here. */
     static final List<Check> ALL = List.of(UNIT_TESTS, SCRIPTS, SIMULATOR, EXPLORATION);
@@ -99,10 +99,12 @@ record Check(
 
     /** Runs only the part that the arguments select. */
     Finding run(Variant variant, List<String> arguments) {
+        // A seed of the whole node takes about a second.
+        Duration limit = equals(NODES) ? LIMIT.multipliedBy(10) : LIMIT;
         try {
-            return Finding.of(variant.ask(inside, arguments, LIMIT));
+            return Finding.of(variant.ask(inside, arguments, limit));
         } catch (TimeoutException e) {
-            return Finding.caught(ENDLESS + " in " + LIMIT.toSeconds() + " s");
+            return Finding.caught(ENDLESS + " in " + limit.toSeconds() + " s");
         }
     }
 }

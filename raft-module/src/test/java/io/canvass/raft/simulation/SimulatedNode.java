@@ -92,7 +92,7 @@ final class SimulatedNode implements SimulatedProcess.Steps, RaftListener {
                         Long.MAX_VALUE,
                         kept,
                         Long.MAX_VALUE,
-                        kept + MOST_KEPT_FOR_PEERS,
+                        kept + (simulation.hasApplication() ? MOST_KEPT_FOR_PEERS / 10 : MOST_KEPT_FOR_PEERS),
                         0);
         RaftNodeConfig config = new RaftNodeConfig(
                 replica.config(),

@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -45,9 +46,13 @@ final class SimulatedProcess extends VirtualHost {
     private final RandomGenerator random;
     private final Steps steps;
     private final Thread.Builder.OfVirtual threads = Turns.threads(this::offerTurn);
+    private final Thread.Builder.OfVirtual requestThreads = Turns.threads(turn -> offerTurn(turn, true));
     private final Map<Thread, Alarm> alarms = new LinkedHashMap<>();
     private final Set<Thread> busy = new LinkedHashSet<>();
     private final Deque<Runnable> held = new ArrayDeque<>();
+    /** With an application, a pause ends with the messages, then the new requests, and then the old threads. */
+    private final Deque<Runnable> early = new ArrayDeque<>();
+    private final Deque<Runnable> heldTurns = new ArrayDeque<>();
     private int alive;
     private boolean asked;
     private boolean paused;
@@ -65,16 +70,24 @@ final class SimulatedProcess extends VirtualHost {
     // ---- turns
 
     private void offerTurn(Runnable turn) {
+        offerTurn(turn, false);
+    }
+
+    private void offerTurn(Runnable turn, boolean ofRequest) {
         if (!ended && !simulation.isOwnThread()) {
             simulation.report(new InvariantViolation(
                     "Repeatable", "a simulated thread waited for a monitor or for " + Thread.currentThread().getName()));
         } else if (!ended) {
-            simulation.agenda().soon(() -> run(turn));
+            simulation.agenda().soon(() -> run(turn, ofRequest ? early : simulation.hasApplication() ? heldTurns : held));
         }
     }
 
     /** Runs the task now, or after a pause ends. Drops it if the process has ended. */
-    void run(Runnable turn) {
+    void run(Runnable task) {
+        run(task, held);
+    }
+
+    private void run(Runnable turn, Deque<Runnable> ifPaused) {
         if (ended) {
             return;
         }
@@ -82,7 +95,7 @@ final class SimulatedProcess extends VirtualHost {
             if (held.size() >= SimulatedReplica.MAX_HELD) {
                 throw new InvariantViolation("BoundedQueues", held.size() + " turns and messages wait for a paused process");
             }
-            held.addLast(turn);
+            ifPaused.addLast(turn);
         } else {
             turn.run();
         }
@@ -103,9 +116,11 @@ final class SimulatedProcess extends VirtualHost {
     /** Ends a pause. Deferred turns run first, in order. */
     void resume() {
         paused = false;
-        while (!held.isEmpty()) {
-            Runnable next = held.removeFirst();
-            simulation.agenda().soon(() -> run(next));
+        for (Deque<Runnable> waiting : List.of(held, early, heldTurns)) {
+            while (!waiting.isEmpty()) {
+                Runnable next = waiting.removeFirst();
+                simulation.agenda().soon(() -> run(next));
+            }
         }
     }
 
@@ -229,6 +244,11 @@ final class SimulatedProcess extends VirtualHost {
     @Override
     public Thread newThread(String name, Runnable task) {
         return newThread(threads, name, task);
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        newThread(requestThreads, "task", task).start();
     }
 
     /** Creates a thread that the operating system is sometimes slow to run. */
