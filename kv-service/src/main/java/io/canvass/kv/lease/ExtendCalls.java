@@ -1,5 +1,6 @@
 package io.canvass.kv.lease;
 
+import java.time.Duration;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -8,6 +9,7 @@ import java.util.concurrent.Executor;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.replica.PeerAccess;
+import io.canvass.kv.replica.PeerReply;
 import io.canvass.kv.replica.Uuids;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.ExtendRequest;
@@ -25,13 +27,15 @@ import org.slf4j.LoggerFactory;
 /**
  * Asks the leader's {@link LeaseService} to restart TTLs. It keeps one stream for each epoch, because a gRPC call for
  * each request would cost more than the rest of the renewal. A request that fails or is not sent counts as declined.
+ * A leader of an earlier release declines the stream, and gets a call for each later request.
  *
  * <p>Thread-safe without a lock, for which the peer port's thread would have to wait behind virtual threads.
  */
 final class ExtendCalls implements LeaseRenewer.RemoteLeader {
-    /** Limits the memory for requests to a paused leader. */
+    /** Limits the memory for requests to a paused leader, and keeps single calls below the peer port's limits. */
     static final int MAX_OPEN = 256;
 
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
     private static final Logger LOG = LoggerFactory.getLogger(ExtendCalls.class);
     private static final ExtendResponse DECLINED = ExtendResponse.getDefaultInstance();
 
@@ -42,8 +46,11 @@ final class ExtendCalls implements LeaseRenewer.RemoteLeader {
     private final Executor serial = new SynchronizationContext((_, bug) -> LOG.error("Renewing leases failed", bug));
     // Only its tasks use these fields.
     private long epoch;
-    /** An epoch whose leader runs an earlier release. */
+    /** An epoch whose leader does not offer the stream. */
+    private long streamlessEpoch = -1;
+    /** An epoch whose leader does not offer the single call either. */
     private long unsupportedEpoch = -1;
+    private int openCalls;
     private @Nullable Connection current;
 
     ExtendCalls(PeerAccess peers, UUID clusterId) {
@@ -57,6 +64,10 @@ final class ExtendCalls implements LeaseRenewer.RemoteLeader {
                 ExtendRequest.newBuilder().setClusterId(clusterId).setCommand(command.toByteString()).build();
         CompletableFuture<ExtendResponse> answer = new CompletableFuture<>();
         serial.execute(() -> {
+            if (leadership.epoch() == streamlessEpoch) {
+                callOnce(leadership, request, answer);
+                return;
+            }
             Connection connection = connectionTo(leadership);
             if (connection == null || connection.unanswered.size() >= MAX_OPEN) {
                 answer.complete(DECLINED);
@@ -68,8 +79,28 @@ final class ExtendCalls implements LeaseRenewer.RemoteLeader {
         return answer;
     }
 
+    private void callOnce(Leadership leadership, ExtendRequest request, CompletableFuture<ExtendResponse> answer) {
+        if (leadership.epoch() == unsupportedEpoch || openCalls >= MAX_OPEN) {
+            answer.complete(DECLINED);
+            return;
+        }
+        openCalls++;
+        CompletableFuture<?> _ = peers
+                .ask(leadership.leader().nodeId(), LeasesGrpc.getExtendMethod(), request, CALL_TIMEOUT)
+                .reply()
+                .thenAcceptAsync(reply -> {
+                    openCalls--;
+                    if (reply instanceof PeerReply.Failed<ExtendResponse> failed
+                            && failed.status().getCode() == Status.Code.UNIMPLEMENTED) {
+                        unsupportedEpoch = Math.max(unsupportedEpoch, leadership.epoch());
+                    }
+                    answer.complete(
+                            reply instanceof PeerReply.Answered<ExtendResponse> got ? got.response() : DECLINED);
+                }, serial);
+    }
+
     private @Nullable Connection connectionTo(Leadership leadership) {
-        if (leadership.epoch() < epoch || leadership.epoch() == unsupportedEpoch) {
+        if (leadership.epoch() < epoch) {
             return null;
         }
         if (current != null && leadership.epoch() > epoch) {
@@ -116,7 +147,7 @@ final class ExtendCalls implements LeaseRenewer.RemoteLeader {
                 if (equals(current)) {
                     current = null;
                     if (status.getCode() == Status.Code.UNIMPLEMENTED) {
-                        unsupportedEpoch = epoch;
+                        streamlessEpoch = epoch;
                     }
                 }
                 while (!unanswered.isEmpty()) {

@@ -1,9 +1,12 @@
 package io.canvass.kv.lease;
 
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
+import io.canvass.kv.replica.RaftAccess;
 import io.canvass.kv.replica.ServiceGate;
 import io.canvass.kv.store.model.Commands;
 import io.canvass.proto.kv.v1.Command;
@@ -21,15 +24,15 @@ import io.grpc.stub.StreamObserver;
 /** Reports and restarts the remaining time of leases for other nodes while this node is the leader. */
 public final class LeaseService extends LeasesGrpc.LeasesImplBase {
     private final LeaseTimes times;
-    private final ServiceGate<LeaseTimes> gate = new ServiceGate<>();
+    private final ServiceGate<RaftAccess> gate = new ServiceGate<>();
 
     LeaseService(LeaseTimes times) {
         this.times = times;
     }
 
     /** Called once, when the replica is open. Requests that arrive earlier are refused. */
-    void attach(UUID cluster) {
-        gate.open(cluster, times);
+    void attach(UUID cluster, RaftAccess raft) {
+        gate.open(cluster, raft);
     }
 
     @Override
@@ -62,7 +65,8 @@ public final class LeaseService extends LeasesGrpc.LeasesImplBase {
 
     @Override
     public void remaining(RemainingRequest request, StreamObserver<RemainingResponse> responses) {
-        if (gate.admit(request.getClusterId(), responses).isEmpty()) {
+        Optional<RaftAccess> raft = gate.admit(request.getClusterId(), responses);
+        if (raft.isEmpty()) {
             return;
         }
         if (request.getLeaseCount() > LeaseDeadlines.MAX_LEASES) {
@@ -71,6 +75,19 @@ public final class LeaseService extends LeasesGrpc.LeasesImplBase {
                     .asRuntimeException());
             return;
         }
+        RemainingResponse known = remaining(request);
+        // The caller may have applied a grant before this leader.
+        CompletableFuture<RemainingResponse> answer =
+                known.getLeasesCount() < request.getLeaseCount() && times.clock().leads()
+                        ? raft.get().readIndex().thenApply(_ -> remaining(request)).exceptionally(_ -> known)
+                        : CompletableFuture.completedFuture(known);
+        CompletableFuture<?> _ = answer.thenAccept(response -> {
+            responses.onNext(response);
+            responses.onCompleted();
+        });
+    }
+
+    private RemainingResponse remaining(RemainingRequest request) {
         RemainingResponse.Builder response = RemainingResponse.newBuilder();
         for (long lease : request.getLeaseList()) {
             OptionalLong nanos = times.remainingNanos(lease);
@@ -80,8 +97,7 @@ public final class LeaseService extends LeasesGrpc.LeasesImplBase {
                         .setMillis(TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong())));
             }
         }
-        responses.onNext(response.build());
-        responses.onCompleted();
+        return response.build();
     }
 
     /** One caller's stream. It takes the next request only while the caller reads. gRPC calls one method at a time. */

@@ -50,7 +50,7 @@ public final class Leasing {
     /** Answers other nodes, and expires leases until the result is closed. */
     public AutoCloseable start(
             Replica replica, Forwarding forwarding, SpaceGuard space, KvProperties settings, ExpiryListener listener) {
-        service.attach(replica.status().clusterId());
+        service.attach(replica.status().clusterId(), replica);
         GuardedScheduler thread = new GuardedScheduler(host, "kv-leases");
         LeaseExpirer expirer = new LeaseExpirer(
                 replica,

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 
 import io.canvass.kv.lease.LeaseDeadlines.Whom;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Timeout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.awaitility.Awaitility.await;
 
 /** The follower kv-1 queries the leader kv-0 over real sockets. */
 @Timeout(60)
@@ -43,7 +45,7 @@ class LeaseDeadlinesTest {
 
     private static BindableService serviceOf(LeaseTimes times, UUID cluster) {
         LeaseService service = new LeaseService(times);
-        service.attach(cluster);
+        service.attach(cluster, new FakeRaft(Statuses.leader().get()));
         return service;
     }
 
@@ -52,6 +54,26 @@ class LeaseDeadlinesTest {
         lead(leaders);
         peers.serve("kv-0", serviceOf(leaders, Statuses.CLUSTER));
         assertThat(deadlines.remainingMillis(List.of(5L, 6L, 99L), Whom.LEADER)).isEqualTo(Map.of(5L, 3000L, 6L, 100L));
+    }
+
+    @Test
+    void aLeaderThatLacksAGrantCatchesUpBeforeItAnswers() {
+        lead(leaders);
+        CompletableFuture<Long> read = new CompletableFuture<>();
+        FakeRaft leader = new FakeRaft(Statuses.leader().get()).readAnswers(read);
+        LeaseService service = new LeaseService(leaders);
+        service.attach(Statuses.CLUSTER, leader);
+        peers.serve("kv-0", service);
+        assertThat(deadlines.remainingMillis(List.of(5L), Whom.LEADER)).containsOnlyKeys(5L);
+        assertThat(leader.reads()).isZero();
+
+        CompletableFuture<Map<Long, Long>> asked =
+                CompletableFuture.supplyAsync(() -> deadlines.remainingMillis(List.of(5L, 8L), Whom.LEADER));
+        await().forever().until(() -> leader.reads() == 1 || asked.isDone());
+        leaders.clock().applied(List.of(new LeaseChange.Renewed(8, 500, 0, "")), 0);
+        read.complete(1L);
+
+        assertThat(asked.join()).isEqualTo(Map.of(5L, 3000L, 8L, 500L));
     }
 
     @Test

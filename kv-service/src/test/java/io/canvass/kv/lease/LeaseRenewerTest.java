@@ -90,7 +90,7 @@ class LeaseRenewerTest {
         follower = new Node(directory.resolve("follower"));
         leader.times.clock().lead(EPOCH, 0, 1);
         LeaseService service = new LeaseService(leader.times);
-        service.attach(Statuses.CLUSTER);
+        service.attach(Statuses.CLUSTER, new FakeRaft(Statuses.leader().get()));
         peers.serve("kv-0", service);
         commit(LeaseCommands.grant(1, TTL_MILLIS));
         millis.set(TTL_MILLIS - 1000);
@@ -239,9 +239,33 @@ class LeaseRenewerTest {
     }
 
     @Test
-    void anOlderLeaderIsAskedOnceInItsEpoch() {
+    void aLeaderWithoutTheStreamRenewsInMemoryWithSingleCalls() {
+        peers.serve("kv-2", new LeasesGrpc.LeasesImplBase() {
+            @Override
+            public void extend(ExtendRequest request, StreamObserver<ExtendResponse> responses) {
+                responses.onNext(LeaseRenewer.extend(leader.times, RENEWAL));
+                responses.onCompleted();
+            }
+        });
+        Leadership older = new Leadership(ReplicaKey.ofNode("kv-2"), EPOCH, false);
+        assertThat(calls.extend(older, RENEWAL).join().getEpoch()).as("on the stream").isZero();
+
+        for (int i = 0; i <= ExtendCalls.MAX_OPEN; i++) {
+            assertThat(calls.extend(older, RENEWAL).join().getEpoch()).isEqualTo(EPOCH);
+        }
+        assertThat(leftMillis(1)).isEqualTo(TTL_MILLIS);
+    }
+
+    @Test
+    void aLeaderThatCannotRenewInMemoryIsAskedOnceEachWayInItsEpoch() {
         AtomicInteger asked = new AtomicInteger();
         peers.serve("kv-2", new LeasesGrpc.LeasesImplBase() {
+            @Override
+            public void extend(ExtendRequest request, StreamObserver<ExtendResponse> responses) {
+                asked.incrementAndGet();
+                super.extend(request, responses);
+            }
+
             @Override
             public StreamObserver<ExtendRequest> extendEach(StreamObserver<ExtendResponse> responses) {
                 asked.incrementAndGet();
@@ -249,9 +273,12 @@ class LeaseRenewerTest {
             }
         });
 
-        for (long epoch : List.of(1L, 1L, 2L)) {
-            assertThat(calls.extend(new Leadership(ReplicaKey.ofNode("kv-2"), epoch, false), RENEWAL).join().getEpoch()).isZero();
-            assertThat(asked).hasValue((int) epoch);
+        for (int epoch = 1; epoch <= 2; epoch++) {
+            Leadership oldest = new Leadership(ReplicaKey.ofNode("kv-2"), epoch, false);
+            for (int i = 0; i < 4; i++) {
+                assertThat(calls.extend(oldest, RENEWAL).join().getEpoch()).isZero();
+            }
+            assertThat(asked).hasValue(2 * epoch);
         }
     }
 
