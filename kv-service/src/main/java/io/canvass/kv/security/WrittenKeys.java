@@ -2,6 +2,7 @@ package io.canvass.kv.security;
 
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -30,6 +31,8 @@ public final class WrittenKeys {
     private static final int MAX_KEY_BYTES = 256;
 
     private final Set<String> names = new LinkedHashSet<>();
+    /** The transactions whose results nobody has taken yet. */
+    private final List<Txn> undecided = new ArrayList<>();
     private int characters;
     private long count;
     private long revision;
@@ -50,11 +53,13 @@ public final class WrittenKeys {
             case DELETE -> add(() -> name(command.getDelete().getKey()));
             case ADD -> add(() -> name(command.getAdd().getKey()));
             case DELETE_RANGE -> add(() -> name(command.getDeleteRange().getRange()));
+            case TXN -> undecided.add(command.getTxn());
             default -> {}
         }
     }
 
     public synchronized void applied(Command command, Result result) {
+        undecided.remove(command.getTxn());
         if (result.hasTxn()) {
             add(command.getTxn(), result.getTxn());
         }
@@ -65,11 +70,18 @@ public final class WrittenKeys {
 
     /** Either branch of a transaction may have run. */
     public synchronized void failed(Command command) {
+        undecided.remove(command.getTxn());
         Branches.everyOperation(command.getTxn()).forEach(this::add);
     }
 
+    /** Names both branches of a transaction without a result, so that a client cannot hide its keys by leaving. */
     synchronized Summary summary() {
-        return count == 0 ? Summary.NONE : new Summary(List.copyOf(names), count, revision);
+        WrittenKeys all = new WrittenKeys();
+        all.names.addAll(names);
+        all.characters = characters;
+        all.count = count;
+        undecided.forEach(txn -> Branches.everyOperation(txn).forEach(all::add));
+        return all.count == 0 ? Summary.NONE : new Summary(List.copyOf(all.names), all.count, revision);
     }
 
     private void add(Txn txn, TxnDone done) {
