@@ -49,6 +49,11 @@ public final class AsyncCanvassClient {
         return Ranges.history(calls, key, options);
     }
 
+    /** @see CanvassClient#authoredHistory */
+    public CompletableFuture<List<AuthoredVersion>> authoredHistory(String key, ReadOption... options) {
+        return Ranges.history(calls, key, version -> version, options);
+    }
+
     public CompletableFuture<Written> put(String key, byte[] value, WriteOption... options) {
         return sender.apply(WriteOption.apply(Request.ofKey("PUT", key).body(value), options))
                 .thenApply(reply -> Written.of(reply.json()));

@@ -195,6 +195,11 @@ public final class CanvassClient implements AutoCloseable {
         return Results.await(() -> async.history(key, options));
     }
 
+    /** Like {@link #history}, with who wrote each version and when. */
+    public List<AuthoredVersion> authoredHistory(String key, ReadOption... options) {
+        return Results.await(() -> async.authoredHistory(key, options));
+    }
+
     /** @throws PreconditionFailedException if a condition among the options does not hold */
     public Written put(String key, byte[] value, WriteOption... options) {
         return Results.await(() -> blocking.put(key, value, options));

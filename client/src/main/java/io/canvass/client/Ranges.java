@@ -83,7 +83,12 @@ final class Ranges {
     }
 
     static CompletableFuture<List<KeyVersion>> history(Calls calls, String key, ReadOption... options) {
-        List<KeyVersion> versions = new ArrayList<>();
+        return history(calls, key, version -> new KeyVersion(version.revision(), version.value()), options);
+    }
+
+    static <V> CompletableFuture<List<V>> history(
+            Calls calls, String key, Function<AuthoredVersion, V> convert, ReadOption... options) {
+        List<AuthoredVersion> versions = new ArrayList<>();
         long limit = ReadOption.limitOf(options);
         Function<ReadOption[], Request> request =
                 all -> ReadOption.applyToPage(Request.ofKey("GET", key).query("history", true), limit - versions.size(), all);
@@ -102,15 +107,15 @@ final class Ranges {
                     if (failure != null && !Results.reason(failure).type().equals("key-not-found")) {
                         throw Results.reason(failure);
                     }
-                    return List.copyOf(versions);
+                    return versions.stream().map(convert).toList();
                 });
     }
 
-    private static KeyVersion version(String key, JsonObject item) {
+    private static AuthoredVersion version(String key, JsonObject item) {
         long revision = item.number("revision");
         Optional<Entry> value =
                 item.isTrue("deleted") ? Optional.empty() : Optional.of(Entry.of(item.with("key", key), revision));
-        return new KeyVersion(revision, value, item.string("author"), item.string("time").map(Instant::parse));
+        return new AuthoredVersion(revision, value, item.string("author"), item.string("time").map(Instant::parse));
     }
 
     static CompletableFuture<Long> delete(Calls calls, KeyRange range) {

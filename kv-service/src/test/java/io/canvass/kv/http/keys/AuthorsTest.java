@@ -8,7 +8,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import io.canvass.client.AuthoredVersion;
 import io.canvass.client.CanvassClient;
+import io.canvass.client.Entry;
 import io.canvass.client.KeyVersion;
 import io.canvass.kv.api.LocalStore;
 import io.canvass.kv.api.Rights;
@@ -88,10 +90,13 @@ class AuthorsTest {
                 .nodes("http://localhost:" + server.port())
                 .token(alice.substring(alice.lastIndexOf(' ') + 1))
                 .build()) {
-            KeyVersion newest = client.history("app/a").getFirst();
+            AuthoredVersion newest = client.authoredHistory("app/a").getFirst();
             assertThat(newest.author()).contains("file:admin");
             assertThat(newest.time()).contains(Instant.parse(versions.getFirst().required("time").asString()));
-            assertThat(newest).isEqualTo(new KeyVersion(newest.revision(), Optional.empty()));
+            // Released programs may have this pattern, which must keep compiling.
+            assertThat(client.history("app/a").getFirst()).matches(version ->
+                    version instanceof KeyVersion(long revision, Optional<Entry> value)
+                            && revision == newest.revision() && value.isEmpty());
         }
     }
 
