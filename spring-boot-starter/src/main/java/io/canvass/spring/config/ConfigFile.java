@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 import org.springframework.boot.env.PropertiesPropertySourceLoader;
 import org.springframework.boot.env.YamlPropertySourceLoader;
@@ -13,6 +14,7 @@ import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.ByteArrayResource;
 import org.springframework.core.io.Resource;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
+import org.yaml.snakeyaml.reader.ReaderException;
 
 /** Reads the documents of a YAML or properties file with Spring Boot's loaders. */
 final class ConfigFile {
@@ -42,13 +44,17 @@ final class ConfigFile {
         } catch (InvalidConfigException e) {
             throw e;
         } catch (IOException | RuntimeException e) {
-            String problem = file.format() == Location.Format.YAML ? yamlProblem(e) : e.getMessage();
+            String problem = file.format() == Location.Format.YAML ? yamlProblem(e, text) : e.getMessage();
             throw new InvalidConfigException(file, "is malformed: " + problem);
         }
     }
 
     /** The parser's messages quote the file, which may contain secrets. Only those about its limits are safe. */
-    private static String yamlProblem(Exception failure) {
+    private static String yamlProblem(Exception failure, String text) {
+        if (failure instanceof ReaderException reader) {
+            return "a character that YAML does not allow, in line "
+                    + text.substring(0, text.indexOf(reader.getCodePoint()) + 1).lines().count();
+        }
         if (failure instanceof MarkedYAMLException marked && marked.getProblemMark() != null) {
             return "invalid YAML in line " + (marked.getProblemMark().getLine() + 1) + ", column " + (marked.getProblemMark().getColumn() + 1);
         }
@@ -69,8 +75,12 @@ final class ConfigFile {
             throw new InvalidConfigException(
                     file, "is not valid UTF-8, in line " + text.substring(0, undecodable + 1).lines().count() + ". Save it as UTF-8");
         }
-        YamlLimits.check(file, text);
-        return new YamlPropertySourceLoader().load(file.toString(), resource(file, text));
+        Optional<InvalidConfigException> unquotedName = YamlLimits.check(file, text);
+        try {
+            return new YamlPropertySourceLoader().load(file.toString(), resource(file, text));
+        } catch (RuntimeException e) {
+            throw e instanceof MarkedYAMLException || unquotedName.isEmpty() ? e : unquotedName.get();
+        }
     }
 
     private static List<PropertySource<?>> properties(Location file, String text) throws IOException {

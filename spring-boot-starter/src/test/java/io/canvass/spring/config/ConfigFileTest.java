@@ -11,10 +11,12 @@ import java.util.stream.IntStream;
 import io.canvass.spring.config.Location.Format;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvFileSource;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class ConfigFileTest {
@@ -66,6 +68,18 @@ class ConfigFileTest {
         "\na: &a [*a]", "\na: !!javax.script.ScriptEngineManager [secret]"})
     void aMalformedFileIsRefusedWithItsLineAndWithoutItsValues(String text) {
         assertThatThrownBy(() -> yaml(text)).hasMessageContainingAll("canvass:app", "in line 2").hasMessageNotContaining("secret");
+    }
+
+    @ParameterizedTest
+    @CsvFileSource(files = "../kv-service/src/test/resources/config-files.csv", delimiter = '|')
+    void kvctlPushGivesTheSameResult(Format format, String expected, String text) {
+        byte[] bytes = text.translateEscapes().getBytes(StandardCharsets.UTF_8);
+        if (expected.equals("valid")) {
+            assertThatCode(() -> parse(format, bytes)).doesNotThrowAnyException();
+        } else {
+            assertThatThrownBy(() -> parse(format, bytes))
+                    .isInstanceOf(InvalidConfigException.class).hasMessageContainingAll("canvass:app", expected);
+        }
     }
 
     @Test

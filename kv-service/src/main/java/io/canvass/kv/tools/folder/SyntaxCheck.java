@@ -5,6 +5,7 @@ import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -24,6 +25,7 @@ import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
+import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.reader.ReaderException;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
@@ -43,6 +45,7 @@ final class SyntaxCheck {
     private static final int MAX_DEPTH = 50;
     /** The characters that a list index adds to a property's name, roughly. */
     private static final int INDEX_CHARS = 4;
+    private static final Set<Tag> NOT_TEXT = Set.of(Tag.BOOL, Tag.INT, Tag.FLOAT, Tag.NULL);
     /** Matches comments and valid escapes too, in order to skip them. */
     private static final Pattern ESCAPE =
             Pattern.compile("(?ms)^[ \\t]*+[#!][^\\r\\n]*|\\\\(?:(u(?!\\p{XDigit}{4}))|.)");
@@ -50,6 +53,8 @@ final class SyntaxCheck {
     private final String text;
     private long values;
     private long chars;
+    /** The first name in a list that is not text. Spring Boot's loader fails on it without a place. */
+    private Optional<Node> unquotedName = Optional.empty();
 
     private SyntaxCheck(String text) {
         this.text = text;
@@ -87,6 +92,10 @@ final class SyntaxCheck {
 
     private String lineOf(int index) {
         return "line " + (text.substring(0, index) + ".").lines().count();
+    }
+
+    private static String lineOf(Node node) {
+        return "line " + (node.getStartMark().getLine() + 1);
     }
 
     private void json() throws InvalidFileException {
@@ -138,7 +147,7 @@ final class SyntaxCheck {
                 boolean empty = document instanceof ScalarNode scalar && scalar.getValue().isEmpty();
                 require(empty || document instanceof MappingNode, document,
                         "the document does not consist of 'name: value' entries");
-                measure(document, 0, 0);
+                measure(document, 0, 0, false);
             }
             return new YamlPropertySourceLoader()
                     .load("file", new ByteArrayResource(text.getBytes(StandardCharsets.UTF_8)));
@@ -150,7 +159,8 @@ final class SyntaxCheck {
         } catch (IOException | RuntimeException e) {
             throw new InvalidFileException(String.valueOf(e.getMessage()).startsWith("Nesting Depth")
                     ? "it is nested more than " + MAX_DEPTH + " levels deep"
-                    : "a value does not fit its type");
+                    : unquotedName.map(name -> lineOf(name) + ": a name such as on, 1 or null needs quotes")
+                            .orElse("a value does not fit its type"));
         }
     }
 
@@ -169,16 +179,20 @@ final class SyntaxCheck {
     }
 
     /** Spring Boot's loader would expand aliases without a limit. */
-    private void measure(Node node, int depth, long nameChars) throws InvalidFileException {
+    private void measure(Node node, int depth, long nameChars, boolean inList) throws InvalidFileException {
         require(depth <= MAX_DEPTH, node, "more than " + MAX_DEPTH + " levels, or an alias that contains itself");
         if (node instanceof MappingNode mapping && !mapping.getValue().isEmpty()) {
             for (NodeTuple entry : mapping.getValue()) {
-                require(entry.getKeyNode() instanceof ScalarNode, entry.getKeyNode(), "a name is a list or a map");
-                measure(entry.getValueNode(), depth + 1, nameChars + length(entry.getKeyNode()) + 1);
+                Node name = entry.getKeyNode();
+                require(name instanceof ScalarNode, name, "a name is a list or a map");
+                if (inList && NOT_TEXT.contains(name.getTag())) {
+                    unquotedName = unquotedName.or(() -> Optional.of(name));
+                }
+                measure(entry.getValueNode(), depth + 1, nameChars + length(name) + 1, inList);
             }
         } else if (node instanceof SequenceNode list && !list.getValue().isEmpty()) {
             for (Node element : list.getValue()) {
-                measure(element, depth + 1, nameChars + INDEX_CHARS);
+                measure(element, depth + 1, nameChars + INDEX_CHARS, true);
             }
         } else {
             chars += nameChars + length(node);
@@ -213,7 +227,7 @@ final class SyntaxCheck {
 
     private static void require(boolean condition, Node node, String problem) throws InvalidFileException {
         if (!condition) {
-            throw new InvalidFileException("line " + (node.getStartMark().getLine() + 1) + ": " + problem);
+            throw new InvalidFileException(lineOf(node) + ": " + problem);
         }
     }
 

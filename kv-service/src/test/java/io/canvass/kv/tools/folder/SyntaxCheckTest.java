@@ -8,6 +8,7 @@ import java.util.Optional;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvFileSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static java.util.Map.entry;
@@ -41,6 +42,17 @@ class SyntaxCheckTest {
                         SyntaxCheck.problem(name, (mark + text.replace("\n", end)).getBytes(charset)).orElse("valid"))
                         .as(text).contains("line 3").doesNotContain("hunter2")));
             }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvFileSource(resources = "/config-files.csv", delimiter = '|')
+    void theStarterGivesTheSameResult(String format, String expected, String text) {
+        Optional<String> problem = problem("a." + format, text.translateEscapes());
+        if (expected.equals("valid")) {
+            assertThat(problem).isEmpty();
+        } else {
+            assertThat(problem).get().asString().contains(expected);
         }
     }
 
