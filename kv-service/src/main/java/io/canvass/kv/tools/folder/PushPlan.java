@@ -33,8 +33,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  * The differences between a folder and a prefix, and the transaction that removes them.
  *
  * <p>One comparison of the whole prefix notices every key that was written since the read. It misses deletions, so each
- * key is also compared by itself. If the transaction cannot hold that, only the keys to update are. The deletion of
- * another key then does not fail the push, but is kept too.
+ * key is also compared by itself. If the transaction cannot hold that, only the keys to update are, and a second read
+ * looks for other deletions. One that follows this read does not fail the push. It is kept, as if it had come later.
  */
 final class PushPlan {
     /** The exit status after a concurrent change, as of {@code kvctl undo}. */
@@ -161,6 +161,7 @@ final class PushPlan {
                     throw explain(e);
                 }
                 existing = updated();
+                requireUnchanged(read, StoredFiles.read(client, stored.prefix()));
                 continue;
             }
             if (result.succeeded()) {

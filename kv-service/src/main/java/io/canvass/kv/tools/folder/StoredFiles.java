@@ -33,7 +33,7 @@ record StoredFiles(String prefix, long revision, List<Entry> managed, List<Entry
     static final String LIMITS = "10,000 files or 64 MiB";
 
     private static final String SHEDLOCK = "shedlock/";
-    private static final Pattern LOCK_TIME = Pattern.compile("\\d{4}-\\d\\d-\\d\\dT[\\d:.]+Z");
+    private static final Pattern LOCK_TIME = Pattern.compile("\\+?\\d+-\\d\\d-\\d\\dT[\\d:.]+Z");
 
     /** Adds the slash, so that {@code app} does not select {@code apple}. */
     static String prefix(String argument) {

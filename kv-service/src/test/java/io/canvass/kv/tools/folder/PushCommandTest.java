@@ -99,10 +99,23 @@ class PushCommandTest extends FolderCommands {
         assertThat(store.revision()).isEqualTo(4);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"app/f1", "app/pruned"})
+    void aDeletionFailsAPushThatCannotCompareEachKey(String key) throws IOException {
+        writeFiles(511, "1");
+        push(DONE);
+        put("1", "app/pruned");
+        write("f0", "2");
+        afterPreview = () -> store.remove(key);
+        assertThat(push(PushPlan.CONFLICT, "--prune")).contains(key + ".");
+        assertThat(store.contents()).containsEntry("app/f0", "1").doesNotContainKey(key);
+    }
+
     @Test
     void pruningSparesOtherOwnersKeysAndTheirWritesFailNoPush() throws IOException {
         List<String> spared = List.of("app/shedlock/job", "app/eu/shedlock/job", "app/x-shedlock/job", "app/.env");
         spared.forEach(key -> put("2030-01-01T00:00:00.5Z", key));
+        put("+12030-01-01T00:00:00Z", "app/x-shedlock/forever");
         put("", "app/folder/", "app/old", "app/../odd");
         store.seedLeased(Bytes.ofUtf8("app/instance"), new byte[0]);
         write(".gitkeep", "");
@@ -117,7 +130,7 @@ class PushCommandTest extends FolderCommands {
         });
         push(DONE, "--prune");
         assertThat(store.contents().keySet()).containsAll(spared)
-                .contains("app/a", "app/folder/", "app/instance", "app/instance2")
+                .contains("app/a", "app/folder/", "app/instance", "app/instance2", "app/x-shedlock/forever")
                 .doesNotContain("app/old", "app/../odd");
 
         write("instance", "mine");
