@@ -14,8 +14,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -26,6 +31,7 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 
 /** Runs all trials at once against one cluster, whose nodes it kills and pauses. docs/design/testing.md describes the properties. */
 @Tag("promise")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RandomTrialsIT {
     /** How long faults are injected. */
     static final Duration TIME = Duration.parse(System.getProperty("canvass.faults.time", "PT15S"));
@@ -36,6 +42,8 @@ class RandomTrialsIT {
             "identity", IdentityTrial::new,
             "locks", LocksTrial::new));
 
+    private static Cluster cluster;
+
     private interface Factory {
         Trial create(Cluster cluster) throws Exception;
     }
@@ -44,25 +52,37 @@ class RandomTrialsIT {
     private volatile boolean over;
     private volatile boolean failed;
 
+    @BeforeAll
+    @Timeout(900)
+    static void start(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) {
+        cluster = new Cluster(folder);
+        cluster.start();
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
     @Test
+    @Order(1)
     @Timeout(value = 2, unit = TimeUnit.HOURS)
-    void thePromisesHoldWhileNodesAndConnectionsFail(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {
+    void thePromisesHoldWhileNodesAndConnectionsFail() throws Exception {
         String chosen = System.getProperty("canvass.trials", "");
         List<String> names = chosen.isEmpty() ? List.copyOf(TRIALS.keySet()) : List.of(chosen.split(",", -1));
         assertThat(names).as("canvass.trials").isSubsetOf(TRIALS.keySet());
-        System.out.println("Trials " + names + " with -Dcanvass.seed=" + seed + " in " + folder);
+        System.out.println("Trials " + names + " with -Dcanvass.seed=" + seed + " in " + cluster.folder());
         ExecutorService threads = Executors.newCachedThreadPool();
-        try (Cluster cluster = new Cluster(folder)) {
-            cluster.start();
+        try {
             CountDownLatch ready = new CountDownLatch(names.size());
             List<Executable> ends = new ArrayList<>();
             for (String name : names) {
-                Future<String> summary = threads.submit(() -> run(name, cluster, ready));
+                Future<String> summary = threads.submit(() -> run(name, ready));
                 ends.add(() -> System.out.println(name + ": " + summary.get(10, TimeUnit.MINUTES)));
             }
             ready.await();
             try {
-                System.out.println("nodes: " + disturb(cluster));
+                System.out.println("nodes: " + disturb());
             } finally {
                 over = true;
             }
@@ -72,8 +92,16 @@ class RandomTrialsIT {
         }
     }
 
+    /** Comes last, because it does not restart the leader. */
+    @Test
+    @Order(2)
+    @Timeout(900)
+    void nobodySeesHalfOfAPushAlsoWhenTheLeaderIsKilled() throws Exception {
+        new PushAndPull(cluster).run();
+    }
+
     @SuppressWarnings("try")
-    private String run(String name, Cluster cluster, CountDownLatch ready) throws Exception {
+    private String run(String name, CountDownLatch ready) throws Exception {
         Trial created;
         try {
             created = Objects.requireNonNull(TRIALS.get(name)).create(cluster);
@@ -97,7 +125,7 @@ class RandomTrialsIT {
     }
 
     /** One node fails at a time, so the cluster keeps its majority. Even a short run has a kill and a pause. */
-    private String disturb(Cluster cluster) throws Exception {
+    private String disturb() throws Exception {
         Random random = new Random(seed);
         long end = System.nanoTime() + TIME.toNanos();
         int kills = 0;

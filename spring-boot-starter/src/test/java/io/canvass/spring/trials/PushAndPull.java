@@ -20,11 +20,6 @@ import java.util.stream.Collectors;
 import io.canvass.spring.CanvassAutoConfiguration;
 import io.canvass.spring.config.ConfigReloadAutoConfiguration;
 import io.canvass.spring.config.LiveProperties;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.CleanupMode;
-import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -36,17 +31,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Each push writes its round's number to all files, so a mix of two pushes shows as two numbers. */
-@Tag("promise")
-class PushAndPullIT {
+final class PushAndPull {
     private static final int FILES = 200;
     private static final int FILES_AFTER_PRUNING = 150;
     private static final int LAST_ROUND = 3;
     private static final List<String> STATES = List.of("200 1", "200 2", "150 3");
     private static final Duration LIMIT = Duration.ofMinutes(3);
 
-    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    private Path folder;
-
+    private final Cluster cluster;
+    private final Path folder;
     private final Set<String> seenByApplication = ConcurrentHashMap.newKeySet();
     private volatile boolean over;
 
@@ -57,18 +50,21 @@ class PushAndPullIT {
     @EnableConfigurationProperties(Shop.class)
     static class App {}
 
-    @Test
-    @Timeout(900)
-    void nobodySeesHalfOfAPushAlsoWhenTheLeaderIsKilled() throws Exception {
+    PushAndPull(Cluster cluster) {
+        this.cluster = cluster;
+        this.folder = cluster.folder();
+    }
+
+    /** Needs all nodes, and leaves one of them dead. */
+    void run() throws Exception {
         ExecutorService threads = Executors.newCachedThreadPool();
-        try (Cluster cluster = new Cluster(folder)) {
-            cluster.start();
-            push(cluster, 1, () -> {});
+        try {
+            push(1, () -> {});
             Process pull = cluster.kvctl("pull", "app/", "pulled", "--watch", "--",
                             "sh", "-c", "cat pulled/shop/files/* | sort | uniq -c >> seen")
                     .redirectOutput(folder.resolve("pull.log").toFile())
                     .start();
-            try (ConfigurableApplicationContext app = startApplication(cluster)) {
+            try (ConfigurableApplicationContext app = startApplication()) {
                 LiveProperties live = app.getBean(LiveProperties.class);
                 app.addApplicationListener(ApplicationListener.forPayload(event -> look(live)));
                 Future<Integer> looks = threads.submit(repeated(() -> look(live)));
@@ -76,9 +72,9 @@ class PushAndPullIT {
                 Future<Integer> reads = threads.submit(repeated(this::readFiles));
 
                 String leader = cluster.client().admin().status().leader().orElseThrow();
-                push(cluster, 2, () -> cluster.kill(Integer.parseInt(leader.substring("kv-".length()))));
+                push(2, () -> cluster.kill(Integer.parseInt(leader.substring("kv-".length()))));
                 awaitRound(2);
-                push(cluster, LAST_ROUND, () -> {});
+                push(LAST_ROUND, () -> {});
                 awaitRound(LAST_ROUND);
 
                 over = true;
@@ -95,7 +91,7 @@ class PushAndPullIT {
         assertThat(seenByApplication).containsExactlyInAnyOrderElementsOf(STATES);
     }
 
-    private static ConfigurableApplicationContext startApplication(Cluster cluster) {
+    private ConfigurableApplicationContext startApplication() {
         return new SpringApplicationBuilder(App.class)
                 .properties("spring.main.banner-mode=off", "spring.docker.compose.enabled=false")
                 .properties("canvass.timeout=120s")
@@ -103,7 +99,7 @@ class PushAndPullIT {
     }
 
     /** @param fault runs when kvctl has compared the files, and sends its transaction */
-    private void push(Cluster cluster, int round, Runnable fault) throws IOException, InterruptedException {
+    private void push(int round, Runnable fault) throws IOException, InterruptedException {
         Path files = Files.createDirectories(folder.resolve("round-" + round + "/shop/files"));
         for (int i = 0; i < (round == LAST_ROUND ? FILES_AFTER_PRUNING : FILES); i++) {
             Files.writeString(files.resolve("f" + i), round + "\n");
