@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import io.canvass.kv.logging.RequestScope;
 import io.canvass.kv.tasks.GuardedScheduler;
 import io.canvass.raft.runtime.Host;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,6 +61,11 @@ final class ThreadDelays implements Delays, AutoCloseable {
         @Override
         public int hashCode() {
             return Long.hashCode(atNanos);
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return this == other;
         }
     }
 

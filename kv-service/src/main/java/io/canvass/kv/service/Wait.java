@@ -151,6 +151,11 @@ public final class Wait implements AutoCloseable {
         return number;
     }
 
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return this == other;
+    }
+
     /** Work that is still asleep wakes up, and finds that its client has left. A second call does nothing. */
     @Override
     public void close() {

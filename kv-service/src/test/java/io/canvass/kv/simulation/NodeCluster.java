@@ -94,7 +94,7 @@ final class NodeCluster implements Application, AutoCloseable {
                     .forEach(channel -> channel.connection().ifPresent(connection -> connection.ended(ended))));
             processes.remove(server);
             Refusal lost = Refusal.unknown("The connection to the node was lost.", Repeat.SAFE);
-            ended.requests.forEach(request -> request.completeExceptionally(lost));
+            ended.requests.values().forEach(request -> request.completeExceptionally(lost));
         }
     }
 

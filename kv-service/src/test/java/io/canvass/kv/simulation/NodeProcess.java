@@ -2,12 +2,10 @@ package io.canvass.kv.simulation;
 
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -51,11 +49,12 @@ final class NodeProcess {
     final Executor loop;
     final Map<Integer, SimulatedChannel> channels = new TreeMap<>();
     /** The clients' requests that are in progress. */
-    final Set<CompletableFuture<?>> requests = new LinkedHashSet<>();
+    final Map<Long, CompletableFuture<?>> requests = new TreeMap<>();
     final NodeState state;
     final Node node;
     private final NodeCluster cluster;
     private final Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
+    private long begun;
 
     NodeProcess(NodeCluster cluster, Server server, KvProperties settings, HistoryLimit history) {
         this.cluster = cluster;
@@ -113,7 +112,8 @@ final class NodeProcess {
     /** Runs the work on a new thread of this process. The result fails if the process ends first. */
     <T> CompletableFuture<T> run(Callable<T> work) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        requests.add(result);
+        long number = begun++;
+        requests.put(number, result);
         server.host().execute(() -> {
             try {
                 result.complete(work.call());
@@ -124,7 +124,7 @@ final class NodeProcess {
             } catch (Exception e) {
                 result.completeExceptionally(Refusal.from(e).orElseThrow(() -> new IllegalStateException(e)));
             } finally {
-                requests.remove(result);
+                var _ = requests.remove(number);
             }
         });
         return result;

@@ -25,7 +25,7 @@ import io.canvass.raft.core.RaftCore;
  */
 public interface Host {
     Host SYSTEM = new Host() {
-        /** The JDK seeds its own generators from the clock, which nodes that start together may share. */
+        // The JDK seeds its own generators from the clock, which nodes that start together may share.
         private final long salt = new SecureRandom().nextLong();
         private final RandomGenerator random = () -> ThreadLocalRandom.current().nextLong() ^ salt;
 
