@@ -219,7 +219,8 @@ class VersionGateTest {
         Map<String, Integer> sizes = new TreeMap<>();
         messages.forEach((name, message) -> sizes.put(name, message.getFields().size()));
         enums.forEach((name, words) -> sizes.put(name, words.getValues().size()));
-        assertThat(sizes).hasToString("{Abandon=1, Add=5, AuthEdit=8, Authority=4, Claim=3, Command=27, Compact=3, Compare=11,"
+        assertThat(sizes).hasToString("{Abandon=1, Add=5, AuthEdit=8, Authority=4, Authorship=2, Claim=3,"
+                + " Command=28, Compact=3, Compare=11,"
                 + " Content=3, Copy=1, Delete=3,"
                 + " DeleteRange=3, DueLease=2, Finish=3, FirstRevision=0, Follow=2, Get=1, Grant=3, Idempotency=6,"
                 + " IdleLease=3, KeyRange=4, LeaseCheckpoint=3,"

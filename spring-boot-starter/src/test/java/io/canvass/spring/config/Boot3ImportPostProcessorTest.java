@@ -23,7 +23,7 @@ class Boot3ImportPostProcessorTest {
     void thePostProcessorsOfSpringBoot3ReadTheImports(@TempDir Path copies) throws Exception {
         Files.writeString(copies.resolve("app%2F.properties"), "app/color=green");
         StandardEnvironment environment = new StandardEnvironment();
-        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             TestPropertyValues.of("spring.config.import=canvass:app/", "canvass.config.fallback-dir=" + copies,
                     "canvass.nodes=http://127.0.0.1:" + silent.getLocalPort(), "canvass.timeout=1ms")
                     .applyTo(environment);

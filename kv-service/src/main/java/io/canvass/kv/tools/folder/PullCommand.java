@@ -5,9 +5,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -122,7 +122,7 @@ public final class PullCommand implements Callable<Integer> {
 
     private void pull(CanvassClient client, String prefix) throws InterruptedException {
         StoredFiles stored = StoredFiles.read(client, prefix);
-        SortedMap<String, Bytes> files = stored.files();
+        NavigableMap<String, Bytes> files = stored.files();
         // A mistyped prefix, or a new cluster at the same URLs, must not empty the folder.
         if (files.isEmpty() && !(hasPulled && pulledCluster.equals(client.clusterId()))) {
             fail(ExitStatus.REFUSED, "There are no files under " + Printable.key(prefix) + ". Nothing was written.");
@@ -150,7 +150,7 @@ public final class PullCommand implements Callable<Integer> {
         }
     }
 
-    private PullPlan update(SortedMap<String, Bytes> files) throws InterruptedException {
+    private PullPlan update(NavigableMap<String, Bytes> files) throws InterruptedException {
         Set<PullPlan.Option> options = EnumSet.noneOf(PullPlan.Option.class);
         if (force) {
             options.add(PullPlan.Option.FORCE);
@@ -180,7 +180,7 @@ public final class PullCommand implements Callable<Integer> {
         ProcessTree tree = new ProcessTree(builder);
         CompletableFuture<Boolean> overdue = new CompletableFuture<Boolean>()
                 .completeOnTimeout(true, commandTimeout.toMillis(), TimeUnit.MILLISECONDS);
-        CompletableFuture<Void> unused = overdue.thenRunAsync(tree::terminate);
+        CompletableFuture<Void> _ = overdue.thenRunAsync(tree::terminate);
         try {
             Optional<Integer> status = tree.run();
             return status.isEmpty()

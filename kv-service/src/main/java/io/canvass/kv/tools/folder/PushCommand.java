@@ -4,8 +4,8 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -87,7 +87,7 @@ public final class PushCommand implements Callable<Integer> {
         if (folder.toString().isEmpty()) {
             throw new ToolException(ExitStatus.USAGE, "DIR is empty. Write '.' for the current folder.");
         }
-        SortedMap<String, Bytes> files = SourceFolder.read(folder, prefix, this::note);
+        NavigableMap<String, Bytes> files = SourceFolder.read(folder, prefix, this::note);
         if (prune && files.isEmpty()) {
             throw new ToolException(ExitStatus.REFUSED, "The folder " + folder + " is empty, so --prune would delete"
                     + " all keys. Nothing was pushed. To delete them, use 'kvctl del --prefix'.");
@@ -99,7 +99,7 @@ public final class PushCommand implements Callable<Integer> {
         }
     }
 
-    private int push(CanvassClient client, SortedMap<String, Bytes> files, StoredFiles stored) {
+    private int push(CanvassClient client, NavigableMap<String, Bytes> files, StoredFiles stored) {
         PushPlan plan = new PushPlan(files, stored);
         if (prune) {
             plan.prune();
@@ -132,7 +132,7 @@ public final class PushCommand implements Callable<Integer> {
     }
 
     /** A file that is stored already gets only a warning, so that a push after a pull succeeds. */
-    private void checkSyntax(SortedMap<String, Bytes> files, String prefix, PushPlan plan) {
+    private void checkSyntax(NavigableMap<String, Bytes> files, String prefix, PushPlan plan) {
         Set<Bytes> written = plan.changes().stream().map(Change::key).collect(Collectors.toSet());
         Problems problems = new Problems();
         files.forEach((name, content) -> {

@@ -7,9 +7,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 
 import io.canvass.client.CanvassClient;
@@ -63,9 +63,9 @@ final class PushPlan {
     record Change(Action action, Bytes key, Bytes before, Bytes after) {}
 
     /** @throws ToolException if a file would replace a key that is not managed */
-    PushPlan(SortedMap<String, Bytes> files, StoredFiles stored) {
+    PushPlan(NavigableMap<String, Bytes> files, StoredFiles stored) {
         this.stored = stored;
-        SortedMap<String, Bytes> unmatched = new TreeMap<>(files);
+        NavigableMap<String, Bytes> unmatched = new TreeMap<>(files);
         Problems problems = new Problems();
         for (Entry entry : stored.spared()) {
             name(entry).map(unmatched::remove)

@@ -9,9 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -28,7 +28,7 @@ final class SourceFolder extends SimpleFileVisitor<Path> {
     private final Path root;
     private final String prefix;
     private final Consumer<String> notes;
-    private final SortedMap<String, Bytes> files = new TreeMap<>();
+    private final NavigableMap<String, Bytes> files = new TreeMap<>();
     private final Problems problems = new Problems();
     private int entries;
     private int bytes;
@@ -44,7 +44,7 @@ final class SourceFolder extends SimpleFileVisitor<Path> {
      *
      * @throws ToolException if a file cannot be read, or cannot be a key
      */
-    static SortedMap<String, Bytes> read(Path folder, String prefix, Consumer<String> notes) {
+    static NavigableMap<String, Bytes> read(Path folder, String prefix, Consumer<String> notes) {
         try {
             SourceFolder source = new SourceFolder(folder.toRealPath(), prefix, notes);
             if (!Files.isDirectory(source.root)) {

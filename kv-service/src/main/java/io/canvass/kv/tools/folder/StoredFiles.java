@@ -3,8 +3,8 @@ package io.canvass.kv.tools.folder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.regex.Pattern;
@@ -98,9 +98,9 @@ record StoredFiles(String prefix, long revision, List<Entry> managed, List<Entry
     }
 
     /** @throws ToolException if a managed key cannot be a file */
-    SortedMap<String, Bytes> files() {
+    NavigableMap<String, Bytes> files() {
         Problems problems = new Problems();
-        SortedMap<String, Bytes> files = new TreeMap<>();
+        NavigableMap<String, Bytes> files = new TreeMap<>();
         for (Entry entry : managed) {
             String name = entry.key().substring(prefix.length());
             Optional<String> problem = Arguments.utf8(entry.keyBytes()).isEmpty()

@@ -24,7 +24,6 @@ import io.canvass.kv.store.model.Commands;
 import io.canvass.kv.store.model.Right;
 import io.canvass.proto.kv.v1.Command;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
@@ -37,20 +36,15 @@ class AuthorsTest {
     private static final String TIME = "\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{3}Z";
     private static final String NDJSON = "application/x-ndjson";
     private static final KvProperties SETTINGS = TestServer.settings("security.audit-writes=true");
-    private static TestServer server;
+    private static final TestServer SERVER = TestServer.guarded(SETTINGS, Capacity.of(SETTINGS));
 
-    private final LocalStore store = server.store();
-    private final Wire http = new Wire(server.port());
+    private final LocalStore store = SERVER.store();
+    private final Wire http = new Wire(SERVER.port());
     private String alice = "";
-
-    @BeforeAll
-    static void start() {
-        server = TestServer.guarded(SETTINGS, Capacity.of(SETTINGS));
-    }
 
     @AfterAll
     static void stop() {
-        server.stop();
+        SERVER.stop();
     }
 
     @BeforeEach
@@ -87,7 +81,7 @@ class AuthorsTest {
             assertThat(Instant.parse(time)).isBetween(start, Instant.now().plusSeconds(1));
         });
         try (CanvassClient client = CanvassClient.builder()
-                .nodes("http://localhost:" + server.port())
+                .nodes("http://localhost:" + SERVER.port())
                 .token(alice.substring(alice.lastIndexOf(' ') + 1))
                 .build()) {
             AuthoredVersion newest = client.authoredHistory("app/a").getFirst();
