@@ -14,6 +14,7 @@ import io.canvass.raft.simulation.InvariantViolation;
 /** {@code bin/simulate}: runs seeds of the whole node, and prints what they reached. Also checks the injected faults. */
 public final class NodeRuns implements Function<List<String>, List<String>> {
     private static final int LAST_LINES = 60;
+    private static final int SEEDS_PER_LINE = 50;
 
     /** Arguments: the number of seeds, the first seed, minutes (0 for no limit), 1 to print the trace, and days (or 0). */
     public static void main(String[] arguments) {
@@ -26,6 +27,9 @@ public final class NodeRuns implements Function<List<String>, List<String>> {
             NodeRun.Report report = run(seed, (int) numbers[4], numbers[3] == 1);
             report.trace().forEach(System.out::println);
             report.counts().forEach((what, count) -> counts.merge(what, count, Long::sum));
+            if ((seed - numbers[1] + 1) % SEEDS_PER_LINE == 0) {
+                System.err.println((seed - numbers[1] + 1) + " seeds");
+            }
             if (report.violation().isPresent()) {
                 failures++;
                 System.out.println("Seed " + seed + " violates " + report.violation().get().getMessage());
