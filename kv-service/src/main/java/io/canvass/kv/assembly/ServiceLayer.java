@@ -47,6 +47,7 @@ public final class ServiceLayer {
     public final Watches watches;
     public final WatcherStreams watcherStreams;
     public final Queues queues;
+    public final KeyQueues keyQueues;
     public final KeyLocks keyLocks;
 
     /** What the layer needs from the rest of the node. */
@@ -83,7 +84,7 @@ public final class ServiceLayer {
         watches = new Watches(from.hub(), queries, reads, security, waits, settings);
         watcherStreams = new WatcherStreams(from.hub(), watches, waits);
         queues = new Queues(writes, queries, from.queueWatch(), waits);
-        KeyQueues keyQueues = new KeyQueues(queries, from.hub(), watches, timers);
+        keyQueues = new KeyQueues(queries, from.hub(), watches, timers);
         keyLocks = new KeyLocks(writes, queries, reads, waits, queues, keyQueues, new KeyClaims(writes, queries), leases);
     }
 }

@@ -11,10 +11,21 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class NodeRunsTest {
+    /** The first storm and the first run with a faulty minority that have every kind of client. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2})
+    void theGuaranteesHoldForEveryKindOfClient(long first) {
+        long seed = LongStream.iterate(first, last -> last + 2)
+                .filter(one -> Plan.of(one).mix() == Plan.Mix.EVERYTHING).findFirst().orElseThrow();
+
+        assertThat(NodeRuns.requirePassing(seed, 0).counts())
+                .containsKeys("write", "read", "renewal", "lock held", "event");
+    }
+
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
-    void theGuaranteesHold(long seed) {
-        assertThat(NodeRuns.requirePassing(seed, 0).counts()).containsKeys("write", "read", "renewal", "lock held", "event");
+    void theyHoldInTheFirstSeeds(long seed) {
+        assertThat(NodeRuns.requirePassing(seed, 0).counts()).containsKey("node started");
     }
 
     /** Objects have other identity hashes in the second run, and RocksDB's threads another timing. */

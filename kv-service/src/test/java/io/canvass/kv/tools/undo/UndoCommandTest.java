@@ -283,7 +283,7 @@ class UndoCommandTest {
         put("old", "app/a", "app/b");
         String source = mark("--backup");
         store.remove("app/a");
-        store.compact(2);
+        store.compact(3);
         byte[] whole = Files.readAllBytes(folder.resolve("backup"));
         Files.write(folder.resolve("backup"), Arrays.copyOf(whole, whole.length - 1));
         Map<String, String> refusals = Map.of(source, "is invalid", source + "-none", "backup-none", "--revision=1", "--backup", "--revision=9", "9");
