@@ -22,6 +22,7 @@ import io.canvass.kv.config.Resources;
 import io.canvass.kv.disk.FreeSpace;
 import io.canvass.kv.lease.ExpiryListener;
 import io.canvass.kv.node.Replica;
+import io.canvass.kv.replica.AgreedVersion;
 import io.canvass.kv.replica.ReplicationException;
 import io.canvass.kv.service.Refusal;
 import io.canvass.kv.service.RefusedCommand;
@@ -103,6 +104,12 @@ final class NodeProcess {
 
     boolean hasEnded() {
         return server.hasEnded();
+    }
+
+    /** A storm can add a node again that was removed, or is too old by now. In production, neither can join. */
+    boolean isMember() {
+        return cluster.run.isMember(number()) && !node.gate.isRemoved()
+                && server.config().protocolVersion() >= AgreedVersion.of(node.replica.configuration());
     }
 
     boolean isReady() {

@@ -191,7 +191,7 @@ final class NodeRun {
         pass(2 * RECOVERY_NANOS, () -> harmed == 0);
         long since = run.now();
         Supplier<Optional<String>> missing = () -> cluster.processes().stream()
-                .filter(process -> run.isMember(process.number()) && !process.node.gate.isRemoved())
+                .filter(NodeProcess::isMember)
                 .flatMap(process -> process.node.health.notReady().map(why -> "n" + process.number() + ": " + why).stream())
                 .findFirst()
                 .or(() -> clients.stream().flatMap(client -> client.missing(since).stream()).findFirst());
