@@ -56,6 +56,11 @@ final class Fault {
 
     /** Whether the node cannot even end its streams. Only a client's own timeout would leave it. */
     boolean freezes;
+    /**
+     * Whether the node hears from no other. It cannot tell that from their failure, so it keeps each watcher that does
+     * not require a leader.
+     */
+    boolean isolates;
 
     private Fault(String name, Kind kind, Consumer<Victim> injection, Predicate<Victim> evidence) {
         this.name = name;
@@ -113,8 +118,10 @@ final class Fault {
                     "dst " + victim.node().address() + " dport = :" + NamespacedNode.PEER_PORT);
         };
         return List.of(
-                new Fault("cannot-send", Kind.NETWORK, victim -> victim.dropOutgoing(""), Victim::hasLostPackets),
-                new Fault("cannot-receive", Kind.NETWORK, victim -> victim.dropIncoming(""), Victim::hasLostPackets),
+                new Fault("cannot-send", Kind.NETWORK, victim -> victim.dropOutgoing(""), Victim::hasLostPackets)
+                        .isolating(),
+                new Fault("cannot-receive", Kind.NETWORK, victim -> victim.dropIncoming(""), Victim::hasLostPackets)
+                        .isolating(),
                 new Fault("peer-port-unreachable", Kind.NETWORK, victim -> victim.dropIncoming(TO_PEER_PORT), Victim::hasLostPackets),
                 new Fault("own-connections-lost", Kind.NETWORK, victim -> victim.dropOutgoing(TO_PEER_PORT), Victim::hasLostPackets),
                 new Fault("large-packets-lost", Kind.NETWORK, dropLargePackets, Victim::hasLostPackets),
@@ -185,6 +192,11 @@ final class Fault {
 
     private Fault freezing() {
         freezes = true;
+        return this;
+    }
+
+    private Fault isolating() {
+        isolates = true;
         return this;
     }
 

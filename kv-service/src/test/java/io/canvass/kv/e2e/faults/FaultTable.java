@@ -125,7 +125,7 @@ final class FaultTable {
         List<NamespacedNode> healthy = cluster.others(victim.node());
         LeaderChanges changes = new LeaderChanges(healthy);
         try (SteadyLoad load = new SteadyLoad(cluster, healthy);
-                NodeWatchers watchers = load.watch()) {
+                NodeWatchers watchers = load.watch(row.fault().isolates)) {
             Duration usual = settle(load);
             assertThat(victim.node().health().leads()).as("%s leads before the fault", victim.node()).isEqualTo(row.onLeader());
             mark(victim, "fault");

@@ -72,7 +72,7 @@ final class Stability {
 
     private void underSteadyLoad(ZonedCluster.Scenario faults) throws InterruptedException {
         try (SteadyLoad load = new SteadyLoad(cluster, cluster.nodes());
-                NodeWatchers watchers = load.watch()) {
+                NodeWatchers watchers = load.watch(false)) {
             long begunNanos = System.nanoTime();
             faults.run(cluster);
             long endNanos = System.nanoTime();

@@ -46,7 +46,7 @@ public interface Api extends AutoCloseable {
      * Delivers the writes under a prefix that ends with a slash. Returns why the stream has ended, also after an
      * interrupt.
      */
-    String watch(String prefix, long fromRevision, Consumer<Change> changes);
+    String watch(String prefix, long fromRevision, boolean requireLeader, Consumer<Change> changes);
 
     @Override
     void close();

@@ -23,9 +23,11 @@ import io.canvass.proto.etcd.WatchCreateRequest;
 import io.canvass.proto.etcd.WatchGrpc;
 import io.canvass.proto.etcd.WatchRequest;
 import io.canvass.proto.etcd.WatchResponse;
+import io.grpc.Metadata;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.BlockingClientCall;
+import io.grpc.stub.MetadataUtils;
 
 /** The etcd API over gRPC. */
 record EtcdApi(NamespacedNode node, EtcdConnection connection, Duration timeout) implements Api {
@@ -62,9 +64,14 @@ record EtcdApi(NamespacedNode node, EtcdConnection connection, Duration timeout)
     }
 
     @Override
-    public String watch(String prefix, long fromRevision, Consumer<Change> changes) {
-        BlockingClientCall<WatchRequest, WatchResponse> call =
-                WatchGrpc.newBlockingV2Stub(connection.channel()).watch();
+    public String watch(String prefix, long fromRevision, boolean requireLeader, Consumer<Change> changes) {
+        Metadata headers = new Metadata();
+        if (requireLeader) {
+            headers.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
+        }
+        BlockingClientCall<WatchRequest, WatchResponse> call = WatchGrpc.newBlockingV2Stub(connection.channel())
+                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+                .watch();
         try {
             call.write(WatchRequest.newBuilder()
                     .setCreateRequest(WatchCreateRequest.newBuilder()

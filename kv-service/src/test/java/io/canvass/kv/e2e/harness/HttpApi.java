@@ -44,8 +44,9 @@ record HttpApi(NamespacedNode node, Http http) implements Api {
     }
 
     @Override
-    public String watch(String prefix, long fromRevision, Consumer<Change> changes) {
-        return http.stream(url("watch?prefix=" + prefix + "&from-revision=" + fromRevision), line -> {
+    public String watch(String prefix, long fromRevision, boolean requireLeader, Consumer<Change> changes) {
+        String query = "prefix=" + prefix + "&from-revision=" + fromRevision + "&require-leader=" + requireLeader;
+        return http.stream(url("watch?" + query), line -> {
             if (line.startsWith(DATA)) {
                 JsonNode event = JsonMapper.shared().readTree(line.substring(DATA.length()));
                 event.path("changes").forEach(change -> changes.accept(new Change(

@@ -31,15 +31,17 @@ public final class NodeWatchers implements AutoCloseable {
     private final List<Api> apis;
     private final List<NamespacedNode> healthy;
     private final String prefix;
+    private final boolean requireLeader;
     private final List<Watcher> watchers;
     private final Queue<String> problems = new ConcurrentLinkedQueue<>();
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
     /** @param prefix of keys that are never deleted */
-    NodeWatchers(List<Api> apis, List<NamespacedNode> healthy, String prefix) {
+    NodeWatchers(List<Api> apis, List<NamespacedNode> healthy, String prefix, boolean requireLeader) {
         this.apis = apis;
         this.healthy = healthy;
         this.prefix = prefix;
+        this.requireLeader = requireLeader;
         JsonNode start = list();
         watchers = apis.stream().map(api -> new Watcher(api, start)).toList();
         watchers.forEach(threads::execute);
@@ -102,7 +104,7 @@ public final class NodeWatchers implements AutoCloseable {
         public void run() {
             while (!threads.isShutdown()) {
                 Api used = api;
-                String end = used.watch(prefix, revision + 1, this::take);
+                String end = used.watch(prefix, revision + 1, requireLeader, this::take);
                 if (healthy.contains(used.node()) && !threads.isShutdown()) {
                     problems.add(Instant.now() + " " + used + " has ended a watch: " + end);
                 }

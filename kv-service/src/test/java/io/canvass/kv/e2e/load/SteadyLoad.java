@@ -93,7 +93,7 @@ public final class SteadyLoad implements AutoCloseable {
     /** Lets new nodes compile their code. Until then, three of them can overload a small machine. */
     public static void warmUp(ZonedCluster cluster) throws InterruptedException {
         try (SteadyLoad load = new SteadyLoad(cluster, cluster.nodes());
-                NodeWatchers _ = load.watch()) {
+                NodeWatchers _ = load.watch(false)) {
             Thread.sleep(Duration.parse(System.getProperty("canvass.warm.up", "PT1M")));
         }
     }
@@ -110,8 +110,8 @@ public final class SteadyLoad implements AutoCloseable {
     }
 
     /** Starts to watch this load's keys on both APIs of all nodes. */
-    public NodeWatchers watch() {
-        return new NodeWatchers(targets.stream().map(Target::api).toList(), healthy, prefix);
+    public NodeWatchers watch(boolean requireLeader) {
+        return new NodeWatchers(targets.stream().map(Target::api).toList(), healthy, prefix, requireLeader);
     }
 
     public ServiceTimes times() {
