@@ -283,6 +283,8 @@ class UndoCommandTest {
         put("old", "app/a", "app/b");
         String source = mark("--backup");
         store.remove("app/a");
+        undo(ExitStatus.REFUSED, "app/", "--revision=2", "--yes");
+        assertThat(output).contains("add --prefix");
         store.compact(3);
         byte[] whole = Files.readAllBytes(folder.resolve("backup"));
         Files.write(folder.resolve("backup"), Arrays.copyOf(whole, whole.length - 1));
@@ -291,8 +293,6 @@ class UndoCommandTest {
             undo(ExitStatus.REFUSED, "app/a", option, "--yes");
             assertThat(output).contains(message);
         });
-        undo(ExitStatus.REFUSED, "app/", "--revision=2", "--yes");
-        assertThat(output).contains("add --prefix");
         for (String line : List.of("a", "a --revision=2 --backup=b", "a --revision=0", " --prefix --revision=2", "a --all --revision=2",
                 "! --base64 --revision=2", "a --revision=2 --keep-after=1", "k".repeat(32_769) + " --revision=2")) {
             undo(ExitStatus.USAGE, (line + " --yes").split(" ", -1));
