@@ -23,6 +23,7 @@ import io.canvass.proto.kv.v1.LeaseInfo;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Entry;
+import io.canvass.raft.runtime.Host;
 import io.canvass.raft.simulation.Machine;
 import io.canvass.raft.simulation.Workload;
 
@@ -73,13 +74,18 @@ final class ServiceMachine implements Machine {
     static Kind in(Path parent) {
         return new Kind() {
             @Override
-            public Machine make() {
+            public Machine make(Host host) {
                 try {
                     Path life = Files.createTempDirectory(parent, "life");
-                    return new ServiceMachine(KvStore.open(life.resolve("state"), TestLog.SMALL), life);
+                    return new ServiceMachine(KvStore.open(host, life.resolve("state"), TestLog.SMALL), life);
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);
                 }
+            }
+
+            @Override
+            public boolean closesSlowly() {
+                return true;
             }
 
             @Override

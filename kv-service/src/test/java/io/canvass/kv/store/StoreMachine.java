@@ -21,6 +21,7 @@ import io.canvass.proto.kv.v1.Result;
 import io.canvass.proto.kv.v1.Txn;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Entry;
+import io.canvass.raft.runtime.Host;
 import io.canvass.raft.simulation.Machine;
 
 /** Adapts the real store to the simulator, with a new database for each start of a replica. */
@@ -35,12 +36,17 @@ final class StoreMachine implements Machine {
     static Kind in(Path parent) {
         return new Kind() {
             @Override
-            public Machine make() {
+            public Machine make(Host host) {
                 try {
-                    return new StoreMachine(KvStore.open(Files.createTempDirectory(parent, "life"), TestLog.SMALL));
+                    return new StoreMachine(KvStore.open(host, Files.createTempDirectory(parent, "life"), TestLog.SMALL));
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);
                 }
+            }
+
+            @Override
+            public boolean closesSlowly() {
+                return true;
             }
 
             @Override

@@ -5,6 +5,7 @@ import java.util.Optional;
 
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Entry;
+import io.canvass.raft.runtime.Host;
 
 /**
  * The simulator's view of a state machine: registers by key. Each process has its own instance. {@link Registers} is
@@ -65,8 +66,13 @@ public interface Machine extends AutoCloseable {
 
     /** Creates machines and their commands. */
     interface Kind {
-        /** Creates an empty machine. */
-        Machine make();
+        /** Creates an empty machine, whose threads must come from the host. */
+        Machine make(Host host);
+
+        /** Whether {@link Machine#close} waits for real threads, which a simulated thread must not do. */
+        default boolean closesSlowly() {
+            return false;
+        }
 
         Bytes write(String key, String value);
 

@@ -9,6 +9,7 @@ import java.util.Optional;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Entry;
 import io.canvass.raft.core.EntryKind;
+import io.canvass.raft.runtime.Host;
 import org.jspecify.annotations.Nullable;
 
 /** A minimal state machine: a map and its hash. */
@@ -18,7 +19,7 @@ final class Registers implements Machine {
 
     static final Kind KIND = new Kind() {
         @Override
-        public Machine make() {
+        public Machine make(Host host) {
             return new Registers();
         }
 

@@ -67,7 +67,7 @@ final class SimulatedNode implements SimulatedProcess.Steps, RaftListener {
         if (simulation.hasApplication()) {
             simulation.application().start(new Server(simulation, replica, this, clock));
         } else {
-            start(new MachineState(simulation, replica, stored()), RaftListener.NONE).use(replica.application());
+            start(new MachineState(simulation, replica, process, stored()), RaftListener.NONE).use(replica.application());
         }
     }
 
