@@ -3,6 +3,7 @@ package io.canvass.kv.assembly;
 import java.lang.reflect.Field;
 
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.aot.BeanRegistrationAotProcessor;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
 import org.springframework.beans.factory.support.RootBeanDefinition;
@@ -24,6 +25,8 @@ public record PartsAsBeans(String name, Class<?> whole, boolean primary) impleme
         for (Field field : whole.getFields()) {
             RootBeanDefinition part = new RootBeanDefinition(field.getType());
             part.setInstanceSupplier(() -> requireNonNull(ReflectionUtils.getField(field, beans.getBean(name))));
+            // Spring's AOT processor cannot generate code for a supplier. This class registers the part there too.
+            part.setAttribute(BeanRegistrationAotProcessor.IGNORE_REGISTRATION_ATTRIBUTE, true);
             part.setDependsOn(name);
             part.setDestroyMethodName("");
             part.setPrimary(primary);
