@@ -75,10 +75,11 @@ public final class LeaseService extends LeasesGrpc.LeasesImplBase {
                     .asRuntimeException());
             return;
         }
+        boolean renewing = times.clock().isRenewingAny(request.getLeaseList());
         RemainingResponse known = remaining(request);
-        // The caller may have applied a grant before this leader.
+        // The caller may have applied a grant or a renewal before this leader.
         CompletableFuture<RemainingResponse> answer =
-                known.getLeasesCount() < request.getLeaseCount() && times.clock().leads()
+                (renewing || known.getLeasesCount() < request.getLeaseCount()) && times.clock().leads()
                         ? raft.get().readIndex().thenApply(_ -> remaining(request)).exceptionally(_ -> known)
                         : CompletableFuture.completedFuture(known);
         CompletableFuture<?> _ = answer.thenAccept(response -> {

@@ -260,6 +260,13 @@ public final class LeaseClock {
         }
     }
 
+    /** Whether a keep-alive of one of these leases is {@link #received} and not yet applied or failed. */
+    public boolean isRenewingAny(List<Long> ids) {
+        try (Held _ = lock.hold()) {
+            return ids.stream().anyMatch(received::containsKey);
+        }
+    }
+
     /** Updates the deadlines after a batch is applied. */
     public void applied(List<LeaseChange> changes, long nowNanos) {
         // Most batches change no lease. Skip the lock, which a scan of all leases may be holding.

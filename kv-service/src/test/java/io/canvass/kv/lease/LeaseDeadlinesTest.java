@@ -77,6 +77,26 @@ class LeaseDeadlinesTest {
     }
 
     @Test
+    void aLeaderThatHasNotAppliedARenewalCatchesUpBeforeItAnswers() {
+        leaders.clock().lead(7, 0, 0);
+        leaders.clock().applied(List.of(new LeaseChange.Renewed(5, 3000, 0, "")), -2000 * MILLIS);
+        leaders.clock().received(5, 0);
+        CompletableFuture<Long> read = new CompletableFuture<>();
+        FakeRaft leader = new FakeRaft(Statuses.leader().get()).readAnswers(read);
+        LeaseService service = new LeaseService(leaders);
+        service.attach(Statuses.CLUSTER, leader);
+        peers.serve("kv-0", service);
+
+        CompletableFuture<Map<Long, Long>> asked =
+                CompletableFuture.supplyAsync(() -> deadlines.remainingMillis(List.of(5L), Whom.LEADER));
+        await().forever().until(() -> leader.reads() == 1 || asked.isDone());
+        leaders.clock().applied(List.of(new LeaseChange.Renewed(5, 3000, 1, "")), 0);
+        read.complete(1L);
+
+        assertThat(asked.join()).isEqualTo(Map.of(5L, 3000L));
+    }
+
+    @Test
     void aLocalReadDoesNotAskTheLeader() {
         lead(leaders);
         peers.serve("kv-0", serviceOf(leaders, Statuses.CLUSTER));
