@@ -40,6 +40,7 @@ final class NodeRun {
     private long countedNanos;
     private long countedSkipNanos;
     private boolean recovering;
+    private long easeAtNanos = Long.MAX_VALUE;
 
     /** @param violation empty if the run has passed */
     record Report(Optional<InvariantViolation> violation, Map<String, Long> counts, List<String> trace) {}
@@ -190,6 +191,7 @@ final class NodeRun {
         recovering = true;
         pass(2 * RECOVERY_NANOS, () -> harmed == 0);
         long since = run.now();
+        easeAtNanos = since + RECOVERY_NANOS / 2;
         Supplier<Optional<String>> missing = () -> cluster.processes().stream()
                 .filter(NodeProcess::isMember)
                 .flatMap(process -> process.node.health.notReady().map(why -> "n" + process.number() + ": " + why).stream())
@@ -210,8 +212,9 @@ final class NodeRun {
 
     // ---- for the clients
 
+    /** The load eases in a slow recovery: a follower that gets one entry for each read of the log cannot overtake it. */
     Duration pause() {
-        return pause;
+        return run.now() < easeAtNanos ? pause : pause.plusSeconds(1);
     }
 
     boolean hasBursts() {
