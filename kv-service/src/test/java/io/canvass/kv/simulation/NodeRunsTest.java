@@ -5,6 +5,7 @@ import java.util.stream.LongStream;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -26,6 +27,12 @@ class NodeRunsTest {
     @ValueSource(longs = {1, 2, 3, 4})
     void theyHoldInTheFirstSeeds(long seed) {
         assertThat(NodeRuns.requirePassing(seed, 0).counts()).containsKey("node started");
+    }
+
+    /** The node allows fewer pending reads than it has waiters for a lock, and refuses them all at once. */
+    @Test
+    void lockWaitersDoNotRetryInStep() {
+        assertThat(NodeRuns.requirePassing(930, 0).counts()).containsKey("lock held");
     }
 
     /** Objects have other identity hashes in the second run, and RocksDB's threads another timing. */
