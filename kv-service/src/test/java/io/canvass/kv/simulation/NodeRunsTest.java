@@ -28,9 +28,9 @@ class NodeRunsTest {
         assertThat(NodeRuns.requirePassing(seed, 0).counts()).containsKey("node started");
     }
 
-    /** The node allows fewer pending reads than it has waiters for a lock, and refuses them all at once. */
+    /** The node allows fewer pending reads than it has waiters for a lock, and they all retry together. */
     @Test
-    void lockWaitersDoNotRetryInStep() {
+    void lockWaitersThatOutnumberThePendingReadsAreServed() {
         assertThat(NodeRuns.requirePassing(930, 0).counts()).containsKey("lock held");
     }
 

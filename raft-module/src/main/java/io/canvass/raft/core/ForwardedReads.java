@@ -29,14 +29,14 @@ final class ForwardedReads {
         this.lastReadId = state.highestIdBeforeRestart();
     }
 
-    void read(List<Long> requestIds) {
+    void read(List<Long> batch) {
         ReplicaKey leader = state.leaderToUse();
         if (leader.isNone()) {
-            complete(requestIds, new Effect.Result.NotLeader(leader, state.epoch()));
+            complete(batch, new Effect.Result.NotLeader(leader, state.epoch()));
             return;
         }
-        if (waiting + requestIds.size() > state.config.maxPendingReads()) {
-            complete(requestIds, new Effect.Result.Overloaded());
+        List<Long> requestIds = state.admitReads(batch, waiting);
+        if (requestIds.isEmpty() && !batch.isEmpty()) {
             return;
         }
         waiting += requestIds.size();

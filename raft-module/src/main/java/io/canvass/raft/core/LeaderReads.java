@@ -41,15 +41,15 @@ final class LeaderReads {
     }
 
     /** @param byLease whether the leader lease may confirm the reads */
-    void read(List<Long> requestIds, boolean byLease) {
+    void read(List<Long> batch, boolean byLease) {
         boolean leased = byLease && holdsLease();
         if (leased && leader.readIndex() == state.log.commitIndex()) {
             Effect.Result now = new Effect.Result.ReadAt(state.log.commitIndex(), true);
-            requestIds.forEach(id -> state.emit(new Effect.Complete(id, now)));
+            batch.forEach(id -> state.emit(new Effect.Complete(id, now)));
             return;
         }
-        if (waiting + requestIds.size() > state.config.maxPendingReads()) {
-            requestIds.forEach(id -> state.emit(new Effect.Complete(id, new Effect.Result.Overloaded())));
+        List<Long> requestIds = state.admitReads(batch, waiting);
+        if (requestIds.isEmpty() && !batch.isEmpty()) {
             return;
         }
         if (leased) {

@@ -234,6 +234,21 @@ final class ReplicaState {
         effects.add(effect);
     }
 
+    /**
+     * Refuses the reads that exceed the limit, and returns the others. If a batch were refused as a whole, clients that
+     * retry together would be refused for ever.
+     */
+    List<Long> admitReads(List<Long> requestIds, int waiting) {
+        int room = Math.max(0, config.maxPendingReads() - waiting);
+        if (requestIds.size() <= room) {
+            return requestIds;
+        }
+        for (long id : requestIds.subList(room, requestIds.size())) {
+            emit(new Effect.Complete(id, new Effect.Result.Overloaded()));
+        }
+        return List.copyOf(requestIds.subList(0, room));
+    }
+
     /** Ends the step and makes its messages wait for its write. */
     List<Effect> finish() {
         release(afterEpoch, log.epochTokenInForce());

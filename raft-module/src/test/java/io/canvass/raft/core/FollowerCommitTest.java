@@ -153,7 +153,7 @@ class FollowerCommitTest {
         assertThat(replica.timeReached(T + T)).isEmpty();
         assertThat(replica.read(12L, 13L)).contains(complete(13, new Effect.Result.Overloaded()));
         assertThat(replica.persisted()).contains(complete(11, new Effect.Result.ReadAt(5)));
-        assertThat(sentTo(N2, Message.ReadIndexRequest.class, replica.read(14L, 15L))).hasSize(1);
+        assertThat(sentTo(N2, Message.ReadIndexRequest.class, replica.read(14L))).hasSize(1);
     }
 
     @Test

@@ -172,6 +172,15 @@ class ForwardedReadsTest {
     }
 
     @Test
+    void aBatchAboveTheLimitIsServedAsFarAsItFits() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3).configured(Configs.of().reads(2)));
+
+        assertThat(replica.read(11L, 12L, 13L)).hasSize(2).contains(complete(13, new Effect.Result.Overloaded()));
+        assertThat(replica.response(N2, 1, confirmed(5, 1, 3)))
+                .contains(complete(11, new Effect.Result.ReadAt(3)), complete(12, new Effect.Result.ReadAt(3)));
+    }
+
+    @Test
     void readIndexRequestDoesNotWaitForPendingWrites() {
         CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
         replica.request(N2, append(5, CoreFixture.at(3, 2), 0, CoreFixture.command(4, 5)));

@@ -213,10 +213,7 @@ class LeaderReadsTest {
     void readsBeyondTheLimitAreRefusedAsOverloaded() {
         CoreFixture replica = established(Configs.of().reads(2));
         replica.read(11L);
-        assertThat(replica.read(12L, 13L))
-                .containsExactly(
-                        complete(12, new Effect.Result.Overloaded()), complete(13, new Effect.Result.Overloaded()));
-        assertThat(replica.read(14L)).isEmpty();
+        assertThat(replica.read(12L, 13L)).containsExactly(complete(13, new Effect.Result.Overloaded()));
         assertThat(replica.read(15L)).containsExactly(complete(15, new Effect.Result.Overloaded()));
         replica.response(N2, confirms(1, 1, 4));
         assertThat(replica.read(16L)).isEmpty();

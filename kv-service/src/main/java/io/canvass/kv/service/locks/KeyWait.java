@@ -211,9 +211,7 @@ public final class KeyWait implements Waiting {
             if (e.kind() == Refusal.Kind.NO_QUORUM || e.kind() == Refusal.Kind.OVERLOADED) {
                 // Not the sleeper's timer, because the failure has just woken it.
                 CompletableFuture<Boolean> paused = new CompletableFuture<>();
-                // Waiters that were refused together would otherwise return together, and be refused again.
-                long pauseNanos = RETRY_NANOS / 2 + locks.waits.host.random().nextLong(RETRY_NANOS);
-                Future<?> _ = locks.waits.timers.after(pauseNanos, () -> paused.complete(true));
+                Future<?> _ = locks.waits.timers.after(RETRY_NANOS, () -> paused.complete(true));
                 return Optional.of(paused);
             }
             throw e;
