@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
-/** Runs all trials at once against one cluster, whose nodes it kills and pauses. docs/design/testing.md describes the properties. */
+/** Runs all trials at once against one cluster, whose nodes it kills and pauses. tests/README.md describes the properties. */
 @Tag("promise")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RandomTrialsIT {

@@ -34,7 +34,7 @@ import static org.awaitility.Awaitility.await;
 @Timeout(value = 4, unit = TimeUnit.HOURS)
 @Tag("long")
 class AimedKillLoopIT {
-    /** Override with {@code -Dcanvass.aimed.rounds} and {@code -Dcanvass.aimed.nodes} (docs/design/testing.md). */
+    /** Override with {@code -Dcanvass.aimed.rounds} and {@code -Dcanvass.aimed.nodes} (tests/README.md). */
     private static final int ROUNDS = Integer.getInteger("canvass.aimed.rounds", 6);
 
     private static final int NODES = Integer.getInteger("canvass.aimed.nodes", 3);

@@ -25,7 +25,7 @@ import static org.awaitility.Awaitility.await;
 @Order(Integer.MAX_VALUE)
 @ExtendWith(SharedCluster.class)
 public class KillLoop {
-    /** The kills after the first, which is a follower's. Override with {@code -Dcanvass.kill.rounds} (docs/design/testing.md). */
+    /** The kills after the first, which is a follower's. Override with {@code -Dcanvass.kill.rounds} (tests/README.md). */
     private static final int ROUNDS = Integer.getInteger("canvass.kill.rounds", 2);
 
     /** The node has read its own log, and has not yet asked the leader for more. */

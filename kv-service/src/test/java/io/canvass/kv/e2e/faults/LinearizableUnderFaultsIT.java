@@ -23,7 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @EnabledIf(value = "canCompile", disabledReason = "the library that delays syncs is compiled by cc, on Linux only")
 @Tag("long")
 class LinearizableUnderFaultsIT {
-    /** The minimum run time. Override with {@code -Dcanvass.faults.time=PT10M} (docs/design/testing.md). */
+    /** The minimum run time. Override with {@code -Dcanvass.faults.time=PT10M} (tests/README.md). */
     private static final Duration TIME = Duration.parse(System.getProperty("canvass.faults.time", "PT1M"));
 
     private static final int CLIENTS = 6;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Locks with fencing tokens, and leases kept alive, while nodes are killed and paused. */
 @Timeout(1800)
 class LocksUnderKillsIT {
-    /** Rounds of the long test. Override with {@code -Dcanvass.lock.rounds} (docs/design/testing.md). */
+    /** Rounds of the long test. Override with {@code -Dcanvass.lock.rounds} (tests/README.md). */
     private static final int ROUNDS = Integer.getInteger("canvass.lock.rounds", 20);
 
     private static final Duration PAUSE = Duration.ofSeconds(4);
