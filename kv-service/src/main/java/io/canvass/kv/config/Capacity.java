@@ -4,7 +4,7 @@ import org.springframework.util.unit.DataSize;
 
 /**
  * The limits that this node enforces. They are the settings, lowered where the heap or the limit on open files could not
- * serve them all at once. docs/operate/sizing.md explains the shares.
+ * serve them all at once. docs/design/overload.md explains the shares.
  *
  * @param watches open streams of keys, locks and elections, and long polls
  * @param waiters requests that wait for a lock, an election or a revision

@@ -16,7 +16,7 @@ import io.canvass.raft.progress.Impairment;
 import io.canvass.raft.runtime.RaftStatus;
 
 /**
- * Interprets the replica's status for the health probes. See the probe table in docs/operate/monitoring.md.
+ * Interprets the replica's status for the health probes. See the probe table in docs/reference/health.md.
  *
  * @param lasting see {@link LastingFault}
  */

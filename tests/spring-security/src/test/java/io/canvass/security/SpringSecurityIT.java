@@ -100,7 +100,7 @@ class SpringSecurityIT {
 
     @Test
     void theFilterOfTheManualIsFoundInANewPackageAndSeesRequests() throws Exception {
-        assertThat(Path.of("../../docs/operate/proxies.md")).content()
+        assertThat(Path.of("../../docs/reference/filters.md")).content()
                 .contains(Files.readString(Path.of("src/test/java/io/canvass/kv/filters/RegionHeader.java")));
         for (String line : List.of("PUT /v1/kv/app/f", "GET /v1/kv/app/f", "GET /v1/kv/app/missing",
                 "GET /v1/watch?prefix=app/f")) {

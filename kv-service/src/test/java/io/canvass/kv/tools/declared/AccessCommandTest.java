@@ -92,7 +92,7 @@ class AccessCommandTest {
 
     @Test
     void theManualsFileIsPreviewedAppliedAndThenChangesNothing() throws IOException {
-        String[] blocks = Files.readString(Path.of("../docs/operate/security.md")).split("## Declared access", 2)[1].split("```\\w*\n", -1);
+        String[] blocks = Files.readString(Path.of("../docs/operate/declared-access.md")).split("```\\w*\n", -1);
         applied(blocks[1], "--dry-run");
         assertThat(output).contains("+write prefix 'app/'", "Dry run");
         assertThat(server.store().commands()).isEmpty();
