@@ -28,7 +28,7 @@ scenario_migration() {
     create_objects
     start_secured_cluster
     recipe Kubernetes 1
-    recipe "Migrate from etcd" 1
+    runbook Copy 1
     # The finish has to catch up with this.
     roll_out 1
     kubectl get widget w2 -o json | jq '.text = "changed"' >update.json
@@ -36,7 +36,7 @@ scenario_migration() {
 
     begun=$SECONDS
     "$APISERVER" stop
-    recipe "Migrate from etcd" 2
+    runbook Finish 1
     canvass_ctl get --prefix "" -w json >canvass.json
     revision=$(jq .header.revision canvass.json)
     etcdctl --endpoints 127.0.0.1:2379 get --prefix "" --rev "$revision" -w json >etcd.json

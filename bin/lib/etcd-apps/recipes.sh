@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Finds the blocks of the manual, and runs them.
 
-readonly PAGE=docs/api/etcd.md
+readonly PAGE=docs/api/etcd.md RUNBOOK=docs/runbooks/migrate-from-etcd.md
 
 # block PAGE HEADING NUMBER: prints a fenced block.
 block() {
@@ -13,13 +13,16 @@ block() {
     ' "$ROOT/$1" || fail "$1 has no block $3 under '$2'"
 }
 
-# recipe HEADING NUMBER: runs a block of commands, each of which must succeed.
-recipe() {
+# run_block PAGE HEADING NUMBER: runs a block of commands, each of which must succeed.
+run_block() {
     local script
-    script=$(block "$PAGE" "$@")
-    printf '%s\n' "--- $PAGE: $*" "$script" --- >&2
+    script=$(block "$@")
+    printf '%s\n' "--- $*" "$script" --- >&2
     PATH=$PATH:$ROOT/bin timeout 600 bash -e -o pipefail -c "$script"
 }
+
+recipe() { run_block "$PAGE" "$@"; }
+runbook() { run_block "$RUNBOOK" "$@"; }
 
 # prints EXPECTED COMMAND...
 prints() {

@@ -55,17 +55,17 @@ scenario_roundtrip() {
     define_widgets
     start_secured_cluster
     recipe Kubernetes 1
-    recipe "Migrate from etcd" 1
+    runbook Copy 1
     change_objects from-etcd
     leave_store
-    recipe "Migrate from etcd" 2
+    runbook Finish 1
     stop_process KILL etcd.pid
     start_lone_apiserver_on_canvass
     check_arrival Canvass
 
     change_objects from-canvass
     leave_store
-    recipe "Go back to etcd" 1
+    runbook "Go back to etcd" 1
     start_etcd restored.etcd
     canvass_ctl get --prefix "" -w json >canvass.json
     etcdctl --endpoints "$ETCD_URL" get --prefix "" -w json >etcd.json

@@ -58,6 +58,7 @@ public final class Batch {
 
     /**
      * Returns one result for each operation, in order. A rejected operation does not affect the others.
+     * The client's timeout applies to each 64 KiB of operations.
      *
      * @throws CanvassException if the batch could not be finished. With the outcome {@code UNKNOWN}, some writes may have been applied
      */

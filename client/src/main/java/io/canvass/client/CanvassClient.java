@@ -340,7 +340,12 @@ public final class CanvassClient implements AutoCloseable {
         return watch(WatchTarget.prefix(prefix).withInitial(), listener);
     }
 
-    /** Watches one key or a prefix, from now on, with the existing keys, or from an earlier revision. */
+    /**
+     * Watches one key or a prefix, from now on, with the existing keys, or from an earlier revision. The first call of
+     * {@link WatchListener#initial} must return within the client's timeout.
+     *
+     * @throws CanvassException if the watch cannot begin
+     */
     public Watch watch(WatchTarget target, WatchListener listener) {
         return Watch.ofKeys(calls, target, listener);
     }
@@ -359,6 +364,9 @@ public final class CanvassClient implements AutoCloseable {
      *
      * <p>First it calls the {@code onLost} listeners of the open locks and leases, and gives their holders up to two seconds to close
      * them. If a listener is still running then, its lock or lease expires after its TTL.
+     *
+     * <p>Waiters and calls fail with the type {@code client-closed}. Before Java 21, one daemon thread of the JDK's
+     * HTTP client remains until the next garbage collection.
      */
     @Override
     public void close() {

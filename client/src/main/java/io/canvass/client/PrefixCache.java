@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * A copy in memory of the keys that begin with a prefix, which a watch keeps up to date until it is closed. Reads never block. During
  * an outage, the cache keeps its last state. It loads the prefix again after compaction, or if the cluster was replaced. Thread-safe.
  *
+ * <p>When the cache loads the prefix again, listeners get the difference.
+ *
  * <p>Keys are text. A key that is not valid UTF-8, or contains the replacement character U+FFFD, is left out.
  */
 public final class PrefixCache implements AutoCloseable, Open {

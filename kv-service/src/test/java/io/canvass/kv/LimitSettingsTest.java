@@ -11,7 +11,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** For each limit in {@code docs/api/README.md}, a node starts with the boundary value and rejects the first value beyond it. */
+/** For each setting in {@code docs/reference/limits.md}, a node starts with the boundary value and rejects the next. */
 @Tag("promise")
 class LimitSettingsTest {
     /** Sets {@code server.address} to its default from application.yaml. */

@@ -18,8 +18,8 @@ import org.springframework.boot.SpringBootVersion;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Follows the README: clones the last commit, installs the starter, and uses it in a new project. Its profile {@code dev} runs on the
- * {@code java} of the PATH, and {@code prod} on this JVM.
+ * Follows the starter's tutorial: clones the last commit, installs the starter, and uses it in a new project. Its
+ * profile {@code dev} runs on the {@code java} of the PATH, and {@code prod} on this JVM.
  * Maven downloads into an empty local repository, unless {@code -Dnew-project.repository} names one.
  */
 @CanvassTest
@@ -82,13 +82,14 @@ class NewProjectIT {
     }
 
     @Test
-    void theReadmeWorksInANewProject(CanvassServer server) throws Exception {
+    void theTutorialWorksInANewProject(CanvassServer server) throws Exception {
         Path repository = repository();
         String useRepository = "-Dmaven.repo.local=" + repository;
         Path clone = cloneLastCommit();
-        String readme = Files.readString(clone.resolve("README.md")).split("## Spring Boot\n", 2)[1].split("\n## ", 2)[0];
+        String page = Files.readString(clone.resolve("docs/java/spring-boot.md"));
+        String steps = page.split("## A first application\n", 2)[1].split("\n## ", 2)[0];
         // A new JVM also warns about Maven's own libraries, without brackets.
-        assertThat(run(clone, "sh", "-c", block(readme, "bash") + " \"$0\"", useRepository)).doesNotContain("[WARNING]");
+        assertThat(run(clone, "sh", "-c", block(steps, "bash") + " \"$0\"", useRepository)).doesNotContain("[WARNING]");
         for (String library : List.of("canvass-client", "canvass-spring-boot-starter")) {
             assertThat(repository.resolve("io/canvass").resolve(library))
                     .isDirectoryRecursivelyContaining("glob:**-sources.jar")
@@ -98,16 +99,16 @@ class NewProjectIT {
         Path project = folder.resolve("demo");
         write(project, "pom.xml", POM.replace("@boot@", SpringBootVersion.getVersion())
                 .replace("@bom@", block(Files.readString(clone.resolve("docs/java/installing.md")), "xml"))
-                .replace("@starter@", block(readme, "xml")));
+                .replace("@starter@", block(steps, "xml")));
         write(project.resolve("src/main/java/demo"), "Demo.java", APPLICATION);
-        write(project.resolve("src/main/java/demo"), "Painter.java", "package demo;\n" + block(readme, "java"));
+        write(project.resolve("src/main/java/demo"), "Painter.java", "package demo;\n" + block(steps, "java"));
         try (Relay dev = Relay.to(server.url()); Relay prod = Relay.to(server.url())) {
-            for (String file : blocks(readme, "properties")) {
+            for (String file : blocks(steps, "properties")) {
                 write(project.resolve("src/main/resources"), file.lines().findFirst().orElseThrow().substring("# ".length()),
                         file.replaceAll("http://localhost:[0-9]+", dev.url()).replace("http://canvass.example.com:8080", prod.url()));
             }
             run(project, "mvn", "-B", useRepository, "package", "spring-boot:repackage");
-            String storeFile = blocks(readme, "bash").get(1).replace("localhost:8081", server.url());
+            String storeFile = blocks(steps, "bash").get(1).replace("localhost:8081", server.url());
 
             run(project, "sh", "-c", storeFile);
             assertThat(run(project, "java", "-XX:TieredStopAtLevel=1", "-jar", "target/demo.jar")).contains("Imported canvass:shop.yaml");

@@ -27,8 +27,9 @@ public class Guide {
     private static final Duration LIMIT = Duration.ofMinutes(3);
 
     /** In reading order: each page continues with the data of the previous one. */
-    private static final List<String> PAGES =
-            List.of("README.md", "keys.md", "writes.md", "leases-and-locks.md", "watch.md", "recipes.md");
+    private static final List<String> PAGES = List.of(
+            "api/README.md", "api/keys.md", "api/writes.md", "api/retries.md", "api/leases-and-locks.md",
+            "api/watch.md", "api/recipes.md", "reference/http.md");
 
     private final LocalCluster cluster;
 
@@ -43,7 +44,7 @@ public class Guide {
     void everyCommandOfTheGuidePrintsWhatTheGuideShows() throws IOException {
         StringBuilder guide = new StringBuilder();
         for (String page : PAGES) {
-            guide.append(Files.readString(Repository.root().resolve("docs/api").resolve(page)));
+            guide.append(Files.readString(Repository.root().resolve("docs").resolve(page)));
         }
         ConsoleSession session = ConsoleSession.parse(cluster.withOurPorts(guide.toString()));
         assertThat(session.steps()).as("commands in the guide").hasSizeGreaterThan(80);

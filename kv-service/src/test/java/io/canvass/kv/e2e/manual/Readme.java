@@ -32,8 +32,9 @@ public class Readme {
 
     @Test
     void everyCommandOfTheReadmePrintsWhatTheReadmeShows(@TempDir Path folder) throws IOException {
-        String readme = Files.readString(Repository.root().resolve("README.md"))
-                + Files.readString(Repository.root().resolve("docs/getting-started.md"));
+        // The quick start comes first, because it shows the revisions of a new cluster.
+        String readme = Files.readString(Repository.root().resolve("docs/getting-started.md"))
+                + Files.readString(Repository.root().resolve("README.md"));
         ConsoleSession session = ConsoleSession.parse(cluster.withOurPorts(readme));
         assertThat(session.steps()).as("commands in the README").hasSizeGreaterThan(5);
         session.check(folder, Duration.ofMinutes(2), UnaryOperator.identity());
