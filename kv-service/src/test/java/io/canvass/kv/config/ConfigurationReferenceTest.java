@@ -33,10 +33,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Generates {@code docs/reference/configuration.md} from the metadata and ranges of the settings. */
 class ConfigurationReferenceTest {
     private static final Pattern NAMED = Pattern.compile("`(kv\\.[a-z0-9.-]+)`");
+    /** A setting stands in the first section that names it or one of its groups. */
+    private static final List<Section> SECTIONS = List.of(
+            new Section("Common", List.of(
+                    "kv.node.id", "kv.data-dir", "kv.cluster.voters", "kv.memory.total", "kv.security.authentication",
+                    "kv.security.admin-token-file", "kv.peer.tls.bundle", "kv.backup.destination", "kv.etcd.port",
+                    "kv.raft.election-timeout")),
+            new Section("Members and addresses", List.of("kv.node", "kv.cluster", "kv.peer")),
+            new Section("Security", List.of("kv.security", "kv.console", "kv.require-precondition-prefixes")),
+            new Section("Backups", List.of("kv.backup")),
+            new Section("History and disks", List.of("kv.history", "kv.disk", "kv.check")),
+            new Section("Requests", List.of("kv.value", "kv.txn", "kv.request", "kv.stream", "kv.read")),
+            new Section("Watches, leases and locks", List.of("kv.watch", "kv.lease", "kv.lock")),
+            new Section("The etcd port", List.of("kv.etcd")),
+            new Section("Health and shutdown", List.of("kv.health", "kv.shutdown", "management")),
+            new Section("Replication", List.of("kv.raft", "kv.forward")));
+
+    private record Section(String title, List<String> names) {}
 
     private record Setting(String name, String type, String meaning, String fallback, String range) {
         String group() {
             return name.substring(0, name.lastIndexOf('.'));
+        }
+
+        boolean isIn(String nameOrGroup) {
+            return name.equals(nameOrGroup) || name.startsWith(nameOrGroup + ".");
         }
 
         String row() {
@@ -210,21 +231,32 @@ class ConfigurationReferenceTest {
         StringBuilder page = new StringBuilder("""
                 # Settings
 
-                Set a property on the command line (`--kv.raft.election-timeout=2s`), in the environment (`KV_RAFT_ELECTIONTIMEOUT=2s`) or
-                in a file. Most clusters need only `kv.node.id`, `kv.data-dir`, `kv.cluster.voters` and the [security settings](../operate/security.md).
+                Set a property on the command line (`--kv.raft.election-timeout=2s`), in the environment
+                (`KV_RAFT_ELECTIONTIMEOUT=2s`) or in a file. Most clusters need only the [common ones](#common).
 
-                - Files are read in this order of precedence: `--spring.config.additional-location`, then `config/application.yaml` and
-                  `application.yaml` in the working directory (`/` under systemd), then `application.yaml` next to the jar. The node logs which files it read.
-                - Unknown names, invalid values and conflicting settings prevent startup. Service variables of Kubernetes and Docker, such as
-                  `KV_SERVICE_HOST`, are ignored.
+                - Files are read in this order of precedence: `--spring.config.additional-location`, then
+                  `config/application.yaml` and `application.yaml` in the working directory (`/etc/canvass` on an
+                  installed node), then `application.yaml` next to the jar. The node logs which files it read.
+                - Settings, certificates, keys and tokens can be in UTF-8 or UTF-16, with any line ends.
+                - Unknown names, invalid values and conflicting settings prevent startup. Service variables of
+                  Kubernetes and Docker, such as `KV_SERVICE_HOST`, are ignored.
                 - Durations need a unit: `100ms`, `10s`, `5m`, `24h`. Sizes use powers of 1024: `64KB`, `16MB`, `1GB`.
                 - A host is a name (underscores are allowed), an IPv4 address, or an IPv6 address in brackets.
-                - Spring Boot's settings also apply, such as `server.port` (8080), `server.address` (127.0.0.1) and `logging.*`.
-
-                | Property | Meaning | Value | Default |
-                |---|---|---|---|
+                - Spring Boot's settings also apply, such as `server.port` (8080), `server.address` (127.0.0.1) and
+                  `logging.*`.
                 """);
-        settings.forEach(setting -> page.append(setting.row()).append('\n'));
+        Set<Setting> remaining = new LinkedHashSet<>(settings);
+        for (Section section : SECTIONS) {
+            page.append("\n## ").append(section.title()).append("\n\n");
+            page.append("| Property | Meaning | Value | Default |\n|---|---|---|---|\n");
+            for (String name : section.names()) {
+                List<Setting> rows = remaining.stream().filter(setting -> setting.isIn(name)).toList();
+                assertThat(rows).as("the settings of %s", name).isNotEmpty();
+                rows.forEach(setting -> page.append(setting.row()).append('\n'));
+                rows.forEach(remaining::remove);
+            }
+        }
+        assertThat(remaining).as("settings without a section").isEmpty();
         return page.toString();
     }
 }
