@@ -8,9 +8,7 @@ import java.util.stream.Collectors;
 
 /** The results as Markdown: the sections of the benchmark page, and the README's table. */
 final class Report {
-    private static final Set<String> IN_README = Set.of(
-            "read", "write", "event", "renew", "lock", "region-read", "region-write", "region-event", "region-lock",
-            "reads", "writes", "memory", "stop", "kill", "lost");
+    private static final Set<String> IN_README = Set.of("read", "write", "memory", "kill");
 
     private final String conditions;
     private final String other;

@@ -1,7 +1,10 @@
 package io.canvass.kv.e2e.benchmark;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 
+import io.canvass.kv.e2e.harness.Repository;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -34,10 +37,26 @@ class ReportTest {
     }
 
     @Test
+    void theShortTableHasTheRowsOfTheReadme() throws IOException {
+        ROWS.forEach(row -> report.add(pair(row.name(), new Sample(1, 1, 0), new Sample(2, 2, 0))));
+        String readme = Files.readString(Repository.root().resolve("README.md"));
+
+        assertThat(titles(report.markdown(), "## For the README")).isEqualTo(titles(readme, "## Performance"));
+    }
+
+    @Test
     void theErrorsOfEtcdsToolAreCounted() {
         String output = "  Requests/sec:\t1234.5\n  0.001 [40]\t|\n  99% in 0.25 secs.\nError distribution:\n  [7]\ttimeout\n  [2]\tdenied\n";
 
         assertThat(EtcdTool.parse(output)).isEqualTo(new Sample(1234.5, 250, 9));
+    }
+
+    /** The first column of the table under a heading. */
+    private static List<String> titles(String page, String heading) {
+        return page.substring(page.indexOf(heading)).split("\n## ", 2)[0].lines()
+                .filter(line -> line.startsWith("|"))
+                .map(line -> line.substring(0, line.indexOf('|', 1)))
+                .toList();
     }
 
     private static Result pair(String name, Sample canvass, Sample etcd) {
