@@ -27,8 +27,9 @@ public record Remedy(String text, String runbook) {
             case "CORRUPT" -> runbook("Check the disk, stop the node, run kvctl heal, and start it again.", "corrupt-replica");
             case "STATES_DIFFER" -> runbook("Take a snapshot of each replica, and then choose the one to keep.", "corrupt-replica");
             case "ENTRY_REFUSED" -> runbook("Keep the node's log and report a bug. A restart ends the alarm.", "alerts");
-            case "MIGRATING" -> new Remedy(
-                    "End the migration with kvctl migrate-etcd finish, or with kvctl migrate-etcd abandon.", "docs/reference/kvctl.md");
+            case "MIGRATING" -> runbook(
+                    "End the migration with kvctl migrate-etcd finish, or with kvctl migrate-etcd abandon.",
+                    "migrate-from-etcd");
             case "DUPLICATE_NODE" -> runbook("Stop the process that runs on the copy, and then clear the alarm.", "replace-a-machine");
             case "DISK_REPLACED" -> runbook("If the old disk is lost, run kvctl member replace. Otherwise mount it again.", "lost-disk");
             case "MEMBER_REPLACED" -> runbook("Find out why the voter lost its disk. The alarm ends after an hour.", "lost-disk");
