@@ -21,6 +21,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 import io.canvass.kv.files.PrivateFiles;
+import io.canvass.kv.tools.cli.ExitStatus;
+import io.canvass.kv.tools.cli.Printable;
+import io.canvass.kv.tools.cli.ToolException;
 import io.canvass.raft.core.Bytes;
 import org.springframework.util.FileSystemUtils;
 
@@ -47,6 +50,9 @@ import static java.nio.file.StandardOpenOption.WRITE;
  * <p>A process that is killed leaves the old or the new content, and the next update first completes step 4. A file
  * that replaces a folder of the same name, or the reverse, appears only in step 4. Like Git, this syncs nothing to
  * disk. Not thread-safe, except for {@link #close}.
+ *
+ * <p>A folder follows one prefix, which the file {@code prefix} names, because an update deletes the files of the last
+ * one. If that file is missing or empty, the next update writes it.
  */
 final class AtomicFolder implements AutoCloseable {
     static final String STATE = ".kvctl";
@@ -55,7 +61,9 @@ final class AtomicFolder implements AutoCloseable {
     private static final String BEFORE = ".before";
 
     private final Path root;
+    private final String prefix;
     private final Path state;
+    private final Path prefixFile;
     private final Path current;
     private final Path switchLink;
     /** Private, because files pass through it. */
@@ -64,9 +72,11 @@ final class AtomicFolder implements AutoCloseable {
     private Map<String, Bytes> pulled = Map.of();
     private boolean settled;
 
-    private AtomicFolder(Path root, FileChannel lock) {
+    private AtomicFolder(Path root, String prefix, FileChannel lock) {
         this.root = root;
+        this.prefix = prefix;
         this.state = root.resolve(STATE);
+        this.prefixFile = state.resolve("prefix");
         this.current = state.resolve("current");
         this.switchLink = state.resolve("switch");
         this.scratch = state.resolve("scratch");
@@ -74,7 +84,7 @@ final class AtomicFolder implements AutoCloseable {
     }
 
     /** Creates the folder if it is missing, and locks it against other pulls. */
-    static AtomicFolder open(Path folder) throws IOException {
+    static AtomicFolder open(Path folder, String prefix) throws IOException {
         if (Files.exists(folder) && !Files.isDirectory(folder)) {
             throw new IOException(folder + " is not a folder");
         }
@@ -100,7 +110,7 @@ final class AtomicFolder implements AutoCloseable {
         if (!locked) {
             throw new IOException("Another pull is writing to " + folder);
         }
-        return new AtomicFolder(root, lock);
+        return new AtomicFolder(root, prefix, lock);
     }
 
     Path root() {
@@ -129,7 +139,11 @@ final class AtomicFolder implements AutoCloseable {
         return firstNonFolder(name).equals(Optional.of(name)) && Files.isRegularFile(path(name), NOFOLLOW_LINKS);
     }
 
-    /** Makes the folder show these files, and returns what that has changed. */
+    /**
+     * Makes the folder show these files, and returns what that has changed.
+     *
+     * @throws ToolException if the folder has the files of another prefix, or something in it is in the way
+     */
     synchronized PullPlan update(Map<String, Bytes> files, Set<PullPlan.Option> options)
             throws IOException, InterruptedException {
         if (!lock.isOpen() || !Files.isDirectory(state, NOFOLLOW_LINKS)) {
@@ -138,7 +152,16 @@ final class AtomicFolder implements AutoCloseable {
         if (!settled) {
             recover();
         }
+        String followed = Files.isRegularFile(prefixFile, NOFOLLOW_LINKS) ? Files.readString(prefixFile) : "";
+        if (!followed.isEmpty() && !followed.equals(prefix) && !pulled.isEmpty()) {
+            throw new ToolException(ExitStatus.REFUSED, root + " has the files of the prefix " + Printable.key(followed)
+                    + ". Nothing was written. Pull " + Printable.key(prefix) + " into another folder. To replace those"
+                    + " files instead, first delete " + prefixFile + ".");
+        }
         PullPlan plan = PullPlan.of(this, files, options);
+        if (!prefix.equals(followed)) {
+            Files.move(Files.writeString(scratch.resolve("prefix"), prefix), prefixFile, ATOMIC_MOVE);
+        }
         if (plan.writes().isEmpty() && plan.deletions().isEmpty() && files.equals(pulled)) {
             return plan;
         }

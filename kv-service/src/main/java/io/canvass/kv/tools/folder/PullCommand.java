@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
         name = "pull",
         description = "Write the keys under PREFIX to the files of a folder. All files change to one revision at the"
                 + " same instant. Leased and hidden keys and ShedLock's are skipped. A file is replaced or deleted only"
-                + " if an earlier pull wrote it, or if Git can restore it.")
+                + " if an earlier pull wrote it, or if Git can restore it. A folder follows only one prefix.")
 public final class PullCommand implements Callable<Integer> {
     static final int COMMAND_FAILED = 5;
 
@@ -128,7 +128,7 @@ public final class PullCommand implements Callable<Integer> {
             fail(ExitStatus.REFUSED, "There are no files under " + Printable.key(prefix) + ". Nothing was written.");
             return;
         }
-        PullPlan plan = update(files);
+        PullPlan plan = update(prefix, files);
         boolean first = !hasPulled;
         hasPulled = true;
         pulledCluster = client.clusterId();
@@ -150,7 +150,7 @@ public final class PullCommand implements Callable<Integer> {
         }
     }
 
-    private PullPlan update(NavigableMap<String, Bytes> files) throws InterruptedException {
+    private PullPlan update(String prefix, NavigableMap<String, Bytes> files) throws InterruptedException {
         Set<PullPlan.Option> options = EnumSet.noneOf(PullPlan.Option.class);
         if (force) {
             options.add(PullPlan.Option.FORCE);
@@ -161,7 +161,7 @@ public final class PullCommand implements Callable<Integer> {
         try {
             AtomicFolder open = folder;
             if (open == null) {
-                open = AtomicFolder.open(path);
+                open = AtomicFolder.open(path, prefix);
                 folder = open;
             }
             return open.update(files, options);

@@ -24,7 +24,7 @@ class AtomicFolderTest {
 
     @Test
     void aReaderNeverGetsAnOlderFileAfterANewerOne() throws Exception {
-        try (AtomicFolder folder = AtomicFolder.open(root)) {
+        try (AtomicFolder folder = AtomicFolder.open(root, "app/")) {
             folder.update(round(0), Set.of());
             FutureTask<Boolean> writer = new FutureTask<>(() -> {
                 for (int round = 1; round <= 40; round++) {
@@ -46,7 +46,7 @@ class AtomicFolderTest {
             assertThat(writer.get()).isTrue();
         }
         assertThat(root.resolve(".kvctl").toFile().list()).containsExactlyInAnyOrder(
-                ".gitignore", "lock", "scratch", "current", "switch", "40", "41", "41.before");
+                ".gitignore", "lock", "prefix", "scratch", "current", "switch", "40", "41", "41.before");
     }
 
     /** The state is that of a process that was killed just before or after its switch. */
@@ -54,7 +54,7 @@ class AtomicFolderTest {
     @ValueSource(strings = {"2.before", "2"})
     void theLinksOfAKilledUpdateBecomeFilesAgain(String target) throws Exception {
         Bytes one = Bytes.ofUtf8("1");
-        try (AtomicFolder folder = AtomicFolder.open(root)) {
+        try (AtomicFolder folder = AtomicFolder.open(root, "app/")) {
             folder.update(Map.of("a", one, "deleted", one), Set.of());
         }
         Path state = root.resolve(".kvctl");
@@ -67,7 +67,7 @@ class AtomicFolderTest {
         link("deleted", ".kvctl/switch/deleted");
         link("new/b", "../.kvctl/switch/new/b");
 
-        try (AtomicFolder folder = AtomicFolder.open(root)) {
+        try (AtomicFolder folder = AtomicFolder.open(root, "app/")) {
             folder.update(Map.of("a", Bytes.ofUtf8("3")), Set.of());
         }
         assertThat(root.toFile().list()).containsExactlyInAnyOrder(".kvctl", "a");

@@ -53,6 +53,33 @@ class PullCommandTest extends FolderCommands {
     }
 
     @Test
+    void aSecondPrefixIsRefusedAndChangesNothing() throws IOException {
+        put("1", "app/a", "app/b");
+        put("2", "web/b", "web/c");
+        pull(DONE);
+        assertThat(kvctl(REFUSED, Stream.of("pull", "web", folder.toString(), "--force", "--prune")))
+                .contains("has the files of the prefix app/", ".kvctl/prefix");
+        assertThat(files()).isEqualTo(Map.of("a", "1", "b", "1"));
+        assertThat(kvctl(DONE, Stream.of("pull", "app/", folder.toString()))).contains("2 unchanged");
+
+        Files.delete(folder.resolve(".kvctl/prefix"));
+        kvctl(DONE, Stream.of("pull", "web", folder.toString()));
+        assertThat(files()).isEqualTo(Map.of("b", "2", "c", "2"));
+    }
+
+    @Test
+    void aFolderWithoutARecordedPrefixFollowsThatOfTheNextSuccessfulPull() throws IOException {
+        put("1", "app/a", "web/mine");
+        pull(DONE);
+        Files.delete(folder.resolve(".kvctl/prefix"));
+        write("mine", "mine");
+        assertThat(kvctl(REFUSED, Stream.of("pull", "web", folder.toString()))).contains("mine: it has content");
+
+        assertThat(pull(DONE)).contains("1 unchanged");
+        assertThat(kvctl(REFUSED, Stream.of("pull", "web", folder.toString()))).contains("the prefix app/");
+    }
+
+    @Test
     void keysThatCannotBeFilesAreNamedAndNothingIsWritten() throws IOException {
         assertThat(pull(REFUSED)).contains("no files under app/");
         put("1", "app/a", "app/a!");
