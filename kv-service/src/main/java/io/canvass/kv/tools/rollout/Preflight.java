@@ -26,6 +26,7 @@ import io.canvass.kv.backup.InvalidSnapshotException;
 import io.canvass.kv.backup.SnapshotHeader;
 import io.canvass.kv.backup.archive.Age;
 import io.canvass.kv.backup.archive.StoredBackup;
+import io.canvass.kv.store.model.Commands;
 import io.canvass.kv.tools.cli.ClusterClient;
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.tools.cli.ToolException;
@@ -44,11 +45,11 @@ final class Preflight {
     private static final String HEALTH = "/actuator/health/cluster/raft";
     /** Tolerated clock skew. */
     private static final Duration CLOCKS_DIFFER = Duration.ofMinutes(-5);
-    private static final Pattern RELEASE = Pattern.compile("(\\d{1,6})\\.(\\d{1,6})(\\..*|-.*)?");
+    /** The transport accepts older peers, but no upgrade from them is tested. */
+    private static final int OLDEST_PROTOCOL = 4;
 
     private final ClusterClient nodes;
     private final Limits limits;
-    private final Release target;
     private final Clock clock;
     private final List<Check> checks = new ArrayList<>();
 
@@ -56,8 +57,7 @@ final class Preflight {
      * @param pods the StatefulSet's name, or empty if the nodes are not pods
      * @param snapshot the latest snapshot, or null if none was given
      */
-    record Limits(
-            int replicas, String pods, String version, long maxLag, @Nullable Path snapshot, Duration maxSnapshotAge) {
+    record Limits(int replicas, String pods, long maxLag, @Nullable Path snapshot, Duration maxSnapshotAge) {
         /** The number of a member's pod, or -1 if it has none. */
         int ordinal(String id) {
             Matcher matcher = Pattern.compile(Pattern.quote(pods) + "-(\\d{1,9})").matcher(id);
@@ -84,14 +84,7 @@ final class Preflight {
         }
     }
 
-    /** @throws ToolException if the version is invalid */
     Preflight(ClusterClient nodes, Limits limits, Clock clock) {
-        Release release = Release.parse(limits.version());
-        if (release == null) {
-            throw new ToolException(ExitStatus.USAGE, "--version " + limits.version() + " is invalid. Use a version"
-                    + " such as 1.4.0.");
-        }
-        this.target = release;
         this.nodes = nodes;
         this.limits = limits;
         this.clock = clock;
@@ -106,6 +99,7 @@ final class Preflight {
         leader(cluster);
         tolerance(cluster);
         replicas(cluster);
+        protocol(cluster);
         for (JsonNode member : cluster.path("members")) {
             if (isRetiring(member)) {
                 String id = member.path("id").asString();
@@ -231,6 +225,37 @@ final class Preflight {
         return List.copyOf(leaving.values());
     }
 
+    /**
+     * The release to roll out is this program's own. The cluster agrees on the lowest version of its members, also of
+     * those that are down, and then refuses a node below it.
+     */
+    private void protocol(JsonNode cluster) {
+        JsonNode oldest = cluster.path("members").valueStream()
+                .filter(member -> protocolOf(member) > 0)
+                .min(Comparator.comparingInt(Preflight::protocolOf))
+                .orElse(null);
+        if (oldest == null) {
+            add(Verdict.WARNING, "protocol", "not checked, because no member has reported its version");
+            return;
+        }
+        int version = protocolOf(oldest);
+        String supported = "this release supports " + OLDEST_PROTOCOL + " to " + Commands.NEWEST_VERSION;
+        if (version < OLDEST_PROTOCOL) {
+            refusePlan("protocol", oldest.path("id").asString("") + " uses version " + version + ", but " + supported
+                    + ". First upgrade it to a release in between, or remove its kv.raft.protocol-version");
+        } else if (version > Commands.NEWEST_VERSION) {
+            refusePlan("protocol", "the cluster uses version " + version + ", but " + supported
+                    + ". The cluster's upgrade is final, so roll out a newer release, and check with its kvctl");
+        } else {
+            add(Verdict.OK, "protocol", "the cluster uses version " + version + "; " + supported);
+        }
+    }
+
+    /** 0 if the member has not reported its version. */
+    private static int protocolOf(JsonNode member) {
+        return member.path("peerProtocol").path("max").asInt(0);
+    }
+
     private void member(JsonNode member) throws InterruptedException {
         String name = member.path("id").asString();
         String url = member.path("url").asString("");
@@ -248,7 +273,7 @@ final class Preflight {
             lag(name, member);
             service(name, member, health);
             alarms(name, details.path("alarms"));
-            version(name, report(url, VERSION).path("version").asString(""));
+            add(Verdict.OK, name, "runs " + report(url, VERSION).path("version").asString("an unknown version"));
         } catch (IOException e) {
             add(Verdict.FAILED, name, "missing: " + e.getMessage());
         }
@@ -314,19 +339,6 @@ final class Preflight {
             sentences.removeIf(alarm -> alarm.startsWith("CERTIFICATE_EXPIRING"));
             boolean onlySpace = sentences.stream().allMatch(alarm -> alarm.startsWith("DISK_LOW"));
             checks.add(new Check(sentences.isEmpty() ? Verdict.WARNING : Verdict.FAILED, name, detail, onlySpace ? Subject.DISK_SPACE : Subject.HEALTH));
-        }
-    }
-
-    private void version(String name, String running) {
-        Release release = Release.parse(running);
-        if (release == null) {
-            refusePlan(name, "runs the version \"" + running + "\", which cannot be compared");
-        } else if (release.major() != target.major()) {
-            refusePlan(name, "runs " + running + ", a different major version from " + limits.version());
-        } else if (Math.abs(release.minor() - target.minor()) > 1) {
-            refusePlan(name, "runs " + running + ", more than one minor version from " + limits.version());
-        } else {
-            add(Verdict.OK, name, "runs " + running);
         }
     }
 
@@ -427,14 +439,5 @@ final class Preflight {
 
     private void refusePlan(String name, String detail) {
         checks.add(new Check(Verdict.FAILED, name, detail, Subject.PLAN));
-    }
-
-    private record Release(int major, int minor) {
-        static @Nullable Release parse(String text) {
-            Matcher matcher = RELEASE.matcher(text);
-            return matcher.matches()
-                    ? new Release(Integer.parseInt(matcher.group(1)), Integer.parseInt(matcher.group(2)))
-                    : null;
-        }
     }
 }

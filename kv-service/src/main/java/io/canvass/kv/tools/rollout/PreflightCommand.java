@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
 
 import io.canvass.kv.tools.cli.ClusterClient;
 import io.canvass.kv.tools.cli.Credentials;
@@ -29,9 +30,9 @@ import picocli.CommandLine.Spec;
         description = {
             "Check that the cluster is ready for a rolling upgrade. The cluster must have a leader, no membership"
                     + " change in progress and no alarms. All members must be in service, all voters must be caught"
-                    + " up, and --replicas must leave a node for every member. Each member's version may differ from"
-                    + " --version by at most one minor version. A snapshot that is missing, old or from another"
-                    + " cluster causes only a warning.",
+                    + " up, and --replicas must leave a node for every member. This kvctl's release must support the"
+                    + " cluster's protocol version, so run the kvctl of the release that you roll out. A snapshot that"
+                    + " is missing, old or from another cluster causes only a warning.",
             "",
             "Exit status 0: ready. 1: not ready, see the FAILED lines. 3: no node responded."
         })
@@ -39,6 +40,7 @@ public final class PreflightCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     /** Ten years. */
     private static final long MAX_SNAPSHOT_AGE_HOURS = 87_600;
+    private static final Pattern RELEASE = Pattern.compile("\\d{1,6}\\.\\d{1,6}([.-].*)?");
 
     @Spec
     private @Nullable CommandSpec spec;
@@ -63,7 +65,8 @@ public final class PreflightCommand implements Callable<Integer> {
             + " unless the member is demoted.")
     private String pods = "";
 
-    @Option(names = "--version", required = true, paramLabel = "X.Y.Z", description = "The version to roll out.")
+    @Option(names = "--version", paramLabel = "X.Y.Z", description = "The release to roll out. If it is not this"
+            + " kvctl's release, the check warns.")
     private String version = "";
 
     @Option(
@@ -135,14 +138,19 @@ public final class PreflightCommand implements Callable<Integer> {
             throw new ToolException(ExitStatus.USAGE, "--replicas must be positive, --max-lag must not be negative,"
                     + " and --max-snapshot-age must be from 1 to " + MAX_SNAPSHOT_AGE_HOURS + ".");
         }
-        Preflight.Limits limits = new Preflight.Limits(
-                replicas, pods, targetVersion(), maxLag, snapshot, Duration.ofHours(maxSnapshotAgeHours));
+        if (namesRelease() && !RELEASE.matcher(version).matches()) {
+            throw new ToolException(ExitStatus.USAGE, "--version " + version + " is invalid. Use a version such as"
+                    + " 1.4.0.");
+        }
+        Preflight.Limits limits =
+                new Preflight.Limits(replicas, pods, maxLag, snapshot, Duration.ofHours(maxSnapshotAgeHours));
         Credentials credentials = beforeTls ? nodes.withoutTls() : nodes.access();
         URI node = NodeUrls.choose(candidates, credentials);
         try (ClusterClient client = new ClusterClient(node, TIMEOUT, credentials)) {
             Preflight preflight = new Preflight(client, limits, Clock.systemUTC());
-            List<Preflight.Check> checks =
-                    revision.isEmpty() ? preflight.run(node) : new PodRollout(preflight, limits, plan()).run(node);
+            List<Preflight.Check> checks = new ArrayList<>(
+                    revision.isEmpty() ? preflight.run(node) : new PodRollout(preflight, limits, plan()).run(node));
+            otherRelease().ifPresent(checks::add);
             checks.forEach(check -> Output.of(spec)
                     .printf("%-9s %-10s %s%n", check.verdict(), check.name(), check.detail()));
             boolean failed = checks.stream().anyMatch(Preflight.Check::failed);
@@ -152,9 +160,19 @@ public final class PreflightCommand implements Callable<Integer> {
     }
 
     /** The chart's Job runs the new image, so a version that was set for an earlier upgrade cannot mislead it. */
-    private String targetVersion() {
+    private boolean namesRelease() {
+        return revision.isEmpty() && !version.isEmpty();
+    }
+
+    /** A release number does not say which protocol versions that release supports. */
+    private Optional<Preflight.Check> otherRelease() {
         String own = PreflightCommand.class.getPackage().getImplementationVersion();
-        return revision.isEmpty() || own == null ? version : own;
+        if (!namesRelease() || version.equals(own)) {
+            return Optional.empty();
+        }
+        String detail = "the protocol was checked for this kvctl's release" + (own == null ? "" : ", " + own)
+                + ". To check it for " + version + ", run the kvctl of " + version;
+        return Optional.of(new Preflight.Check(Preflight.Verdict.WARNING, "version", detail, Preflight.Subject.PLAN));
     }
 
     private PodRollout.Plan plan() {

@@ -1,5 +1,9 @@
 package io.canvass.kv.e2e.operations;
 
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -14,6 +18,7 @@ import io.canvass.kv.e2e.harness.LocalNode;
 import io.canvass.kv.e2e.harness.Repository;
 import io.canvass.kv.e2e.harness.Secured;
 import io.canvass.kv.e2e.load.MixedLoad;
+import io.canvass.kv.tools.Kvctl;
 import io.canvass.proto.etcd.LeaseGrantRequest;
 import io.canvass.proto.etcd.LeaseGrpc;
 import io.canvass.proto.etcd.PutRequest;
@@ -24,6 +29,7 @@ import io.grpc.StatusRuntimeException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -41,6 +47,7 @@ abstract class RollingUpgrade {
     private static final long CHOSEN_LEASE = 0x7e57_0000_0000L;
 
     private final List<String> older = Repository.application(olderJar());
+    private final Secured secured = new Secured();
 
     @RegisterExtension
     private final LocalCluster cluster = olderCluster();
@@ -59,19 +66,20 @@ abstract class RollingUpgrade {
 
     private LocalCluster olderCluster() {
         LocalCluster plain = LocalCluster.ofRelease(
-                () -> older, new Secured(), 3, "--kv.raft.election-timeout=3s", LocalCluster.RARE_HEARTBEATS,
+                () -> older, secured, 3, "--kv.raft.election-timeout=3s", LocalCluster.RARE_HEARTBEATS,
                 "--kv.shutdown.lame-duck=0s", MixedLoad.QUICK_PROGRESS);
         return olderServesEtcd() ? plain.withEtcdPorts() : plain;
     }
 
     @Test
-    void aRollingUpgradeUnderLoadCanBeRolledBackBeforeNewFeaturesAreUsed() {
+    void aRollingUpgradeUnderLoadCanBeRolledBackBeforeNewFeaturesAreUsed(@TempDir Path folder) throws IOException {
         List<String> newer = Repository.application();
         LocalNode first = cluster.nodes().get(0);
         LocalNode second = cluster.nodes().get(1);
         LocalNode third = cluster.nodes().get(2);
         Access access = Secured.application(cluster);
         checkJavaClient(cluster.urls(), access);
+        requirePreflightPasses(first, folder);
         try (Http http = new Http(PATIENCE, access); MixedLoad load = new MixedLoad(cluster, access)) {
             String lease = succeed(() -> http.send("POST", first.url() + "/v1/leases", "{\"ttl\":\"1h\"}")).path("id").asString();
             succeed(() -> http.put(first.url() + "/v1/kv/leased?lease=" + lease, "v"));
@@ -104,6 +112,19 @@ abstract class RollingUpgrade {
             requireAuthorOnlyAfterTheUpgrade(http, first);
             load.verify();
         }
+    }
+
+    /** Waits, because a new cluster first records its members' versions, which counts as a membership change. */
+    private void requirePreflightPasses(LocalNode node, Path folder) throws IOException {
+        Path ca = Files.writeString(folder.resolve("ca.crt"), secured.authority.pem());
+        Path token = Files.writeString(folder.resolve("token"), node.access().token());
+        await().atMost(PATIENCE).pollDelay(Duration.ZERO).untilAsserted(() -> {
+            StringWriter output = new StringWriter();
+            PrintWriter out = new PrintWriter(output, true);
+            Kvctl.run(out, out, "preflight", "--url=" + node.url(), "--ca=" + ca, "--token-file=" + token,
+                    "--replicas=3", "--version=1.0.0");
+            assertThat(output.toString()).containsPattern("OK +protocol").contains("The rollout may begin.");
+        });
     }
 
     private void requireAuthorOnlyAfterTheUpgrade(Http http, LocalNode writer) {

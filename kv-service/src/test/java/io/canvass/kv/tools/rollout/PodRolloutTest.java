@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 import com.sun.net.httpserver.HttpServer;
+import io.canvass.kv.store.model.Commands;
 import io.canvass.kv.tools.Kvctl;
 import io.canvass.kv.tools.cli.ExitStatus;
 import org.junit.jupiter.api.AfterEach;
@@ -87,6 +88,11 @@ class PodRolloutTest {
         answers.put("/v1/cluster", "{\"source\":{\"id\":\"kv-0\",\"leads\":true},\"leader\":{\"id\":\"kv-0\"},\"members\":" + members + "}");
     }
 
+    private void protocol(int version) {
+        answers.replaceAll((_, answer) ->
+                answer.replace("\"lag\"", "\"peerProtocol\":{\"max\":" + version + "},\"lag\""));
+    }
+
     private int preflight() {
         List<String> words = new ArrayList<>(List.of("preflight"));
         options.forEach((name, value) -> words.add(name + "=" + value));
@@ -139,7 +145,6 @@ class PodRolloutTest {
     @CsvSource(delimiter = '|', textBlock = """
             new down old         | new | --partition=0   | the pod has the new revision
             new down old         | old | --partition=2   | the pod is not part of the canary
-            new down old         | old | --version=2.0.0 | the version is refused
             new:CORRUPT down old | old | --partition=0   | another check fails
             hidden down old      | old | --partition=0   | the ready pods are no majority
             """)
@@ -155,11 +160,32 @@ class PodRolloutTest {
     }
 
     @Test
-    void aMembersPodAndTheVersionAreProtectedEvenIfNothingRestarts() {
+    void aClusterOfAnotherMajorVersionIsUpgraded() {
+        cluster("old old old");
+        protocol(11);
+        answers.replaceAll((_, answer) -> answer.replace("1.4.0", "0.1.0-SNAPSHOT"));
+        assertThat(preflight()).as("%s", out).isEqualTo(ExitStatus.DONE);
+        assertThat(out.toString()).contains("OK        protocol").doesNotContain("WARNING   version");
+    }
+
+    @Test
+    void noPodIsReplacedIfTheProtocolIsRefused(@TempDir Path folder) throws IOException {
+        cluster("new down old");
+        protocol(Commands.NEWEST_VERSION + 1);
+        try (FakeKubernetes kubernetes = new FakeKubernetes(folder, "old", 0, () -> {})) {
+            options.put("--repair", folder.toString());
+            assertThat(preflight()).as("%s", out).isEqualTo(ExitStatus.REFUSED);
+            assertThat(kubernetes.changes()).isEmpty();
+        }
+    }
+
+    @Test
+    void aMembersPodAndTheProtocolAreProtectedEvenIfNothingRestarts() {
         cluster("new new down");
-        options.putAll(Map.of("--replicas", "2", "--partition", "2", "--version", "2.0.0"));
+        protocol(Commands.NEWEST_VERSION + 1);
+        options.putAll(Map.of("--replicas", "2", "--partition", "2"));
         assertThat(preflight()).isEqualTo(ExitStatus.REFUSED);
-        assertThat(out.toString()).contains("FAILED    replicas", "kvctl member demote kv-2", "FAILED    kv-0       runs 1.4.0");
+        assertThat(out.toString()).contains("FAILED    replicas", "kvctl member demote kv-2", "FAILED    protocol");
     }
 
     @ParameterizedTest

@@ -21,6 +21,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.canvass.kv.backup.Copies;
 import io.canvass.kv.backup.archive.Age;
 import io.canvass.kv.backup.archive.Encrypted;
+import io.canvass.kv.store.model.Commands;
 import io.canvass.kv.tools.Kvctl;
 import io.canvass.kv.tools.cli.ClusterClient;
 import io.canvass.kv.tools.cli.Credentials;
@@ -31,6 +32,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -133,17 +136,63 @@ class PreflightTest {
     }
 
     @Test
-    void anUnreachableMemberAnAlarmOrAVersionGapFails() {
+    void anUnreachableMemberOrAnAlarmFails() {
         answers.remove("/n3" + HEALTH);
         answers.put("/n2" + HEALTH, health(2, "UP", "\"the disk hangs\",\"DISK_LOW\""));
-        answers.put("/n1/v1/version", "{\"version\":\"1.2.0\"}");
         assertThat(preflight()).isEqualTo(ExitStatus.REFUSED);
         assertThat(out.toString()).contains(
-                "FAILED    n3         missing", "FAILED    n2         alarms: the disk hangs; DISK_LOW",
-                "FAILED    n1         runs 1.2.0, more than one minor version from 1.4.0");
-        answers.put("/n1/v1/version", "{\"version\":\"0.4.0\"}");
-        preflight();
-        assertThat(out.toString()).contains("FAILED    n1         runs 0.4.0, a different major version from 1.4.0");
+                "FAILED    n3         missing", "FAILED    n2         alarms: the disk hangs; DISK_LOW");
+    }
+
+    /** Sets the highest protocol version of n1, n2 and so on. The other members report none. */
+    private void protocols(int... versions) {
+        String cluster = cluster(0, "true");
+        for (int n = 1; n <= versions.length; n++) {
+            String start = "{\"id\":\"n" + n + "\",\"role\"";
+            cluster = cluster.replace(start,
+                    "{\"peerProtocol\":{\"min\":0,\"max\":" + versions[n - 1] + "}," + start.substring(1));
+        }
+        answers.put("/n1/v1/cluster", cluster);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0.1.0-SNAPSHOT, 4, 1.0.0", "0.1.0-SNAPSHOT, 11, 1.0.0-rc.1", "1.0.0, 13, 1.7.0", "2.0.0, 13, 1.0.0",
+        "unknown, 13, 1.0.0"
+    })
+    void releaseNumbersDoNotDecideAnUpgrade(String running, int protocol, String target) {
+        answers.replaceAll((_, answer) -> answer.replace("1.3.2", running));
+        protocols(protocol, protocol, protocol);
+        assertThat(run("--url", url(1), "--replicas", "3", "--version", target))
+                .as("%s", out).isEqualTo(ExitStatus.DONE);
+        assertThat(out.toString()).contains("OK        protocol   the cluster uses version " + protocol + ";");
+    }
+
+    @Test
+    void aMemberBelowTheOldestSupportedProtocolFails() {
+        protocols(4, 3, 4);
+        assertThat(preflight()).isEqualTo(ExitStatus.REFUSED);
+        assertThat(out.toString()).contains("FAILED    protocol   n2 uses version 3, but this release supports 4 to");
+    }
+
+    @Test
+    void aRollbackFailsOnceEveryMemberUsesANewerProtocol() {
+        int newer = Commands.NEWEST_VERSION + 1;
+        protocols(newer, newer, Commands.NEWEST_VERSION);
+        assertThat(preflight()).as("%s", out).isEqualTo(ExitStatus.DONE);
+        protocols(newer, newer, newer);
+        assertThat(preflight()).isEqualTo(ExitStatus.REFUSED);
+        assertThat(out.toString()).contains("FAILED    protocol   the cluster uses version " + newer, "is final");
+        protocols(newer, newer);
+        assertThat(preflight()).as("n3 has never connected").isEqualTo(ExitStatus.REFUSED);
+    }
+
+    @Test
+    void aProtocolOrReleaseThatWasNotCheckedCausesAWarning() {
+        assertThat(run("--url", url(1), "--replicas", "3")).as("%s", err).isEqualTo(ExitStatus.DONE);
+        assertThat(out.toString()).contains("WARNING   protocol   not checked").doesNotContain("WARNING   version");
+        assertThat(preflight()).isEqualTo(ExitStatus.DONE);
+        assertThat(out.toString()).contains("WARNING   version", "run the kvctl of 1.4.0");
     }
 
     @Test
@@ -251,7 +300,7 @@ class PreflightTest {
     void aSnapshotDatedInTheFutureHasNoAge() throws Exception {
         Path file = Files.write(folder.resolve("snapshot"), Copies.snapshot(folder, 2));
         Clock behind = Clock.fixed(Copies.NOW.minus(Duration.ofHours(1)), ZoneOffset.UTC);
-        Preflight.Limits limits = new Preflight.Limits(3, "", "1.3.0", 1000, file, Duration.ofHours(24));
+        Preflight.Limits limits = new Preflight.Limits(3, "", 1000, file, Duration.ofHours(24));
         try (ClusterClient nodes =
                 new ClusterClient(URI.create(url(0)), Duration.ofSeconds(5), new Credentials(Optional.empty(), Optional.empty()))) {
             assertThat(new Preflight(nodes, limits, behind).run(URI.create(url(1))).getLast())
