@@ -26,7 +26,7 @@ import japicmp.output.stdout.StdoutOutputGenerator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -36,8 +36,14 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 class CompatibilityTest {
     private static final String CLASS_PATH = System.getProperty("java.class.path");
 
+    /** The oldest release had none of these libraries. */
+    static Stream<String> releases() throws IOException {
+        List<String> lines = Files.readAllLines(Path.of(root(), "tests/releases.txt"));
+        return lines.stream().filter(line -> !line.startsWith("#")).skip(1);
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"29cfd461", "0abdca9a", "7f2bcf3d"})
+    @MethodSource("releases")
     void programsWrittenForAReleaseStillCompileAndLink(String release, @TempDir Path folder) throws Exception {
         assumeTrue(git("cat-file", "-e", release + "^{commit}"), "The release is not in the Git history");
         JApiCmpArchive released = jar(compileRelease(release, folder), folder);

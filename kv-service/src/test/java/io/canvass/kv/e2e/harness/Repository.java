@@ -1,5 +1,7 @@
 package io.canvass.kv.e2e.harness;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -89,6 +91,17 @@ public final class Repository {
         Path jar = Path.of(application.getLast());
         return List.of(sharedFlags(), "-Djava.library.path=" + jar.resolveSibling("native"),
                 "-XX:AOTCache=" + jar.resolveSibling("canvass.aot"), "-jar", jar.toString());
+    }
+
+    /** The released commits, oldest first. */
+    public static List<String> releases() {
+        try {
+            return Files.readAllLines(root().resolve("tests/releases.txt")).stream()
+                    .filter(line -> !line.startsWith("#"))
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** The jar of an earlier release, built from the repository's history unless an earlier run has built it. */

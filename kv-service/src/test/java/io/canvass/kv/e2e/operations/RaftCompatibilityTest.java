@@ -25,7 +25,7 @@ import japicmp.output.stdout.StdoutOutputGenerator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -33,7 +33,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("promise")
 class RaftCompatibilityTest {
     @ParameterizedTest
-    @ValueSource(strings = {"b863167", "29cfd461", "0abdca9a", "7f2bcf3d"})
+    @MethodSource("io.canvass.kv.e2e.harness.Repository#releases")
     void programsWrittenForAReleaseStillCompileAndLink(String release, @TempDir Path folder) throws Exception {
         JarArchiveComparatorOptions comparison = new JarArchiveComparatorOptions();
         comparison.getClassPathEntries().addAll(List.of(System.getProperty("java.class.path").split(File.pathSeparator)));

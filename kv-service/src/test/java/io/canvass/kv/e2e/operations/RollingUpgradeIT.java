@@ -11,7 +11,7 @@ class RollingUpgradeIT extends RollingUpgrade {
     @Override
     Path olderJar() {
         String named = System.getProperty("canvass.previous.jar", "");
-        return named.isEmpty() ? Repository.releasedJar("7f2bcf3d") : Path.of(named);
+        return named.isEmpty() ? Repository.releasedJar(Repository.releases().getLast()) : Path.of(named);
     }
 
     @Override
