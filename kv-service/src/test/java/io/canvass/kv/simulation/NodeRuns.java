@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 import io.canvass.raft.simulation.InvariantViolation;
 
@@ -58,12 +59,21 @@ public final class NodeRuns implements Function<List<String>, List<String>> {
         return report;
     }
 
-    /** Arguments: the number of seeds, and optionally the days of a long run. */
+    /**
+     * Arguments: the number of seeds, and optionally either the days of a long run or a pattern. The pattern saves time:
+     * it skips each seed whose {@link Plan} lacks what the fault needs.
+     */
     @Override
     public List<String> apply(List<String> arguments) {
         long seeds = Long.parseLong(arguments.getFirst());
-        int days = arguments.size() > 1 ? Integer.parseInt(arguments.get(1)) : 0;
+        String option = arguments.size() > 1 ? arguments.get(1) : "0";
+        boolean isNumber = option.matches("[0-9]+");
+        int days = isNumber ? Integer.parseInt(option) : 0;
+        Pattern wanted = Pattern.compile(isNumber ? "" : option);
         for (long seed = 1; seed <= seeds; seed++) {
+            if (!wanted.matcher(Plan.of(seed).toString()).find()) {
+                continue;
+            }
             Optional<InvariantViolation> violation = run(seed, days, false).violation();
             if (violation.isPresent()) {
                 String message = String.valueOf(violation.get().getMessage());
