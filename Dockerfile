@@ -33,7 +33,7 @@ COPY --from=train /tmp/canvass.aot /tmp/kvctl.aot /app/
 COPY --from=train /tmp/bin/ /app/bin/
 COPY docker/probe.options /app/
 COPY docker/kvctl /usr/local/bin/
-COPY LICENSE /licenses/
+COPY --from=build /build/licenses/ /licenses/
 # A new volume inherits the owner of its mount point.
 COPY --from=build --chown=10001:10001 /build/data/ /data/
 

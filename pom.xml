@@ -17,6 +17,7 @@
 
   <modules>
     <module>bom</module>
+    <module>packaging</module>
     <module>proto</module>
     <module>proto/etcd</module>
     <module>raft-module</module>
@@ -43,6 +44,8 @@
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
     <codegen.skip>false</codegen.skip>
+    <!-- Each library has the name that Java would derive from its file, on which programs may rely. -->
+    <module.name/>
 
     <spring-boot.version>4.2.0</spring-boot.version>
     <bouncycastle.version>1.87</bouncycastle.version>
@@ -77,8 +80,9 @@
     <argLine.compiler>-XX:TieredStopAtLevel=1</argLine.compiler>
     <!-- .ci/run names a RAM disk. -->
     <unit.tmpdir>${java.io.tmpdir}</unit.tmpdir>
-    <forks.unit>3</forks.unit>
-    <forks.integration>3</forks.integration>
+    <!-- Only large modules use more. With several forks, Surefire warns if a tier has no test in a module. -->
+    <forks.unit>1</forks.unit>
+    <forks.integration>1</forks.integration>
     <!-- Huge pages save a tenth of the CPU time in a virtual machine. Only Linux knows the flag. -->
     <argLine.pages>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</argLine.pages>
     <!-- With MarkSweepDeadRatio=0, tests that measure the live heap need fewer full collections. -->
@@ -172,6 +176,18 @@
   </dependencyManagement>
 
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource>
+        <directory>${maven.multiModuleProjectDirectory}</directory>
+        <includes>
+          <include>LICENSE</include>
+        </includes>
+        <targetPath>META-INF</targetPath>
+      </resource>
+    </resources>
     <pluginManagement>
       <plugins>
         <plugin>
@@ -255,6 +271,9 @@
                 <!-- A data directory records the version that formatted it. -->
                 <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
               </manifest>
+              <manifestEntries>
+                <Automatic-Module-Name>${module.name}</Automatic-Module-Name>
+              </manifestEntries>
             </archive>
           </configuration>
         </plugin>
@@ -337,25 +356,6 @@
       </plugins>
     </pluginManagement>
     <plugins>
-      <plugin>
-        <!-- The compiler plugin warns about this folder in a module that has only tests. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-antrun-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>classes-folder</id>
-            <phase>process-test-resources</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <target>
-                <mkdir dir="${project.build.outputDirectory}"/>
-              </target>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <!-- One line for each module, because .mvn/jvm.config turns Maven's own progress off. -->
         <groupId>com.github.ekryd.echo-maven-plugin</groupId>
@@ -462,6 +462,7 @@
       <id>promises</id>
       <properties>
         <groups>promise</groups>
+        <forks.integration>3</forks.integration>
         <excluded.tags>long</excluded.tags>
       </properties>
     </profile>
@@ -470,6 +471,7 @@
       <id>long</id>
       <properties>
         <groups>long</groups>
+        <forks.integration>3</forks.integration>
         <argLine.compiler>-XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:MaxInlineLevel=8</argLine.compiler>
         <excluded.tags>none</excluded.tags>
       </properties>

@@ -12,9 +12,8 @@
   <description>The Java client: keys, transactions, leases, locks, elections and watches. It needs Java 17 and nothing else.</description>
 
   <properties>
+    <module.name>canvass.client</module.name>
     <maven.compiler.release>17</maven.compiler.release>
-    <!-- The Raft module is built meanwhile, and takes longer. -->
-    <forks.unit>1</forks.unit>
   </properties>
 
   <dependencies>

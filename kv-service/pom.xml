@@ -15,6 +15,8 @@
     <argLine.compiler>-XX:TieredStopAtLevel=1</argLine.compiler>
     <!-- This module is not published as a library. -->
     <maven.deploy.skip>true</maven.deploy.skip>
+    <forks.unit>3</forks.unit>
+    <forks.integration>3</forks.integration>
     <aws-sdk.version>2.61.5</aws-sdk.version>
     <tomcat.version>11.0.29</tomcat.version>
     <logback.version>1.6.8</logback.version>
@@ -31,11 +33,6 @@
       <dependency>
         <groupId>org.apache.tomcat.embed</groupId>
         <artifactId>tomcat-embed-el</artifactId>
-        <version>${tomcat.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.tomcat.embed</groupId>
-        <artifactId>tomcat-embed-websocket</artifactId>
         <version>${tomcat.version}</version>
       </dependency>
       <dependency>
@@ -58,18 +55,32 @@
 
   <dependencies>
     <dependency>
+      <!-- Here and below, gRPC brings libraries that the server never loads. -->
       <groupId>io.canvass</groupId>
       <artifactId>canvass-raft</artifactId>
+      <exclusions>
+        <exclusion><groupId>com.google.api.grpc</groupId><artifactId>proto-google-common-protos</artifactId></exclusion>
+        <exclusion><groupId>com.google.android</groupId><artifactId>annotations</artifactId></exclusion>
+        <exclusion><groupId>org.codehaus.mojo</groupId><artifactId>animal-sniffer-annotations</artifactId></exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.canvass</groupId>
       <artifactId>canvass-etcd-proto</artifactId>
+      <exclusions>
+        <exclusion><groupId>com.google.api.grpc</groupId><artifactId>proto-google-common-protos</artifactId></exclusion>
+        <exclusion><groupId>com.google.android</groupId><artifactId>annotations</artifactId></exclusion>
+        <exclusion><groupId>org.codehaus.mojo</groupId><artifactId>animal-sniffer-annotations</artifactId></exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <!-- Spring Boot 4 deprecates this starter in favor of the equivalent spring-boot-starter-webmvc. Users
            require it by name, so it stays until Spring Boot removes it. -->
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-web</artifactId>
+      <exclusions>
+        <exclusion><groupId>org.apache.tomcat.embed</groupId><artifactId>tomcat-embed-websocket</artifactId></exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -290,6 +301,16 @@
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>
+      <exclusions>
+        <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <!-- Only for the build. The jar would contain it in any other scope. -->
+      <groupId>io.canvass</groupId>
+      <artifactId>canvass-packaging</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -338,34 +359,6 @@
   <build>
     <finalName>canvass-kv-service</finalName>
     <plugins>
-      <plugin>
-        <!-- Sets canvass.commit for /actuator/info, or "unknown" without git or a repository. Runs git directly,
-             because the usual plugins report the main checkout's commit in a worktree, and bin/release builds in
-             one. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-antrun-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>commit</id>
-            <phase>initialize</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <exportAntProperties>true</exportAntProperties>
-              <target>
-                <exec executable="git" dir="${project.basedir}" outputproperty="canvass.commit.told" errorproperty="canvass.commit.error"
-                      resultproperty="canvass.commit.exit" failonerror="false" failifexecutionfails="false">
-                  <arg line="rev-parse --verify HEAD"/>
-                </exec>
-                <condition property="canvass.commit" value="${canvass.commit.told}" else="unknown">
-                  <equals arg1="${canvass.commit.exit}" arg2="0"/>
-                </condition>
-              </target>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <!-- The launcher reports the required Java version, so it must run on older versions. -->
         <groupId>org.apache.maven.plugins</groupId>
@@ -423,6 +416,74 @@
               <goal>build-info</goal>
               <goal>repackage</goal>
             </goals>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- Follows Spring Boot's plugin, whose jar it changes. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- Sets canvass.commit for /actuator/info, or "unknown" without git or a repository. Runs git directly,
+                 because the usual plugins report the main checkout's commit in a worktree. -->
+            <id>commit</id>
+            <phase>initialize</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <exportAntProperties>true</exportAntProperties>
+              <target>
+                <exec executable="git" dir="${project.basedir}" outputproperty="canvass.commit.told" errorproperty="canvass.commit.error"
+                      resultproperty="canvass.commit.exit" failonerror="false" failifexecutionfails="false">
+                  <arg line="rev-parse --verify HEAD"/>
+                </exec>
+                <condition property="canvass.commit" value="${canvass.commit.told}" else="unknown">
+                  <equals arg1="${canvass.commit.exit}" arg2="0"/>
+                </condition>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- Fails on an unknown licence. -->
+            <id>notices</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <skip>${codegen.skip}</skip>
+              <target>
+                <java classname="io.canvass.packaging.Notices" classpath="${io.canvass:canvass-packaging:jar}"
+                      failonerror="true">
+                  <arg file="../packaging/notices.txt"/>
+                  <arg pathref="maven.runtime.classpath"/>
+                  <arg file="${project.build.outputDirectory}/META-INF/THIRD-PARTY-NOTICES.txt"/>
+                </java>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
+            <id>native-libraries</id>
+            <phase>package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <java classname="io.canvass.packaging.NativeLibraries" classpath="${io.canvass:canvass-packaging:jar}"
+                      fork="true" resultproperty="native.exit" errorproperty="native.error">
+                  <sysproperty key="user.timezone" value="UTC"/>
+                  <arg file="${project.build.directory}/${project.build.finalName}.jar"/>
+                </java>
+                <fail message="${native.error}">
+                  <condition>
+                    <isfailure code="${native.exit}"/>
+                  </condition>
+                </fail>
+              </target>
+            </configuration>
           </execution>
         </executions>
       </plugin>

@@ -11,6 +11,10 @@
   <name>Canvass protocol</name>
   <description>The peer protocol, the log's commands, forwarding between nodes; generated stubs.</description>
 
+  <properties>
+    <module.name>canvass.proto</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>com.google.protobuf</groupId>
@@ -28,6 +32,17 @@
 
   <build>
     <plugins>
+      <plugin>
+        <!-- This module has no tests. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-test</id>
+            <phase>none</phase>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>

@@ -11,6 +11,11 @@
   <name>Canvass Raft</name>
   <description>Consensus as a library: a pure core, its storage, its transport and the runtime that joins them.</description>
 
+  <properties>
+    <module.name>canvass.raft</module.name>
+    <forks.unit>3</forks.unit>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.canvass</groupId>

@@ -12,6 +12,7 @@
   <description>The client as a bean, live configuration, locks, leader election and health for Spring Boot.</description>
 
   <properties>
+    <module.name>canvass.spring.boot.starter</module.name>
     <maven.compiler.release>17</maven.compiler.release>
     <excludePackageNames>org.*</excludePackageNames>
     <spring-cloud.version>5.1.0</spring-cloud.version>

@@ -12,6 +12,7 @@
   <description>A real one-node store for JUnit tests, without Docker.</description>
 
   <properties>
+    <module.name>canvass.test</module.name>
     <maven.compiler.release>17</maven.compiler.release>
   </properties>
 

@@ -153,7 +153,8 @@ copy_release() {
         rm -rf "$release.new"
         mkdir -p "$release.new"
         # Only the archive's own files: its folder may also hold the secrets of 'kvctl init'.
-        (cd "$canvass_home" && cp -R --parents app bin/canvass bin/kvctl runtime share LICENSE README.md VERSION "$release.new")
+        (cd "$canvass_home" && cp -R --parents app bin/canvass bin/kvctl runtime share LICENSE THIRD-PARTY-NOTICES.txt \
+            README.md VERSION "$release.new")
         (canvass_home=$release.new && date_jars)
         chmod -R u=rwX,go=rX "$release.new"
         mv -T "$release.new" "$release"

@@ -16,8 +16,6 @@
     <!-- This module is not published as a library. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
-    <!-- The tests are too short to pay for the start of further JVMs. -->
-    <forks.unit>1</forks.unit>
     <!-- The latest version for which all the models below are on Maven Central. -->
     <fabric8.version>7.4.0</fabric8.version>
   </properties>

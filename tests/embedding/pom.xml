@@ -17,8 +17,6 @@
     <!-- This module is not a library. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
-    <!-- The tests are too short to pay for the start of further JVMs. -->
-    <forks.unit>1</forks.unit>
   </properties>
 
   <modules>
