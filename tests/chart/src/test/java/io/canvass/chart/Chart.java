@@ -23,6 +23,8 @@ final class Chart {
     static final String RELEASE = "kv";
     static final String NAMESPACE = "stores";
     static final String KUBERNETES = "1.34.0";
+    /** The version of every copy, so that the stored renderings also fit a release. */
+    static final String VERSION = "0.1.0-SNAPSHOT";
     /** The base name of the release's resources. */
     static final String NAME = "kv-canvass";
 
@@ -142,7 +144,9 @@ final class Chart {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 Path relative = source().relativize(file);
                 boolean template = relative.startsWith(TEMPLATES) || relative.getFileName().toString().endsWith(".tpl");
-                String text = text(file);
+                String text = relative.equals(Path.of("Chart.yaml"))
+                        ? text(file).replaceAll("(?m)^(version|appVersion): .*", "$1: " + VERSION)
+                        : text(file);
                 write(target.resolve(relative.toString()), template ? forTests(text) : text);
             }
             return target;

@@ -126,11 +126,11 @@ class OperationsTest {
         assertThat(job.getSpec().getBackoffLimit()).isZero();
         assertThat(job.getSpec().getActiveDeadlineSeconds()).isPositive();
         Container container = job.getSpec().getTemplate().getSpec().getContainers().getFirst();
-        assertThat(container.getArgs()).startsWith("preflight").contains("--replicas=3", "--version=" + System.getProperty("canvass.version"));
+        assertThat(container.getArgs()).startsWith("preflight").contains("--replicas=3", "--version=" + Chart.VERSION);
         assertThat(container.getImage()).isEqualTo(node.getImage());
         assertThat(preflight("canary")).as("the version from the tag").contains("--version=1.4.2");
         assertThat(preflight("three-nodes", Map.of("image.tag", "latest"))).as("a tag that is not a version")
-                .contains("--version=" + System.getProperty("canvass.version"));
+                .contains("--version=" + Chart.VERSION);
         assertThat(preflight("three-nodes", Map.of("image.tag", "latest", "preflight.version", "2.0.1"))).contains("--version=2.0.1");
         assertThat(Manifests.of("bare").preflight().getMetadata().getAnnotations()).as("a later rollback to this revision is checked")
                 .containsEntry("helm.sh/hook", "pre-rollback");
@@ -186,6 +186,6 @@ class OperationsTest {
         String version = System.getProperty("canvass.version");
         Map<String, Object> chart = Chart.yaml(Chart.text(Chart.source().resolve("Chart.yaml")));
         assertThat(chart).containsEntry("version", version).containsEntry("appVersion", version);
-        assertThat(node.getImage()).isEqualTo("canvass:" + version);
+        assertThat(node.getImage()).isEqualTo("canvass:" + Chart.VERSION);
     }
 }
