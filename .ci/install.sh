@@ -62,6 +62,7 @@ install_tools() {
     has git || missing+=(git)
     has curl || missing+=(curl ca-certificates)
     has age || missing+=(age)
+    has gpg || missing+=(gpg gpg-agent)
     has jq || missing+=(jq)
     has openssl || missing+=(openssl)
     has shellcheck || missing+=(shellcheck)
@@ -88,6 +89,7 @@ install_tools() {
     has nginx || unpack nginx nginx
     has tinyproxy || unpack tinyproxy tinyproxy-bin
     has traefik || from_conda_forge traefik traefik=3.7.1
+    has actionlint || from_conda_forge actionlint actionlint
     has weed || from_conda_forge weed seaweedfs=4.18
     # Maven then compiles in its own JVM. On an older JDK, it starts a compiler for each source folder.
     JAVA_HOME=$(require_java_home)

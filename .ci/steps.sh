@@ -6,24 +6,54 @@
 
 # Tests that need what this script cannot install: a container engine, or the right to mount or to create namespaces.
 readonly MAY_SKIP='DockerIT|FullDiskIT|AgedClusterIT|LongAgedClusterIT|ReadOnlyDiskIT|PowerCutIT|NetworkFaultsIT|FaultTableIT|PreferredLeaderIT|TimedFaultTable|TimedStability'
-readonly TIER_BEGUN=target/tier-begun
-MAVEN=(mvn -B) TIMES="" RAM_DISK="" RUNNING=""
+readonly TIER_BEGUN=target/tier-begun STEP_LOG=target/ci-step.log
+MAVEN=(mvn -B) RAM_DISK="" STRICT="" RESULTS="" PASSED="" FAILED="" PROVIDED=" "
 
-# step COMMAND...: a failure ends the script.
+# step COMMAND...: sets PASSED. A command reports what it left out in lines that begin with "SKIPPED:".
 step() {
-    local begun=$SECONDS
-    RUNNING=$*
+    local begun=$SECONDS status skipped result=passed
     printf '\n== %s\n' "$*"
-    "$@"
-    RUNNING=""
-    TIMES+=$(printf '%12s  %s' "$(minutes $((SECONDS - begun)))" "$*")$'\n'
+    mkdir -p target
+    # A function in a condition would continue after an error.
+    set +e
+    (
+        set -e
+        "$@"
+    ) 2>&1 | tee "$STEP_LOG"
+    status=${PIPESTATUS[0]}
+    set -e
+    skipped=$(sed -n 's/^ *SKIPPED: /SKIPPED: /p' "$STEP_LOG")
+    if [ -n "$skipped" ]; then
+        result=skipped
+        [ -z "${GITHUB_ACTIONS:-}" ] || awk '{ print "::warning::" $0 }' <<<"$skipped"
+        if [ -n "$STRICT" ] && grep -qvE "${CANVASS_MAY_SKIP:-^$}" <<<"$skipped"; then status=1; fi
+    fi
+    PASSED=yes
+    [ "$status" -eq 0 ] || result=FAILED PASSED="" FAILED=yes
+    RESULTS+=$(printf '%-7s %14s  %s\n%s' "$result" "$(minutes $((SECONDS - begun)))" "$*" "$skipped")$'\n'
+}
+
+all_passed() { [ -z "$FAILED" ]; }
+
+provided() { PROVIDED+="$1 "; }
+
+# need STEP...: runs each once. Nothing can be tested without it, so a failure ends the script.
+need() {
+    local name
+    for name in "$@"; do
+        [[ $PROVIDED != *" $name "* ]] || continue
+        step "$name"
+        [ -n "$PASSED" ] || exit 1
+        provided "$name"
+    done
 }
 
 finish() {
     [ -z "$RAM_DISK" ] || rm -rf "$RAM_DISK"
-    printf '\n%sTotal: %s\n' "$TIMES" "$(minutes $SECONDS)"
-    [ -z "$RUNNING" ] || echo "FAILED: $RUNNING"
+    printf '\n%sTotal: %s\n' "$RESULTS" "$(minutes $SECONDS)"
 }
+
+build() { "${MAVEN[@]}" -q -DskipTests package; }
 
 check_scripts() {
     local file scripts=()
@@ -54,20 +84,36 @@ find_ram_disk() {
     fi
 }
 
-# tier [MAVEN OPTION]...: without options, this is the command of the README.
-tier() {
-    mkdir -p target
+# with_reports COMMAND...: runs JUnit tests, and checks their reports.
+with_reports() {
     touch "$TIER_BEGUN"
-    "${MAVEN[@]}" verify "$@"
+    "$@"
     summarize_tests "$TIER_BEGUN"
     [ -n "$(reports_since "$TIER_BEGUN")" ] || fail "no test ran"
-    if skipped_tests "$TIER_BEGUN" | grep -vE "\\.($MAY_SKIP)\\b" >&2; then
-        fail "these tests must not be skipped"
+    if skipped_tests "$TIER_BEGUN" | grep -vE "\\.($MAY_SKIP)\\b" | sed 's/^SKIPPED: /Must not skip: /' | grep . >&2; then
+        fail "a test lacks a tool or a right"
     fi
 }
 
-check_overload_ran() {
+# tier [MAVEN OPTION]...: without options, this is the command of the README.
+tier() { with_reports "${MAVEN[@]}" verify "$@"; }
+
+# overload_tier PROFILE [MAVEN OPTION]...
+overload_tier() {
+    tier --fail-at-end "-P$1,overload,compiled" "${@:2}"
     [ kv-service/target/failsafe-reports/overload-summary.xml -nt "$TIER_BEGUN" ] || fail "the overload test did not run"
+}
+
+# DockerIT needs Compose 2, and the image under the name that docker-compose.yml gives it.
+long_tier() {
+    if ! docker version >/dev/null 2>&1 || ! docker compose version >/dev/null 2>&1; then
+        overload_tier long
+        return
+    fi
+    docker build -q --build-arg "BUILD_BASE=${CANVASS_BUILD_BASE:-eclipse-temurin:25-jdk}" \
+        --build-arg "JRE_BASE=${CANVASS_JRE_BASE:-eclipse-temurin:25-jre}" \
+        --build-arg JAR=kv-service/target/canvass-kv-service.jar -t canvass:local .
+    overload_tier long -Ddocker=true
 }
 
 # The tests would do this and the next step themselves, but several at once and within their time limits.

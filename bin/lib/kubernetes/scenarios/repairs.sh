@@ -112,7 +112,7 @@ scenario_s3() {
     local old line
     if [ -z "$WEED" ]; then
         block "$GUIDE" Backups
-        say "SKIPPED: this needs the one-node Kubernetes."
+        say "SKIPPED: 's3' needs the one-node Kubernetes, and so cgroups v1."
         return 0
     fi
     need_release
