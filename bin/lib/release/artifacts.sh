@@ -1,0 +1,70 @@
+# shellcheck shell=bash
+# Builds the artifacts of bin/release from SOURCE into STAGE.
+
+readonly JAR=kv-service/target/canvass-kv-service.jar
+
+build_artifacts() {
+    ARCHIVE=canvass-$VERSION-linux-$(uname -m).tar.gz CHART=canvass-$VERSION.tgz
+    echo "Building the jars ..."
+    build_jars
+    build_archive
+    [ -z "$WITH_IMAGE" ] || build_image
+    cp -R "$SOURCE/helm/canvass" "$WORK/chart"
+    describe_chart "$WORK/chart"
+    pack "$WORK/chart" --prefix=canvass/ | gzip -n >"$STAGE/$CHART"
+}
+
+build_jars() {
+    local repository=$WORK/maven file
+    # Deploy to a folder, not to the user's local repository or a remote one.
+    (cd "$SOURCE" && mvn -q -B -Prelease -Dmaven.test.skip -Dmaven.install.skip \
+        "-DaltDeploymentRepository=release::file://$repository" \
+        -pl bom,kv-service,test-support,spring-boot-starter -am deploy)
+    cp "$SOURCE/$JAR" "$STAGE/canvass-kv-service-$VERSION.jar"
+    cp "$SOURCE/kv-service/target/classes/META-INF/sbom/application.cdx.json" "$STAGE/canvass-kv-service-$VERSION.cdx.json"
+    # The metadata has the time of the build, and a fixed version resolves without it. The jar of tests is empty.
+    find "$repository" \( -name 'maven-metadata.xml*' -o -name '*-tests.jar*' \) -delete
+    find "$repository" -name '*.jar' -o -name '*.pom' | while IFS= read -r file; do sign "$file"; done
+    pack "$repository" --format=zip -1 >"$STAGE/canvass-maven-$VERSION.zip"
+}
+
+build_archive() {
+    CANVASS_JAR=$SOURCE/$JAR "$SOURCE/bin/archive" "$STAGE" >/dev/null
+    tar -xzf "$STAGE/$ARCHIVE" -C "$WORK"
+    write_sbom "dir:$WORK/canvass" "${ARCHIVE%.tar.gz}"
+}
+
+build_image() {
+    local name
+    name=canvass-image-$VERSION-linux-$(uname -m)
+    echo "Building the image ..."
+    docker build --quiet --build-arg "BUILD_BASE=${CANVASS_BUILD_BASE:-eclipse-temurin:25-jdk}" \
+        --build-arg "JRE_BASE=${CANVASS_JRE_BASE:-eclipse-temurin:25-jre}" \
+        --build-arg "JAR=$JAR" --build-arg "VERSION=$VERSION" --build-arg "REVISION=$COMMIT" \
+        --build-arg "CREATED=$(git -C "$SOURCE" log -1 --format=%cd --date=format-local:%Y-%m-%dT%H:%M:%SZ)" \
+        --label "org.opencontainers.image.url=$URL" --label "org.opencontainers.image.source=$SCM" \
+        --tag "$IMAGE:$VERSION" "$SOURCE" >/dev/null
+    docker save --output "$STAGE/$name.tar" "$IMAGE:$VERSION"
+    write_sbom "docker-archive:$STAGE/$name.tar" "$name"
+    gzip -n -1 "$STAGE/$name.tar"
+}
+
+# write_sbom SOURCE NAME: unlike the jar's SBOM, it has the Java runtime and the base image's packages.
+write_sbom() {
+    SYFT_CHECK_FOR_APP_UPDATE=false SYFT_FILE_METADATA_SELECTION=none syft scan --quiet "$1" \
+        --source-name canvass --source-version "$VERSION" --output "cyclonedx-json=$STAGE/$2.cdx.json"
+}
+
+# pack FOLDER [OPTION OF GIT ARCHIVE]...: prints an archive with a fixed order and the commit's date.
+pack() (
+    date="$(git -C "$SOURCE" log -1 --format=%ct) +0000"
+    export GIT_DIR=$WORK/pack.git GIT_CONFIG_GLOBAL=/dev/null GIT_CONFIG_NOSYSTEM=1
+    export GIT_AUTHOR_DATE=$date GIT_COMMITTER_DATE=$date
+    rm -rf "$GIT_DIR"
+    mkdir -p "$GIT_DIR"
+    cd "$1" || exit
+    git --work-tree=. init --quiet
+    git -c core.compression=0 add --force .
+    git -c user.name=Canvass -c user.email=canvass@localhost commit --quiet --message release
+    git -c tar.umask=022 archive "${@:2}" HEAD
+)
