@@ -1,36 +1,66 @@
-# The same command that any other build machine runs; it installs what is missing.
+# One job for each part of .ci/run. A skipped test fails its job.
 name: Build
 on:
   push:
     branches: [main]
   pull_request:
-  schedule:
-    - cron: '17 2 * * *'
+  workflow_call:
+    inputs:
+      long:
+        type: boolean
 permissions:
   contents: read
+env:
+  LONG: ${{ inputs.long && '--long' || '' }}
 jobs:
-  build:
-    runs-on: ubuntu-latest
-    timeout-minutes: ${{ github.event_name == 'schedule' && 180 || 60 }}
+  list:
+    runs-on: ubuntu-24.04
+    outputs:
+      parts: ${{ steps.list.outputs.parts }}
+    steps:
+      - uses: actions/checkout@v5
+      - id: list
+        shell: bash
+        run: .ci/run --list ${LONG:+"$LONG"} | jq -Rnr '"parts=\([inputs])"' >>"$GITHUB_OUTPUT"
+
+  test:
+    name: ${{ matrix.part }}
+    needs: list
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ${{ fromJSON(needs.list.outputs.parts) }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: ${{ inputs.long && 350 || 60 }}
+    env:
+      # The one exception: three scenarios of the long tier cannot run on GitHub's runners. Each prints a warning.
+      CANVASS_MAY_SKIP: needs the one-node Kubernetes, and so cgroups v1
     steps:
       - uses: actions/checkout@v5
         with:
           # The upgrade tests build earlier releases from the history.
           fetch-depth: 0
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 25
-          cache: maven
-      # It installs Traefik, which Ubuntu lacks.
-      - uses: mamba-org/setup-micromamba@v2
-      # The nightly build also runs the long tier.
-      - run: .ci/run ${{ github.event_name == 'schedule' && '--long' || '' }}
+      - uses: ./.github/actions/setup
+      - if: matrix.part == 'kubernetes'
+        name: Start a Kubernetes
+        run: |
+          micromamba create -q -y -p "$RUNNER_TEMP/helm4" -c conda-forge kubernetes-helm=4.2.0
+          micromamba create -q -y -p "$RUNNER_TEMP/helm3" -c conda-forge kubernetes-helm=3.19.0
+          echo "$RUNNER_TEMP/helm4/bin" >>"$GITHUB_PATH"
+          kind create cluster --name test --kubeconfig "$RUNNER_TEMP/kubeconfig" --wait 5m
+          {
+            echo "KUBECONFIG=$RUNNER_TEMP/kubeconfig"
+            echo "CANVASS_HELM3=$RUNNER_TEMP/helm3/bin/helm"
+            echo CANVASS_KUBE_CONTEXT=kind-test
+          } >>"$GITHUB_ENV"
+      - run: .github/as-root .ci/run --strict ${LONG:+"$LONG"} ${{ matrix.part }}
       - if: failure()
         uses: actions/upload-artifact@v6
         with:
-          name: test-reports
+          name: reports-${{ matrix.part }}
           path: |
             **/target/surefire-reports
             **/target/failsafe-reports
             target/console
+            target/kubernetes/log
+            target/etcd-apps/log

@@ -1,0 +1,22 @@
+name: Set up the tools
+description: Installs the JDK and micromamba, and programs from conda-forge.
+inputs:
+  programs:
+    description: Packages of conda-forge to put on the PATH, separated by spaces
+    default: ''
+runs:
+  using: composite
+  steps:
+    - uses: actions/setup-java@v5
+      with:
+        distribution: temurin
+        java-version: 25
+    - uses: mamba-org/setup-micromamba@v3
+    - if: inputs.programs != ''
+      shell: bash
+      env:
+        PROGRAMS: ${{ inputs.programs }}
+      run: |
+        read -r -a programs <<<"$PROGRAMS"
+        micromamba create -q -y -p "$RUNNER_TEMP/programs" -c conda-forge "${programs[@]}"
+        echo "$RUNNER_TEMP/programs/bin" >>"$GITHUB_PATH"

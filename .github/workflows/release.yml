@@ -1,0 +1,88 @@
+# Publishes the version of a tag. docs/design/releasing.md lists the variables and secrets that this needs.
+name: Release
+on:
+  push:
+    tags: ['v*']
+permissions:
+  contents: read
+env:
+  IMAGE: ${{ vars.IMAGE }}
+  KEY: ${{ vars.SIGNING_KEY_ID }}
+jobs:
+  # Reports a missing setting in seconds, and not after the tests.
+  settings:
+    runs-on: ubuntu-24.04
+    steps:
+      - run: ': "${IMAGE:?}" "${KEY:?}" "${MAINTAINERS:?}" "${MAVEN_UPLOAD_URL:?}" "${MAVEN_TOKEN:?}" "${SIGNING_KEY:?}"'
+        env:
+          MAINTAINERS: ${{ vars.MAINTAINERS }}
+          MAVEN_UPLOAD_URL: ${{ vars.MAVEN_UPLOAD_URL }}
+          MAVEN_TOKEN: ${{ secrets.MAVEN_TOKEN != '' || '' }}
+          SIGNING_KEY: ${{ secrets.SIGNING_KEY != '' || '' }}
+
+  tests:
+    needs: settings
+    uses: ./.github/workflows/build.yml
+    with:
+      long: true
+
+  build:
+    needs: settings
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [ubuntu-24.04, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+      - uses: ./.github/actions/setup
+        with:
+          programs: syft
+      - run: gpg --batch --import <<<"$SIGNING_KEY"
+        env:
+          SIGNING_KEY: ${{ secrets.SIGNING_KEY }}
+      - name: Build and sign
+        run: |
+          options=()
+          while IFS= read -r maintainer; do
+            [ -z "$maintainer" ] || options+=(--maintainer "$maintainer")
+          done <<<"${MAINTAINERS//$'\r'/}"
+          bin/release "${GITHUB_REF_NAME#v}" --without-tests --key "$KEY" --image "$IMAGE" "${options[@]}" \
+            --url "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" --out "$RUNNER_TEMP/release"
+        env:
+          MAINTAINERS: ${{ vars.MAINTAINERS }}
+          CANVASS_KEY_PASSPHRASE: ${{ secrets.SIGNING_PASSPHRASE }}
+          CANVASS_JRE_BASE: ${{ vars.JRE_BASE }}
+      - run: bin/test-release "$RUNNER_TEMP/release"
+      - uses: actions/upload-artifact@v6
+        with:
+          name: release-${{ runner.arch }}
+          path: ${{ runner.temp }}/release
+          compression-level: 0
+          if-no-files-found: error
+
+  publish:
+    needs: [tests, build]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    permissions:
+      contents: write
+      packages: write
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/download-artifact@v6
+        with:
+          pattern: release-*
+          path: target
+      - run: gpg --batch --import <<<"$SIGNING_KEY"
+        env:
+          SIGNING_KEY: ${{ secrets.SIGNING_KEY }}
+      - run: .github/publish "${GITHUB_REF_NAME#v}" target/release-X64 target/release-ARM64
+        env:
+          CANVASS_KEY_PASSPHRASE: ${{ secrets.SIGNING_PASSPHRASE }}
+          GH_TOKEN: ${{ github.token }}
+          REGISTRY_USER: ${{ secrets.REGISTRY_USER || github.actor }}
+          REGISTRY_PASSWORD: ${{ secrets.REGISTRY_PASSWORD || github.token }}
+          MAVEN_UPLOAD_URL: ${{ vars.MAVEN_UPLOAD_URL }}
+          MAVEN_TOKEN: ${{ secrets.MAVEN_TOKEN }}
