@@ -192,10 +192,10 @@
       </exclusions>
     </dependency>
     <dependency>
-      <!-- The console's comparison of two values. -->
-      <groupId>org.webjars.npm</groupId>
+      <!-- The console's comparison of two values. This is the newest version in a jar that fixes CVE-2026-24001. -->
+      <groupId>org.mvnpm</groupId>
       <artifactId>diff</artifactId>
-      <version>5.1.0</version>
+      <version>4.0.4</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>

@@ -23,7 +23,7 @@ final class ConsoleFiles {
             Map.entry("codemirror__state", "dist/index.js"),
             Map.entry("codemirror__view", "dist/index.js"),
             Map.entry("crelt", "index.js"),
-            Map.entry("diff", "lib/index.mjs"),
+            Map.entry("diff", "lib/index.es6.js"),
             Map.entry("js-yaml", "dist/js-yaml.mjs"),
             Map.entry("lezer__common", "dist/index.js"),
             Map.entry("lezer__highlight", "dist/index.js"),
@@ -97,14 +97,16 @@ final class ConsoleFiles {
 
     /** A WebJar's folder is named after its version, which only the pom should state. */
     private static String webJar(String library) throws IOException {
-        String description = "/META-INF/maven/org.webjars.npm/" + library + "/pom.properties";
+        boolean mvnpm = library.equals("diff");
+        String description = "/META-INF/maven/" + (mvnpm ? "org.mvnpm/" : "org.webjars.npm/") + library + "/pom.properties";
         try (InputStream in = ConsoleFiles.class.getResourceAsStream(description)) {
             if (in == null) {
                 throw new IllegalStateException(description + " is missing in this build");
             }
             Properties pom = new Properties();
             pom.load(in);
-            return "/META-INF/resources/webjars/" + library + "/" + pom.getProperty("version") + "/";
+            String folder = mvnpm ? "/META-INF/resources/_static/" : "/META-INF/resources/webjars/";
+            return folder + library + "/" + pom.getProperty("version") + "/";
         }
     }
 }

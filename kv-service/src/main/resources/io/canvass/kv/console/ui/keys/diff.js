@@ -72,11 +72,38 @@ function split(before, after) {
 function compare(old, now) {
     const [head, tail] = commonEnds(old, now);
     const [removed, added] = [old.slice(head, old.length - tail), now.slice(head, now.length - tail)];
-    // The library's types lack this option, and that it then returns nothing.
-    const options = /** @type {{}} */ ({ maxEditLength: MAX_EDITS });
-    const searched = removed.length > 0 && added.length > 0 && removed.length + added.length <= MAX_SEARCHED_LINES;
-    const middle = (searched && diffArrays(removed, added, options)) || [{ value: removed, removed: true }, { value: added, added: true }];
+    const middle = search(removed, added) ?? [{ value: removed, removed: true }, { value: added, added: true }];
     return [{ value: old.slice(0, head) }, ...middle, { value: old.slice(old.length - tail) }];
+}
+
+/**
+ * The library has no limit, so its comparator ends the search. N edits cost about N * N / 2 unequal comparisons.
+ *
+ * @param {string[]} removed
+ * @param {string[]} added
+ * @returns {Block[] | undefined} nothing if the lines differ too much
+ */
+function search(removed, added) {
+    const [a, b] = [removed.length, added.length];
+    if (a === 0 || b === 0 || a + b > MAX_SEARCHED_LINES || Math.abs(a - b) > MAX_EDITS) {
+        return undefined;
+    }
+    const tooMany = new Error('Too many edits');
+    let left = (MAX_EDITS * MAX_EDITS) / 2;
+    const comparator = (/** @type {string} */ one, /** @type {string} */ other) => {
+        if (one !== other && --left < 0) {
+            throw tooMany;
+        }
+        return one === other;
+    };
+    try {
+        return diffArrays(removed, added, { comparator });
+    } catch (error) {
+        if (error !== tooMany) {
+            throw error;
+        }
+        return undefined;
+    }
 }
 
 /**
