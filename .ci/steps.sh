@@ -116,10 +116,12 @@ long_tier() {
     overload_tier long -Ddocker=true
 }
 
+releases() { grep -v '^#' tests/releases.txt; }
+
 # The tests would do this and the next step themselves, but several at once and within their time limits.
 build_releases() {
     local commit
-    for commit in $(git grep -hoE 'releasedJar\("[0-9a-f]+' -- '*.java' | cut -d '"' -f 2 | sort -u); do
+    for commit in $(releases); do
         bin/lib/released-jar "$commit"
     done
 }

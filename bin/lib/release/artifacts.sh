@@ -44,7 +44,7 @@ build_image() {
         --build-arg "CREATED=$(git -C "$SOURCE" log -1 --format=%cd --date=format-local:%Y-%m-%dT%H:%M:%SZ)" \
         --label "org.opencontainers.image.url=$URL" --label "org.opencontainers.image.source=$SCM" \
         --tag "$IMAGE:$VERSION" "$SOURCE" >/dev/null
-    docker save --output "$STAGE/$name.tar" "$IMAGE:$VERSION"
+    docker save "$IMAGE:$VERSION" >"$STAGE/$name.tar"
     write_sbom "docker-archive:$STAGE/$name.tar" "$name"
     gzip -n -1 "$STAGE/$name.tar"
 }
