@@ -43,7 +43,8 @@ released_source() {
     # The last run may have unpacked another release.
     rm -rf "$source"
     mkdir -p "$source"
-    git -C "$ROOT" archive "$RELEASED" helm docker Dockerfile LICENSE | tar -x -C "$source" ||
+    # Without .dockerignore, which would hide the jar. Each release's Dockerfile needs other folders.
+    git -C "$ROOT" archive "$RELEASED" . ':!.dockerignore' ':!*/src/*' | tar -x -C "$source" ||
         fail "commit $RELEASED is not in this repository. In a shallow clone, run 'git fetch --unshallow'."
     sed -i.orig "s/^appVersion: .*/appVersion: $RELEASED_VERSION/" "$source/helm/canvass/Chart.yaml"
 }
