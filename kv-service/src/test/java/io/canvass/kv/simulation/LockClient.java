@@ -40,6 +40,10 @@ final class LockClient extends SimulatedClient {
 
     @Override
     void act() {
+        // A client waits only two seconds, so on a slow cluster, the others can keep it from the lock by chance.
+        if (world.mayRest(this)) {
+            return;
+        }
         long[] asked = run.clocks();
         long floor = lock.highestToken;
         if (lock.ofKeys) {

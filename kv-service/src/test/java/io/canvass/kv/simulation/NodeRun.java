@@ -217,6 +217,11 @@ final class NodeRun {
         return run.now() < easeAtNanos ? pause : pause.plusSeconds(1);
     }
 
+    /** Whether this client has done its part in a slow recovery. */
+    boolean mayRest(SimulatedClient client) {
+        return run.now() >= easeAtNanos && client.missing(easeAtNanos - RECOVERY_NANOS / 2).isEmpty();
+    }
+
     boolean hasBursts() {
         return bursts;
     }
