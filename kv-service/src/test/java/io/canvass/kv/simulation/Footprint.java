@@ -76,6 +76,25 @@ record Footprint(Map<String, Long> sizes) {
         Checks.require(grown.isEmpty(), "NothingGrows", () -> String.join(", ", grown));
     }
 
+    static Footprint sum(List<Footprint> nodes) {
+        Map<String, Long> sum = new TreeMap<>();
+        nodes.forEach(node -> node.sizes.forEach((kind, size) -> sum.merge(kind, size, Long::sum)));
+        return new Footprint(sum);
+    }
+
+    /** Finds a slow leak, which stays within the slack of {@link #requireLevel}: a collection that never shrinks. */
+    static void requireNoSteadyGrowth(List<Footprint> series) {
+        List<String> grown = new ArrayList<>();
+        series.getLast().sizes.forEach((kind, last) -> {
+            List<Long> sizes = series.stream().map(sample -> sample.sizes.getOrDefault(kind, 0L)).toList();
+            boolean steady = sizes.equals(sizes.stream().sorted().toList()) && last > sizes.getFirst() + SLACK;
+            if (steady && kind.contains(".") && !CAPPED.matcher(kind).matches()) {
+                grown.add(kind + " only grows, from " + sizes.getFirst() + " to " + last);
+            }
+        });
+        Checks.require(grown.isEmpty(), "NothingGrows", () -> String.join(", ", grown));
+    }
+
     private static Map<String, Long> most(List<Footprint> samples) {
         Map<String, Long> most = new TreeMap<>();
         samples.forEach(sample -> sample.sizes.forEach((kind, size) -> most.merge(kind, size, Math::max)));

@@ -15,6 +15,7 @@ final class YearOperator extends Operator {
 
     private final List<Footprint> autumn = new ArrayList<>();
     private final List<Footprint> winter = new ArrayList<>();
+    private final List<Footprint> totals = new ArrayList<>();
     private final int days;
     private int day;
 
@@ -69,10 +70,13 @@ final class YearOperator extends Operator {
             cluster.count("node replaced");
         }
         if (date > 220 && date % 5 == 0) {
-            cluster.processes().forEach(process -> (date < 290 ? autumn : winter).add(Footprint.of(process)));
+            List<Footprint> nodes = cluster.processes().stream().map(Footprint::of).toList();
+            (date < 290 ? autumn : winter).addAll(nodes);
+            totals.add(Footprint.sum(nodes));
         }
         if (date == DAYS) {
             Footprint.requireLevel(autumn, winter, cluster.counts);
+            Footprint.requireNoSteadyGrowth(totals);
         }
     }
 
