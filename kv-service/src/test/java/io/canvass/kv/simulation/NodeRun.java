@@ -3,6 +3,7 @@ package io.canvass.kv.simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +33,8 @@ final class NodeRun {
     private final SplittableRandom random;
     private final List<SimulatedClient> clients = new ArrayList<>();
     private final boolean bursts;
+    /** The servers that a leader's configuration has lacked at some time. */
+    private final BitSet leftOut = new BitSet();
     private Duration pause = Duration.ofSeconds(1);
     private int stalls;
     private int harmed;
@@ -197,7 +200,17 @@ final class NodeRun {
                 .flatMap(process -> process.node.health.notReady().map(why -> "n" + process.number() + ": " + why).stream())
                 .findFirst()
                 .or(() -> clients.stream().flatMap(client -> client.missing(since).stream()).findFirst());
-        Checks.require(pass(RECOVERY_NANOS, () -> missing.get().isEmpty()), "Recovers", () -> missing.get().orElseThrow());
+        if (!pass(RECOVERY_NANOS, () -> missing.get().isEmpty())) {
+            Checks.require(hasOnlyRemovedMembers(), "Recovers", () -> missing.get().orElseThrow());
+            cluster.count("storm that removed every node");
+        }
+    }
+
+    /** A storm can remove each node in turn, and add it again with its old data. Such nodes rightly serve nobody. */
+    private boolean hasOnlyRemovedMembers() {
+        return run.leader().isPresent()
+                && IntStream.range(0, run.servers()).filter(run::isMember).allMatch(server -> leftOut.get(server)
+                        && cluster.process(server).filter(process -> process.node.gate.isRemoved()).isPresent());
     }
 
     /** Lets time pass until the condition holds, and returns whether it does. */
@@ -206,6 +219,9 @@ final class NodeRun {
             run.runUntil(() -> false, LOOK_NANOS);
             countedNanos += stalls == 0 && run.leader().isPresent() ? LOOK_NANOS : 0;
             clients.forEach(SimulatedClient::checkTimes);
+            if (plan.kind() == Kind.STORM && run.leader().isPresent()) {
+                IntStream.range(0, run.servers()).filter(server -> !run.isMember(server)).forEach(leftOut::set);
+            }
         }
         return done.getAsBoolean();
     }
