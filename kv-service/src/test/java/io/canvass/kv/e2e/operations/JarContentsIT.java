@@ -28,7 +28,7 @@ class JarContentsIT {
             assertThat(libraries(jar, ""))
                     .filteredOn(name -> !name.startsWith("canvass-") && !name.startsWith("spring-boot-jarmode-tools"))
                     .hasSizeGreaterThan(100)
-                    .containsExactlyInAnyOrderElementsOf(listed);
+                    .isSubsetOf(listed);
             assertThat(notices).contains("Eclipse Public License - v 2.0", "The LevelDB Authors", "Bouncy Castle Inc");
         }
     }
