@@ -20,8 +20,9 @@ import org.springframework.util.ReflectionUtils;
 record Footprint(Map<String, Long> sizes) {
     /** Small numbers vary by more than a factor. */
     private static final long SLACK = 40;
-    /** These have a fixed limit, which the few requests of a simulated year do not reach. */
-    private static final Pattern CAPPED = Pattern.compile("DeletedKeys.oldestFirst|Known.deletions");
+    /** These have a fixed limit, which the few requests of a simulated year reach late or never. */
+    private static final Pattern CAPPED =
+            Pattern.compile("DeletedKeys.oldestFirst|Known.deletions|EmptySpans.(empty|unconfirmed)");
 
     static Footprint of(NodeProcess process) {
         Map<String, Long> sizes = new TreeMap<>();
