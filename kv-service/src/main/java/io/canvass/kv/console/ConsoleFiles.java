@@ -98,7 +98,8 @@ final class ConsoleFiles {
     /** A WebJar's folder is named after its version, which only the pom should state. */
     private static String webJar(String library) throws IOException {
         boolean mvnpm = library.equals("diff");
-        String description = "/META-INF/maven/" + (mvnpm ? "org.mvnpm/" : "org.webjars.npm/") + library + "/pom.properties";
+        String group = mvnpm ? "org.mvnpm" : "org.webjars.npm";
+        String description = "/META-INF/maven/" + group + "/" + library + "/pom.properties";
         try (InputStream in = ConsoleFiles.class.getResourceAsStream(description)) {
             if (in == null) {
                 throw new IllegalStateException(description + " is missing in this build");

@@ -60,8 +60,8 @@ public final class NodeRuns implements Function<List<String>, List<String>> {
     }
 
     /**
-     * Arguments: the number of seeds, and optionally either the days of a long run or a pattern. The pattern saves time:
-     * it skips each seed whose {@link Plan} lacks what the fault needs.
+     * Arguments: the number of seeds, and optionally either the days of a long run or a pattern. The pattern saves
+     * time: it skips each seed whose {@link Plan} lacks what the fault needs.
      */
     @Override
     public List<String> apply(List<String> arguments) {

@@ -34,6 +34,14 @@ class NodeRunsTest {
         assertThat(NodeRuns.requirePassing(930, 0).counts()).containsKey("lock held");
     }
 
+    /** In the first, nine clients crowd one lock on a slow cluster. In the second, the storm removes every node. */
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(longs = {574, 1452})
+    void rareStormsPass(long seed) {
+        assertThat(NodeRuns.requirePassing(seed, 0).counts()).containsKey("write");
+    }
+
     /** Objects have other identity hashes in the second run, and RocksDB's threads another timing. */
     @ParameterizedTest
     @ValueSource(longs = {17, 22})

@@ -236,7 +236,7 @@ final class ReplicaState {
 
     /**
      * Refuses the reads that exceed the limit, and returns the others. If a batch were refused as a whole, clients that
-     * retry together would be refused for ever.
+     * retry together would be refused permanently.
      */
     List<Long> admitReads(List<Long> requestIds, int waiting) {
         int room = Math.max(0, config.maxPendingReads() - waiting);

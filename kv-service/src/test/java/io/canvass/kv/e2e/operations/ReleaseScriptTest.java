@@ -30,7 +30,8 @@ class ReleaseScriptTest {
     @BeforeEach
     void commitTheScripts() throws IOException {
         Files.writeString(checkout.resolve("CHANGELOG.md"), "## 1.0.0\n## 1.0.1-rc.1\n");
-        String commit = "cp -R \"$0\" . && git init -q && git add . && git -c user.name=a -c user.email=a@b commit -qm a";
+        String commit = "cp -R \"$0\" . && git init -q && git add ."
+                + " && git -c user.name=a -c user.email=a@b commit -qm a";
         Shell.Result result = run(List.of("sh", "-c", commit, Repository.root().resolve("bin").toString()));
         assertThat(result.exitValue()).as("%s", result).isZero();
     }
@@ -42,8 +43,10 @@ class ReleaseScriptTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"1.0", "v1.0.0", "1.00.0", "1.0.0-", "1.0.0-rc..1", "1.0.0-rc.01", "1.0.0+1", "1.0.0-SNAPSHOT",
-        "1.0.0\n", "1.0.0-aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa"})
+    @ValueSource(strings = {
+        "1.0", "v1.0.0", "1.00.0", "1.0.0-", "1.0.0-rc..1", "1.0.0-rc.01", "1.0.0+1", "1.0.0-SNAPSHOT", "1.0.0\n",
+        "1.0.0-aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa"
+    })
     void aMalformedVersionIsRefused(String version) {
         assertRefused(2, "is not a version", version);
     }
