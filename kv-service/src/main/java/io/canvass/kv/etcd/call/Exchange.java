@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -83,7 +85,7 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
         this.span = span;
         inbox = new Inbox(node, this, transport);
         outbox = new Outbox(transport, node.backlog, () -> onLoop(this::tellReady));
-        slowClient = new SlowClientCheck(this, inbox, outbox, SlowClientCheck.Clock.SYSTEM);
+        slowClient = new SlowClientCheck(this, inbox, outbox, node.bodyNanos, System::nanoTime);
     }
 
     /** The call whose handler the event loop is running. */
@@ -298,7 +300,7 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
             gone = true;
             endWith(EXPIRED, new Metadata());
         }
-        slowClient.cutIfOverdue(now, node.bodyNanos);
+        slowClient.cutIfOverdue(now);
         if (isQueued()) {
             cutIfStalled(Backlog.PATIENCE);
         }
@@ -401,6 +403,11 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
         } catch (RejectedExecutionException _) {
             // The port has closed, and has cancelled its calls.
         }
+    }
+
+    /** Like {@link #onLoop}, after the loop has polled its sockets again. Call it on the loop. */
+    void onLoopAfter(long nanos, Runnable work) {
+        Future<?> _ = link.loop().schedule(() -> guarded(work), nanos, TimeUnit.NANOSECONDS);
     }
 
     /** Keeps the call from being over until {@link #release}. Returns false if it is over already. */

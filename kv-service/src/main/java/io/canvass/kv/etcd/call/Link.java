@@ -3,7 +3,7 @@ package io.canvass.kv.etcd.call;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
 
 /** The transport of one call. Thread-safe. */
 public interface Link {
@@ -18,11 +18,14 @@ public interface Link {
         return false;
     }
 
-    /** The connection's event loop. */
-    Executor loop();
+    /** The connection's event loop. It polls its sockets before it runs a task that it has scheduled for later. */
+    ScheduledExecutorService loop();
 
     /** Pings a client that has been quiet for this long, and returns whether the answer is overdue. HTTP/1.1 has no pings. */
     boolean ignoresPing(Duration quiet, Duration limit);
+
+    /** Whether the node has read from the connection since then, and has not caught up with its client. Ask on the loop. */
+    boolean hasUnreadInputSince(long nanos);
 
     /** Whether the call's input may be behind that of others, because its connection has received much since then. Ask on the loop. */
     boolean isInputBusySince(long nanos);

@@ -1,9 +1,8 @@
 package io.canvass.kv.etcd.call;
 
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 import io.grpc.Status;
 
@@ -25,40 +24,29 @@ final class SlowClientCheck {
     private final Exchange<?, ?> call;
     private final Inbox inbox;
     private final Outbox outbox;
-    private final Clock clock;
+    private final long bodyNanos;
+    private final LongSupplier clock;
     private volatile long movedNanos;
 
-    /** Tests replace it. */
-    interface Clock {
-        Clock SYSTEM = new Clock() {};
-
-        default long nanoTime() {
-            return System.nanoTime();
-        }
-
-        default Executor delayed(long nanos, Executor executor) {
-            return CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS, executor);
-        }
-    }
-
-    SlowClientCheck(Exchange<?, ?> call, Inbox inbox, Outbox outbox, Clock clock) {
+    SlowClientCheck(Exchange<?, ?> call, Inbox inbox, Outbox outbox, long bodyNanos, LongSupplier clock) {
         this.call = call;
         this.inbox = inbox;
         this.outbox = outbox;
+        this.bodyNanos = bodyNanos;
         this.clock = clock;
-        movedNanos = clock.nanoTime();
+        movedNanos = clock.getAsLong();
     }
 
     void moved() {
-        movedNanos = clock.nanoTime();
+        movedNanos = clock.getAsLong();
     }
 
     /** Ends the call if it has waited for its client for this long without any bytes moving, or for very long. */
     void cutIfStalled(Duration silence) {
-        long now = clock.nanoTime();
+        long now = clock.getAsLong();
         if (Math.max(outbox.waitedNanos(now), inbox.awaitedNanos(now)) > stallNanos(silence, now) || ignoresPing()) {
             // The event loop may be the slow one, so it first gets time to read and write, and more if it lags.
-            call.onLoop(() -> clock.delayed(SECOND_LOOK_NANOS + clock.nanoTime() - now, call::onLoop).execute(() -> cutIfStillStalled(silence, now)));
+            call.onLoop(() -> call.onLoopAfter(SECOND_LOOK_NANOS + clock.getAsLong() - now, () -> cutIfStillStalled(silence, now)));
         }
     }
 
@@ -71,6 +59,10 @@ final class SlowClientCheck {
     }
 
     private void cutIfStillStalled(Duration silence, long noticedNanos) {
+        // The client's request, window update or answer may be among that input. The limit ends the calls of one that floods.
+        if (call.link().hasUnreadInputSince(noticedNanos) && outbox.waitedNanos(noticedNanos) <= bodyNanos) {
+            return;
+        }
         long limit = stallNanos(silence, noticedNanos);
         long since = noticedNanos - Backlog.PATIENCE.toNanos();
         if (outbox.waitedNanos(noticedNanos) > limit && !call.link().isOutputBusySince(since)) {
@@ -83,7 +75,7 @@ final class SlowClientCheck {
     }
 
     /** Ends the call if one message of either direction has taken this long. */
-    void cutIfOverdue(long now, long bodyNanos) {
+    void cutIfOverdue(long now) {
         if (inbox.awaitedNanos(now) > bodyNanos) {
             call.onLoop(() -> failIfAwaiting(TOO_SLOW.withCause(new LimitReached(BODY_TIMEOUT))));
         }
@@ -94,7 +86,7 @@ final class SlowClientCheck {
 
     /** On the loop, because a request that has just arrived may already be running. */
     private void failIfAwaiting(Status status) {
-        if (inbox.awaitedNanos(clock.nanoTime()) > 0) {
+        if (inbox.awaitedNanos(clock.getAsLong()) > 0) {
             call.fail(status);
         }
     }

@@ -8,7 +8,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 
@@ -252,13 +252,18 @@ public abstract class HttpCall extends ServerCall<Object, Object> implements Lin
     }
 
     @Override
-    public Executor loop() {
+    public ScheduledExecutorService loop() {
         return peer.loop();
     }
 
     @Override
     public boolean ignoresPing(Duration quiet, Duration limit) {
         return peer.ignoresPing(quiet, limit);
+    }
+
+    @Override
+    public boolean hasUnreadInputSince(long nanos) {
+        return peer.hasUnreadInputSince(nanos);
     }
 
     @Override

@@ -3,7 +3,7 @@ package io.canvass.kv.etcd.gateway;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
 
 /** The gateway's view of a connection. Methods that change it must run on its event loop, except where noted. */
 public interface HttpPeer {
@@ -11,13 +11,16 @@ public interface HttpPeer {
 
     List<X509Certificate> certificates();
 
-    Executor loop();
+    ScheduledExecutorService loop();
 
     /** Runs the task later on the loop, unless the port has closed. Any thread may call it. */
     void onLoop(Runnable task);
 
     /** See {@link io.canvass.kv.etcd.call.Link#ignoresPing}. Any thread may call it. */
     boolean ignoresPing(Duration quiet, Duration limit);
+
+    /** See {@link io.canvass.kv.etcd.call.Link#hasUnreadInputSince}. */
+    boolean hasUnreadInputSince(long nanos);
 
     void pauseInput();
 

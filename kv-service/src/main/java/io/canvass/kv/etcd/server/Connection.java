@@ -5,15 +5,16 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 import javax.net.ssl.SSLPeerUnverifiedException;
 
 import io.canvass.kv.etcd.call.Backlog;
 import io.canvass.kv.etcd.gateway.HttpPeer;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
@@ -35,6 +36,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements HttpPeer 
     private List<X509Certificate> certificates = List.of();
     private int calls;
     private boolean inputWanted = true;
+
+    /** When the last read happened, if it filled its buffer; 0 if it emptied the socket. */
+    private long fullReadNanos;
 
     /** When the last call ended, or the connection began; 0 during a call. */
     private volatile long idleSinceNanos = System.nanoTime();
@@ -72,7 +76,13 @@ final class Connection extends ChannelInboundHandlerAdapter implements HttpPeer 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         heard();
+        fullReadNanos = message instanceof ByteBuf bytes && !bytes.isWritable() ? heardNanos : 0;
         context.fireChannelRead(message);
+    }
+
+    @Override
+    public boolean hasUnreadInputSince(long nanos) {
+        return fullReadNanos != 0 && fullReadNanos - nanos > 0;
     }
 
     private void heard() {
@@ -175,7 +185,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements HttpPeer 
     }
 
     @Override
-    public Executor loop() {
+    public ScheduledExecutorService loop() {
         return channel.eventLoop();
     }
 

@@ -5,7 +5,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.Executor;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -22,31 +21,25 @@ import static org.mockito.Mockito.never;
 import static org.mockito.Mockito.verify;
 
 /** A response seems to wait for its client, but the event loop may be the slow one. */
-class SlowClientCheckTest implements SlowClientCheck.Clock {
+class SlowClientCheckTest {
     private static final Duration SILENCE = Duration.ofSeconds(2);
+    private static final Duration BODY_TIMEOUT = Duration.ofSeconds(30);
 
     private final Exchange<?, ?> call = mock(Exchange.class);
+    private final Link link = mock(Link.class);
+    private final Inbox inbox = mock(Inbox.class);
     private final Outbox outbox = mock(Outbox.class);
     private final Queue<Runnable> loop = new ArrayDeque<>();
     private final List<Duration> delays = new ArrayList<>();
     private Duration now = Duration.ZERO;
 
-    @Override
-    public long nanoTime() {
-        return now.toNanos();
-    }
-
-    @Override
-    public Executor delayed(long nanos, Executor executor) {
-        delays.add(Duration.ofNanos(nanos));
-        return executor;
-    }
-
     @BeforeEach
     void aStallIsNoticed() {
         doAnswer(invocation -> loop.add(invocation.getArgument(0))).when(call).onLoop(any());
-        doReturn(mock(Link.class)).when(call).link();
-        SlowClientCheck check = new SlowClientCheck(call, mock(Inbox.class), outbox, this);
+        doAnswer(invocation -> delays.add(Duration.ofNanos(invocation.getArgument(0))) && loop.add(invocation.getArgument(1)))
+                .when(call).onLoopAfter(anyLong(), any());
+        doReturn(link).when(call).link();
+        SlowClientCheck check = new SlowClientCheck(call, inbox, outbox, BODY_TIMEOUT.toNanos(), () -> now.toNanos());
         now = SILENCE.plusNanos(1);
         doReturn(now.toNanos()).when(outbox).waitedNanos(anyLong());
         check.cutIfStalled(SILENCE);
@@ -72,5 +65,26 @@ class SlowClientCheckTest implements SlowClientCheck.Clock {
 
         verify(call, never()).abort(any());
         verify(call, never()).fail(any());
+    }
+
+    @Test
+    void aWindowUpdateOrBodyMayBeAmongTheUnreadInput() {
+        loop.remove().run();
+        doReturn(true).when(link).hasUnreadInputSince(now.toNanos());
+        doReturn(now.toNanos()).when(inbox).awaitedNanos(anyLong());
+        loop.remove().run();
+
+        verify(call, never()).abort(any());
+        verify(call, never()).fail(any());
+    }
+
+    @Test
+    void aFloodOfInputKeepsAnUnreadResponseOnlyUntilTheBodyTimeout() {
+        loop.remove().run();
+        doReturn(true).when(link).hasUnreadInputSince(now.toNanos());
+        doReturn(BODY_TIMEOUT.toNanos() + 1).when(outbox).waitedNanos(anyLong());
+        loop.remove().run();
+
+        verify(call).abort(Backlog.LIMIT);
     }
 }

@@ -2,6 +2,7 @@ package io.canvass.kv.server.tomcat.connection;
 
 import java.io.IOException;
 import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 
@@ -87,14 +88,28 @@ public final class SocketClient extends ClientConnection {
             return;
         }
         try {
-            if (socket.interestOpsHas(SelectionKey.OP_WRITE)) {
+            if (waitsForClient(channel, SelectionKey.OP_WRITE)) {
                 channel.shutdownOutput();
-            } else if (socket.interestOpsHas(SelectionKey.OP_READ)) {
+            } else if (waitsForClient(channel, SelectionKey.OP_READ)) {
                 markCutOff();
                 channel.shutdownInput();
             }
         } catch (IOException e) {
             LOG.debug("The client has disconnected", e);
+        }
+    }
+
+    /** On a busy node, the socket may have been ready for long before Tomcat notices. */
+    private boolean waitsForClient(SocketChannel channel, int operation) {
+        if (!socket.interestOpsHas(operation)) {
+            return false;
+        }
+        try (Selector selector = Selector.open()) {
+            channel.register(selector, operation);
+            return selector.selectNow() == 0;
+        } catch (IOException _) {
+            // A node without free descriptors needs to be rid of stalled clients most.
+            return true;
         }
     }
 

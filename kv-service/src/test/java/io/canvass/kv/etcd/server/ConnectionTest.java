@@ -1,0 +1,97 @@
+package io.canvass.kv.etcd.server;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import io.canvass.kv.etcd.call.Backlog;
+import io.grpc.netty.shaded.io.netty.bootstrap.ServerBootstrap;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFactory;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
+import io.grpc.netty.shaded.io.netty.channel.FixedRecvByteBufAllocator;
+import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
+import io.grpc.netty.shaded.io.netty.channel.SimpleChannelInboundHandler;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.mockito.Mockito.mock;
+
+/** What the rule for slow clients needs from a real event loop, which here reads one small buffer in each round. */
+class ConnectionTest {
+    private static final int READ_BYTES = 64;
+
+    private final Loops loops = new Loops();
+    private final CompletableFuture<Connection> accepted = new CompletableFuture<>();
+    private final AtomicInteger received = new AtomicInteger();
+
+    @AfterEach
+    void stop() {
+        loops.close();
+    }
+
+    private Socket connect() throws Exception {
+        ChannelFactory<ServerChannel> sockets = loops::newServerChannel;
+        Channel listener = new ServerBootstrap()
+                .group(loops.acceptor(), loops.workers())
+                .channelFactory(sockets)
+                .childHandler(new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        Connection connection = new Connection(channel, mock(Backlog.class));
+                        channel.config().setRecvByteBufAllocator(new FixedRecvByteBufAllocator(READ_BYTES).maxMessagesPerRead(1));
+                        channel.pipeline().addLast(connection, new SimpleChannelInboundHandler<ByteBuf>() {
+                            @Override
+                            protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
+                                received.addAndGet(bytes.readableBytes());
+                            }
+                        });
+                        accepted.complete(connection);
+                    }
+                })
+                .bind(InetAddress.getLoopbackAddress(), 0).sync().channel();
+        return new Socket(InetAddress.getLoopbackAddress(), ((InetSocketAddress) listener.localAddress()).getPort());
+    }
+
+    @Test
+    void aTaskThatIsOverdueOnABusyLoopSeesTheInputThatArrivedMeanwhile() throws Exception {
+        int bytes = 100 * READ_BYTES + 1;
+        try (Socket client = connect()) {
+            Connection connection = accepted.get();
+            long noticed = System.nanoTime();
+
+            Future<Boolean> secondLook = connection.loop().submit(() -> {
+                Future<Boolean> scheduled =
+                        connection.loop().schedule(() -> connection.hasUnreadInputSince(noticed), 1, TimeUnit.MILLISECONDS);
+                client.getOutputStream().write(new byte[bytes]);
+                Thread.sleep(100);
+                return scheduled;
+            }).get();
+
+            assertThat(secondLook.get()).isTrue();
+            await().atMost(Duration.ofMinutes(1)).until(() -> received.get() == bytes);
+            assertThat(connection.loop().submit(() -> connection.hasUnreadInputSince(noticed)).get()).isFalse();
+        }
+    }
+
+    @Test
+    void aClientThatFreezesAfterAFullBufferHasNothingUnread() throws Exception {
+        try (Socket client = connect()) {
+            Connection connection = accepted.get();
+            client.getOutputStream().write(new byte[READ_BYTES]);
+            await().atMost(Duration.ofMinutes(1)).until(() -> received.get() == READ_BYTES);
+            long noticed = System.nanoTime();
+
+            assertThat(connection.loop().submit(() -> connection.hasUnreadInputSince(noticed)).get()).isFalse();
+        }
+    }
+}
