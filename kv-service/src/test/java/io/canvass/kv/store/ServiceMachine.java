@@ -84,7 +84,7 @@ final class ServiceMachine implements Machine {
             }
 
             @Override
-            public boolean closesSlowly() {
+            public boolean waitsForRealThreads() {
                 return true;
             }
 

@@ -45,7 +45,7 @@ final class StoreMachine implements Machine {
             }
 
             @Override
-            public boolean closesSlowly() {
+            public boolean waitsForRealThreads() {
                 return true;
             }
 

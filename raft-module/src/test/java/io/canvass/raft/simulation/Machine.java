@@ -69,8 +69,8 @@ public interface Machine extends AutoCloseable {
         /** Creates an empty machine, whose threads must come from the host. */
         Machine make(Host host);
 
-        /** Whether {@link Machine#close} waits for real threads, which a simulated thread must not do. */
-        default boolean closesSlowly() {
+        /** Whether closing or restoring a machine waits for real threads, which a simulated thread must not do. */
+        default boolean waitsForRealThreads() {
             return false;
         }
 

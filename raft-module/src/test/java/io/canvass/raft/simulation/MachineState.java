@@ -1,30 +1,27 @@
 package io.canvass.raft.simulation;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongPredicate;
 
 import io.canvass.raft.core.Entry;
 import io.canvass.raft.core.LogPosition;
-import io.canvass.raft.runtime.Host;
 
 /** Drives a {@link Machine}, and reports to the run's clients. It restores a state by applying the entries up to there. */
 final class MachineState implements Application.State<Machine.Answer> {
     private final Simulation simulation;
     private final SimulatedReplica replica;
-    private final Host host;
-    private final List<Machine> replaced = new ArrayList<>();
+    private final SimulatedProcess process;
     private Machine machine;
 
-    MachineState(Simulation simulation, SimulatedReplica replica, Host host, List<Entry> content) {
-        this.host = host;
+    MachineState(Simulation simulation, SimulatedReplica replica, SimulatedProcess process, List<Entry> content) {
+        this.process = process;
         this.simulation = simulation;
         this.replica = replica;
         this.machine = filled(content);
     }
 
     private Machine filled(List<Entry> content) {
-        Machine made = simulation.machines().make(host);
+        Machine made = simulation.machines().make(process);
         made.apply(content);
         made.restored(replica.clock());
         simulation.clients().workload().stands(replica.number(), replica.life(), made);
@@ -62,23 +59,20 @@ final class MachineState implements Application.State<Machine.Answer> {
 
     @Override
     public void install(LogPosition position) {
-        if (simulation.machines().closesSlowly()) {
-            replaced.add(machine);
-            simulation.agenda().soon(this::closeReplaced);
+        if (simulation.machines().waitsForRealThreads()) {
+            process.runBlocking(() -> replace(position));
         } else {
-            machine.close();
+            replace(position);
         }
+    }
+
+    private void replace(LogPosition position) {
+        machine.close();
         machine = filled(simulation.snapshot(position));
     }
 
     @Override
     public void drop() {
-        closeReplaced();
         machine.close();
-    }
-
-    private void closeReplaced() {
-        replaced.forEach(Machine::close);
-        replaced.clear();
     }
 }

@@ -2,7 +2,6 @@ package io.canvass.raft.simulation;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.random.RandomGenerator;
 
@@ -83,16 +82,9 @@ public final class Server {
         return node.process().alive() + loops.stream().mapToInt(VirtualLoop::waiting).sum();
     }
 
-    /** Runs work that may wait for real threads, while virtual time stands still. Blocks the calling thread. */
+    /** See {@link SimulatedProcess#runBlocking}. */
     public void runBlocking(Runnable work) {
-        CompletableFuture<Boolean> done = new CompletableFuture<>();
-        simulation.agenda().soon(() -> {
-            if (!hasEnded()) {
-                work.run();
-                done.complete(true);
-            }
-        });
-        done.join();
+        node.process().runBlocking(work);
     }
 
     private final class ApplicationHost extends VirtualHost {

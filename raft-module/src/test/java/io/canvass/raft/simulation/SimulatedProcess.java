@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -99,6 +100,18 @@ final class SimulatedProcess extends VirtualHost {
         } else {
             turn.run();
         }
+    }
+
+    /** Runs work that may wait for real threads, while virtual time stands still. Blocks the calling thread. */
+    void runBlocking(Runnable work) {
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        simulation.agenda().soon(() -> {
+            if (!ended) {
+                work.run();
+                done.complete(true);
+            }
+        });
+        done.join();
     }
 
     void pause() {
