@@ -11,10 +11,23 @@ give_client_token() { k exec -i client -- sh -c 'cat > /tmp/token'; }
 create_client() {
     create_certificates
     k create configmap client --from-file="$WORK/client" --from-file="$WORK/tls/ca.crt"
+    start_client "$(admin_token)"
+    : >"$WORK/acknowledged"
+}
+
+# start_client TOKEN
+start_client() {
     sed "s|IMAGE|$IMAGE|" "$PARTS/client.yaml" | k create -f -
     k wait pod/client --for=condition=Ready --timeout=5m
-    admin_token | give_client_token
-    : >"$WORK/acknowledged"
+    give_client_token <<<"$1"
+}
+
+# The host remembers a connection to a lost pod for minutes, and sends a new one from the same address and port there too.
+change_client_address() {
+    local token
+    token=$(k exec client -- cat /tmp/token)
+    k delete pod client
+    start_client "$token"
 }
 
 written_keys() { awk '$1 == "ok" && NF == 3 { print $2 }' "$WORK/writes"; }
@@ -42,7 +55,9 @@ stop_writer() {
         END { printf "%d writes acknowledged, the slowest in %d ms; %d failed.", n, most, failed }' "$WORK/writes")"
     check_acknowledged
     grep -m 10 '^failed ' "$WORK/writes" || true
-    [ "$1" = unplanned ] || [ "$failed" -eq 0 ] || fail "$failed writes failed during a planned operation"
+    [ "$failed" -gt 0 ] || return 0
+    [ "$1" = unplanned ] || fail "$failed writes failed during a planned operation"
+    change_client_address
 }
 
 check_acknowledged() {
