@@ -69,12 +69,13 @@ class ConnectionTest {
             Connection connection = accepted.get();
             long noticed = System.nanoTime();
 
-            Future<Boolean> secondLook = connection.loop().submit(() -> {
-                Future<Boolean> scheduled =
-                        connection.loop().schedule(() -> connection.hasUnreadInputSince(noticed), 1, TimeUnit.MILLISECONDS);
+            CompletableFuture<Boolean> secondLook = new CompletableFuture<>();
+            connection.loop().submit(() -> {
+                Future<?> _ = connection.loop()
+                        .schedule(() -> secondLook.complete(connection.hasUnreadInputSince(noticed)), 1, TimeUnit.MILLISECONDS);
                 client.getOutputStream().write(new byte[bytes]);
                 Thread.sleep(100);
-                return scheduled;
+                return null;
             }).get();
 
             assertThat(secondLook.get()).isTrue();
