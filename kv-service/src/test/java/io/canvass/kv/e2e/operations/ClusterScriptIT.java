@@ -93,10 +93,12 @@ class ClusterScriptIT {
         assertThat(status.out()).contains("http://127.0.0.1:" + http);
     }
 
-    /** A checkout with only the scripts, in which a Maven build would fail. */
+    /** A checkout with only the scripts and the JVM's flags, in which a Maven build would fail. */
     private Path checkoutWithoutAJar() throws IOException {
         Path checkout = folder.resolve("checkout");
-        FileSystemUtils.copyRecursively(Repository.root().resolve("bin"), checkout.resolve("bin"));
+        for (String part : List.of("bin", "distribution")) {
+            FileSystemUtils.copyRecursively(Repository.root().resolve(part), checkout.resolve(part));
+        }
         Path maven = Files.createDirectories(checkout.resolve("tools")).resolve("mvn");
         Files.writeString(maven, "#!/bin/sh\nexit 1\n");
         assertThat(maven.toFile().setExecutable(true)).isTrue();
