@@ -9,9 +9,11 @@ admin_token() { k get secret canvass-admin -o go-template='{{ .data.token | base
 give_client_token() { k exec -i client -- sh -c 'cat > /tmp/token'; }
 
 create_client() {
+    local token
     create_certificates
     k create configmap client --from-file="$WORK/client" --from-file="$WORK/tls/ca.crt"
-    start_client "$(admin_token)"
+    token=$(admin_token)
+    start_client "$token"
     : >"$WORK/acknowledged"
 }
 
