@@ -130,7 +130,7 @@ final class ProgressWatch implements RaftListener {
         }
         List<String> found = peers.answeringOnlySmall(now);
         if (!onlySmall.containsAll(found)) {
-            LOG.warn("Small probes to {} are answered, but large ones are not. Check the network's MTU", found);
+            LOG.warn("Small probes to {} are answered, but large ones are not. Check the network's MTU, and whether a node lacks CPU", found);
         }
         onlySmall = found;
     }
