@@ -57,10 +57,23 @@ scenario_helm3() {
     say "The namespace's role 'admin' made the correction, and uninstalled the release."
 }
 
+election_log() { k logs kv-canvass-0 | grep ElectionJournal; }
+
+# Reads the log, because kvctl would use up the node's share of the CPU.
+keeps_leader_for() {
+    local before
+    before=$(election_log) || return 1
+    tail -n 1 <<<"$before" | grep -qE '(the leader of|leads) epoch [0-9]+\.( There was no leader .*)?$' || return 1
+    sleep "$1"
+    [ "$before" = "$(election_log)" ]
+}
+
 scenario_slow_start() {
     local begun=$SECONDS
     INSTALL_OPTIONS="--set resources.limits.cpu=100m" install_release .
     retire_release
+    say "With a limit of 100m, the installation took $((SECONDS - begun)) s."
+    await 120 "a leader that stays for 30 s" keeps_leader_for 30
     same "restarts" "0 0 0" "$(k get pods -l "$NODE_PODS" -o jsonpath='{.items[*].status.containerStatuses[0].restartCount}')"
-    say "With a limit of 100m, the installation took $((SECONDS - begun)) s, and no node was restarted."
+    say "The leader of $(election_log | grep -oE 'epoch [0-9]+' | tail -n 1) stays, and no node was restarted."
 }

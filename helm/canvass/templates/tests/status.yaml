@@ -1,5 +1,5 @@
 {{- if .Values.tests.enabled }}
-# helm test: checks that the cluster has a leader and a member for each pod, and that every voter is reachable.
+# helm test: checks that the cluster has a leader and a member for each pod, and that every voter is ready.
 apiVersion: v1
 kind: Pod
 metadata:
@@ -23,6 +23,9 @@ spec:
       env:
         - name: KVCTL_MEMBERS
           value: {{ .Values.replicas | toString | quote }}
+        # Nodes that have just started can still hold an election.
+        - name: KVCTL_STATUS_WAIT
+          value: 1m
       {{- with include "canvass.toolEnv" . | trim }}
         {{- . | nindent 8 }}
       {{- end }}

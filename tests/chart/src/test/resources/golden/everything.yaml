@@ -341,7 +341,7 @@ spec:
       protocol: TCP
 ---
 # Source: canvass/templates/tests/status.yaml
-# helm test: checks that the cluster has a leader and a member for each pod, and that every voter is reachable.
+# helm test: checks that the cluster has a leader and a member for each pod, and that every voter is ready.
 apiVersion: v1
 kind: Pod
 metadata:
@@ -381,6 +381,9 @@ spec:
       env:
         - name: KVCTL_MEMBERS
           value: "5"
+        # Nodes that have just started can still hold an election.
+        - name: KVCTL_STATUS_WAIT
+          value: 1m
         - name: KVCTL_CA
           value: /etc/canvass/tls/ca.crt
         - name: KVCTL_TOKEN_FILE

@@ -283,7 +283,7 @@ spec:
       appProtocol: http
 ---
 # Source: canvass/templates/tests/status.yaml
-# helm test: checks that the cluster has a leader and a member for each pod, and that every voter is reachable.
+# helm test: checks that the cluster has a leader and a member for each pod, and that every voter is ready.
 apiVersion: v1
 kind: Pod
 metadata:
@@ -323,6 +323,9 @@ spec:
       env:
         - name: KVCTL_MEMBERS
           value: "3"
+        # Nodes that have just started can still hold an election.
+        - name: KVCTL_STATUS_WAIT
+          value: 1m
         - name: KVCTL_TOKEN_FILE
           value: /etc/canvass/admin/token
       securityContext:

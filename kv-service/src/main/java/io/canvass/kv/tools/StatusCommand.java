@@ -44,7 +44,9 @@ final class StatusCommand implements Callable<Integer> {
             names = "--wait",
             paramLabel = "TIME",
             converter = TimeSpan.class,
-            description = "Wait up to this time, such as 2m, until there is a leader and every voter is ready. Fail otherwise.")
+            defaultValue = "${env:KVCTL_STATUS_WAIT:-0s}",
+            description = "Wait up to this time, such as 2m, until there is a leader and every voter is ready. Fail otherwise."
+                    + " Default: KVCTL_STATUS_WAIT, or no wait.")
     private Duration wait = Duration.ZERO;
 
     @Override

@@ -164,7 +164,8 @@ class OperationsTest {
         Pod test = Manifests.of("five-nodes").one(Pod.class);
         assertThat(test.getMetadata().getAnnotations())
                 .containsEntry("helm.sh/hook", "test").containsEntry("helm.sh/hook-delete-policy", "before-hook-creation");
-        assertThat(test.getSpec().getContainers().getFirst().getEnv()).contains(new EnvVar("KVCTL_MEMBERS", "5", null));
+        assertThat(test.getSpec().getContainers().getFirst().getEnv())
+                .contains(new EnvVar("KVCTL_MEMBERS", "5", null), new EnvVar("KVCTL_STATUS_WAIT", "1m", null));
     }
 
     @Test
