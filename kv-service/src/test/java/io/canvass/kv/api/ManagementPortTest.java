@@ -91,6 +91,16 @@ class ManagementPortTest {
     }
 
     @Test
+    void aMalformedQueryIsAClientError() {
+        for (String query : List.of("?a=%ff", "?a=%zz", "?%c0%ae=1", "?a=%", "?=a")) {
+            assertThat(main.get("/livez" + query).status()).as(query).isEqualTo(400);
+            ApiTest.assertProblem(management.get("/actuator/info" + query, Rights.ADMIN), 400, "invalid-request");
+            assertThat(management.get("/actuator/info" + query).status()).as(query).isEqualTo(401);
+        }
+        assertThat(main.get("/livez?a=%c3%a4").status()).isEqualTo(200);
+    }
+
+    @Test
     void theActuatorPortHasAHeaderTimeout() throws Exception {
         try (Socket slow = management.connect()) {
             OutputStream out = slow.getOutputStream();

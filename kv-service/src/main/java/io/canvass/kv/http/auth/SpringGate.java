@@ -2,6 +2,8 @@ package io.canvass.kv.http.auth;
 
 import java.util.Optional;
 
+import io.canvass.kv.http.problem.Problem;
+import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.request.Access;
 import io.canvass.kv.store.model.Right;
 import jakarta.servlet.DispatcherType;
@@ -38,8 +40,19 @@ final class SpringGate implements HandlerInterceptor {
             throw gate.undeclared(request);
         }
         gate.authorizeControl(request, access.get());
+        requireValidQuery(request);
         request.setAttribute(ACCESS, access.get());
         return true;
+    }
+
+    /** The actuator lets the web server parse the query string, and its failure there would count as the node's fault. */
+    private static void requireValidQuery(HttpServletRequest request) {
+        try {
+            request.getParameterMap();
+        } catch (IllegalStateException _) {
+            throw Problem.of(ProblemType.INVALID_REQUEST, "The query string is malformed, or is not percent-encoded UTF-8. Nothing was done.")
+                    .asException();
+        }
     }
 
     @Override

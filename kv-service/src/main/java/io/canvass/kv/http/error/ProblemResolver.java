@@ -7,7 +7,6 @@ import java.util.Optional;
 import io.canvass.kv.http.problem.ContainerProblems;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
-import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.problem.Refusals;
 import io.canvass.kv.http.request.KeyPath;
 import io.canvass.kv.http.request.RawPath;
@@ -55,19 +54,8 @@ public final class ProblemResolver implements HandlerExceptionResolver, Ordered 
             HttpServletRequest request, HttpServletResponse response, @Nullable Object handler, Exception exception) {
         // Returning null makes Tomcat close the connection, so the client sees that the response is incomplete.
         boolean broken = response.isCommitted() && !isCausedByClient(exception);
-        answer(request, response, exception instanceof IllegalStateException ? explain(request, exception) : exception);
+        answer(request, response, exception);
         return broken ? null : new ModelAndView();
-    }
-
-    /** The actuator's endpoints let the web server parse the query string. If that has failed, it fails again. */
-    private static Exception explain(HttpServletRequest request, Exception exception) {
-        try {
-            request.getParameterMap();
-            return exception;
-        } catch (IllegalStateException _) {
-            return Problem.of(ProblemType.INVALID_REQUEST, "The query string is not percent-encoded correctly, or is not"
-                    + " UTF-8. Nothing was done.").asException();
-        }
     }
 
     /** Whether a failure in mid-response was caused by the client, which disconnected or sent invalid data. */
