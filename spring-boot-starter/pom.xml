@@ -163,6 +163,10 @@
             <canvass.test.cache>${project.basedir}/../test-support/target/canvass-test</canvass.test.cache>
             <canvass.test.aot>wait</canvass.test.aot>
           </systemPropertyVariables>
+          <environmentVariables>
+            <!-- DockerIT stops its containers itself, so it needs no image from a registry. -->
+            <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
+          </environmentVariables>
         </configuration>
       </plugin>
     </plugins>
