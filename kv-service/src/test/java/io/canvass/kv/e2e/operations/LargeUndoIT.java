@@ -1,9 +1,7 @@
 package io.canvass.kv.e2e.operations;
 
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(3600)
 @Tag("long")
 class LargeUndoIT extends UndoIT {
     @Override

@@ -41,8 +41,6 @@ class UndoIT {
     /** The sum of all values. The heap of kvctl has 40 MiB. */
     private static final int DATA_BYTES = 44_000_000;
     private static final int IMPORTS = 20;
-    /** Only ends a hang. Without the optimizing compiler, TLS and the constant backups make a large undo take minutes. */
-    private static final Duration UNDO_LIMIT = Duration.ofMinutes(15);
     private static final String DESTINATION = "s3://" + SeaweedFs.BUCKET + "/prod";
     private static final Age.Key KEY = Age.newKey();
 
@@ -153,7 +151,7 @@ class UndoIT {
                 Stream.concat(Stream.of(first), cluster.others(first)).map(LocalNode::url).collect(Collectors.joining(","))));
         command.addAll(List.of(source));
         long startNanos = System.nanoTime();
-        Shell.Result result = Shell.run(folder, UNDO_LIMIT, command);
+        Shell.Result result = Shell.run(folder, LocalNode.START_LIMIT, command);
         System.out.printf("undo %s: status %d after %d ms%n", source[0], result.exitValue(), (System.nanoTime() - startNanos) / 1_000_000);
         return result;
     }
