@@ -1,4 +1,4 @@
-/** The limits that the operating system sets for the process. */
+/** What the operating system grants the process: descriptors, and time to run. */
 @NullMarked
 package io.canvass.raft.system;
 

@@ -73,6 +73,16 @@ public interface Transport extends AutoCloseable {
         return Optional.empty();
     }
 
+    /**
+     * The time of a {@link io.canvass.raft.system.ListeningClock} that stands still while this transport cannot read its
+     * control connections. May be called from any thread, also before the start.
+     *
+     * @param nowNanos the current {@link System#nanoTime}
+     */
+    default long listeningNanos(long nowNanos) {
+        return nowNanos;
+    }
+
     /** The connection status of each peer, by node ID. */
     Map<String, PeerConnection> peers();
 

@@ -1,0 +1,93 @@
+package io.canvass.raft.system;
+
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * The clock for every verdict about another party: time in which this node could not listen does not count.
+ *
+ * <p>The thread that reads the input ticks the clock. If a tick is late, because of a pause, a lack of CPU or a long task,
+ * the clock stands still until the tick comes. Each tick still adds its share, so a slow node reaches every verdict later,
+ * but does reach it.
+ *
+ * <p>A proof needs real time instead, such as that of a leader lease or a fresh pre-vote grant. So does a verdict of the node
+ * about itself. Thread-safe.
+ */
+public final class ListeningClock {
+    /** The usual time between two ticks. */
+    public static final long PERIOD_NANOS = 100_000_000;
+
+    /** The clock waits this many ticks for a loop. A loop that hangs must not prevent all verdicts. */
+    private static final int MAX_SKIPPED_TICKS = 30;
+
+    private record Tick(long realNanos, long listenedNanos) {}
+
+    private final long maxGapNanos;
+    private volatile Tick last;
+
+    /**
+     * @param periodNanos the longest time between two ticks of a thread that is not late. One and a half times this counts
+     * @param nowNanos the real time, at which this clock starts too
+     */
+    public ListeningClock(long periodNanos, long nowNanos) {
+        maxGapNanos = periodNanos + periodNanos / 2;
+        last = new Tick(nowNanos, nowNanos);
+    }
+
+    /**
+     * A clock in the time of {@link System#nanoTime} that runs while all these event loops do. It ticks until the first ends.
+     */
+    public static ListeningClock of(ScheduledExecutorService first, List<? extends Executor> others) {
+        ListeningClock clock = new ListeningClock(PERIOD_NANOS, System.nanoTime());
+        Future<?> _ = first.scheduleWithFixedDelay(clock.new Ticker(others), 0, PERIOD_NANOS, TimeUnit.NANOSECONDS);
+        return clock;
+    }
+
+    /** Records that the node listens at this real time. Call it from one thread at a time. */
+    public void tick(long nowNanos) {
+        last = new Tick(nowNanos, at(nowNanos));
+    }
+
+    /** This clock's time at the given, current real time. Only differences between two results have a meaning. */
+    public long at(long nowNanos) {
+        Tick tick = last;
+        return tick.listenedNanos() + Math.clamp(nowNanos - tick.realNanos(), 0, maxGapNanos);
+    }
+
+    /** Ticks if the other loops have each run a task since the last tick. */
+    private final class Ticker implements Runnable {
+        private final List<Executor> loops;
+        private final AtomicInteger awaited = new AtomicInteger();
+        private int skipped;
+
+        Ticker(List<? extends Executor> loops) {
+            this.loops = List.copyOf(loops);
+        }
+
+        @Override
+        public void run() {
+            if (awaited.get() == 0) {
+                skipped = 0;
+                loops.forEach(this::await);
+            } else if (skipped < MAX_SKIPPED_TICKS) {
+                skipped++;
+                return;
+            }
+            tick(System.nanoTime());
+        }
+
+        private void await(Executor loop) {
+            awaited.incrementAndGet();
+            try {
+                loop.execute(awaited::decrementAndGet);
+            } catch (RejectedExecutionException _) {
+                awaited.decrementAndGet();
+            }
+        }
+    }
+}
