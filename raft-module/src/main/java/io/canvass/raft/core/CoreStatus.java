@@ -33,7 +33,7 @@ public record CoreStatus(
         long logBase) {
     /**
      * @param matchIndex the last index known to match the leader's log; -1 if not yet reported in this epoch
-     * @param lastHeardNanos when the peer last responded; -1 if it has not responded in this epoch
+     * @param lastHeardNanos when the peer last responded, plus the leader's pauses since; -1 if it has not responded in this epoch
      */
     public record Peer(ReplicaKey key, long matchIndex, long lastHeardNanos) {}
 

@@ -252,8 +252,7 @@ final class Elections {
 
     /** An old peer's answer is not a grant, so nobody else would have confirmed that the leader is gone. */
     private boolean asksOnEvidenceAlone() {
-        return state.memory().leaderGone()
-                && state.now() - state.memory().lastContactNanos() < state.config.electionTimeoutNanos();
+        return state.memory().leaderGone() && state.now() < state.endOfProtectionNanos();
     }
 
     /**

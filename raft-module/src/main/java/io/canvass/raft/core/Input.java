@@ -12,9 +12,17 @@ public sealed interface Input {
 
     /**
      * The deadline that the last step returned may have passed. Submit this after all received messages, so that a
-     * pause does not start an election while heartbeats are still queued.
+     * pause does not start an election while heartbeats are still queued. Read the sockets between any two of these.
      */
     record TimeReached(long nowNanos) implements Input {}
+
+    /**
+     * The replica could not listen for a part of the time since the previous step. That part does not count as the silence
+     * of any peer. It does count against leader leases, pre-vote grants and transfer requests.
+     *
+     * @param pausedNanos at most the time since the previous step
+     */
+    record Paused(long nowNanos, long pausedNanos) implements Input {}
 
     /**
      * A message arrived from the verified peer {@code from}. A response must be delivered at most once, on the stream

@@ -102,6 +102,12 @@ final class LeadershipTransfer {
         return target.key().equals(from) && target.match() == state.log.lastIndex();
     }
 
+    void onPaused(long nanos) {
+        if (now != null) {
+            now = new UnderWay(now.requestId(), now.target(), now.deadlineNanos() + nanos, now.ordered());
+        }
+    }
+
     void onTime() {
         if (now != null && state.now() >= now.deadlineNanos()) {
             fail(Effect.Result.TransferFailed.Why.TIMED_OUT);

@@ -54,6 +54,8 @@ final class Progress {
 
     /** Send time of the newest request that the peer answered in this epoch. Initially the time of the election. */
     private long contactNanos;
+    /** When the newest such answer arrived, plus the leader's pauses since then. It starts like {@link #contactNanos}. */
+    private long silentSinceNanos;
     /**
      * The start of the leader lease as far as this peer is concerned. It is the send time of the newest request that
      * the peer answered with a promise not to vote. If the promise is shorter than the election timeout, the difference
@@ -81,6 +83,7 @@ final class Progress {
         this.probeEnd = next - 1;
         this.session = session;
         this.contactNanos = now;
+        this.silentSinceNanos = now;
     }
 
     ReplicaKey key() {
@@ -103,6 +106,7 @@ final class Progress {
      */
     void is(Configuration.Member other, boolean nowVoter, long now) {
         contactNanos = nowVoter && !voter ? now : contactNanos;
+        silentSinceNanos = Math.max(silentSinceNanos, contactNanos);
         member = other;
         // If the configuration names a directory, accept responses only from that directory.
         key = other.key().directoryId().equals(ReplicaKey.UNASSIGNED) ? key : other.key();
@@ -126,7 +130,7 @@ final class Progress {
     boolean isDone(long commitIndex, long deadline) {
         return removedBy > 0
                 && commitIndex >= removedBy
-                && ((commitSent >= removedBy && match >= removedBy) || contactNanos <= deadline);
+                && ((commitSent >= removedBy && match >= removedBy) || silentSinceNanos <= deadline);
     }
 
     Mode mode() {
@@ -156,6 +160,18 @@ final class Progress {
         return contactNanos;
     }
 
+    long silentSinceNanos() {
+        return silentSinceNanos;
+    }
+
+    /** The leader could not listen for this long. */
+    void paused(long nanos) {
+        silentSinceNanos += nanos;
+        if (lastHeardNanos != ReplicaState.EpochMemory.NEVER) {
+            lastHeardNanos += nanos;
+        }
+    }
+
     long leaseNanos() {
         return leaseNanos;
     }
@@ -169,11 +185,11 @@ final class Progress {
     }
 
     /**
-     * Whether the peer answered a request sent after {@code then} and after the last connection loss. The initial value
+     * Whether an answer arrived after {@code then}, to a request sent after the last connection loss. The initial value
      * of {@link #contactNanos} counts as an answer.
      */
     boolean hasContactSince(long then) {
-        return contactNanos > Math.max(then, lostNanos);
+        return silentSinceNanos > then && contactNanos > lostNanos;
     }
 
     /** Like {@link #hasContactSince}, but requires an actual response. */
@@ -288,7 +304,9 @@ final class Progress {
         lastHeardNanos = now;
     }
 
+    /** Call {@link #heard} first. */
     void answered(long sentAtNanos, long readSequence) {
+        silentSinceNanos = lastHeardNanos;
         contactNanos = Math.max(contactNanos, sentAtNanos);
         readAcknowledged = Math.max(readAcknowledged, readSequence);
     }

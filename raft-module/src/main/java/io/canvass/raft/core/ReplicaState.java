@@ -59,7 +59,6 @@ final class ReplicaState {
 
     final RaftConfig config;
     final ReplicaLog log;
-    final long startedAtNanos;
     private final RandomGenerator random;
     private final long boot;
     private final boolean joined;
@@ -69,6 +68,11 @@ final class ReplicaState {
     private HardState hardState;
     private Role role;
     private EpochMemory memory = EpochMemory.FRESH;
+    /** The start of the process, plus its pauses. */
+    private long startedAtNanos;
+    /** For how long this replica could not listen since the last leader contact. */
+    private long pausedSinceContactNanos;
+
     private long roundSequence;
     /** Increases across restarts, so that a response to an earlier process cannot match a new request. */
     private long correlation;
@@ -215,7 +219,17 @@ final class ReplicaState {
     boolean heardWithinTimeout() {
         return role instanceof Role.Follower f
                 && f.heardFromLeader()
-                && now - memory.lastContactNanos() < config.electionTimeoutNanos();
+                && now < endOfProtectionNanos();
+    }
+
+    /** When this replica will have listened for an election timeout since the last leader contact. */
+    long endOfProtectionNanos() {
+        return memory.lastContactNanos() + pausedSinceContactNanos + config.electionTimeoutNanos();
+    }
+
+    /** For how long this replica has listened since its start. */
+    long listenedNanos() {
+        return now - startedAtNanos;
     }
 
     // ---- the step
@@ -369,6 +383,7 @@ final class ReplicaState {
 
     void heardLeader() {
         memory = memory.contact(now);
+        pausedSinceContactNanos = 0;
     }
 
     void leaderResigned() {
@@ -398,6 +413,15 @@ final class ReplicaState {
     }
 
     // ---- timers
+
+    /** Lengthens each wait for a leader. The timer of a pre-vote round stays, because it also limits the age of the grants. */
+    void paused(long nanos) {
+        startedAtNanos += nanos;
+        pausedSinceContactNanos += nanos;
+        if (role.electionTimer() instanceof ElectionTimer.At at && !(role instanceof Role.Prospective)) {
+            update(role.withTimer(new ElectionTimer.At(at.deadlineNanos() + nanos)));
+        }
+    }
 
     /** A random timer between one and two election timeouts. An observer has no timer. */
     ElectionTimer freshTimer() {

@@ -32,7 +32,7 @@ final class Turns {
      */
     static ElectionTimer forRound(ReplicaState state) {
         ElectionTimer fresh = state.freshTimer();
-        return state.memory().leaderGone() ? orTurn(state, fresh, endOfProtection(state)) : fresh;
+        return state.memory().leaderGone() ? orTurn(state, fresh, state.endOfProtectionNanos()) : fresh;
     }
 
     /**
@@ -49,7 +49,7 @@ final class Turns {
         long cycle = slot * Math.max(1, state.configuration().voters().size() - 1);
         ElectionTimer timer = running;
         for (long offset : new long[] {slot / REPEATS_PER_SLOT, cycle, 2 * cycle}) {
-            timer = orTurn(state, timer, endOfProtection(state) + offset);
+            timer = orTurn(state, timer, state.endOfProtectionNanos() + offset);
             if (memory.leaderGone()) {
                 timer = orTurn(state, timer, memory.goneAtNanos() + offset);
             }
@@ -67,10 +67,6 @@ final class Turns {
                 && round.refused().containsValue(VoteRefusal.ALREADY_VOTED)
                 && round.voters().stream().allMatch(voter -> voter.matches(lost) || !round.awaits(voter));
         return split ? earlier(running, inTurn(state, lost, slotNanos(state) / 2)) : running;
-    }
-
-    private static long endOfProtection(ReplicaState state) {
-        return state.memory().lastContactNanos() + state.config.electionTimeoutNanos();
     }
 
     /** Shortens the timer to this replica's turn in the sequence that begins at the given time, if that turn is still ahead. */

@@ -55,7 +55,7 @@ final class VoteJudge {
 
     /** A restarted replica does not know when it last heard from a leader, so it waits one election timeout. */
     static boolean justStarted(ReplicaState state) {
-        return !state.isSoleVoter() && state.now() - state.startedAtNanos < state.config.electionTimeoutNanos();
+        return !state.isSoleVoter() && state.listenedNanos() < state.config.electionTimeoutNanos();
     }
 
     /**
@@ -66,7 +66,7 @@ final class VoteJudge {
         if (!state.config.leaseReads() || request.transfer() || request.epoch() <= state.epoch()) {
             return VoteRefusal.NONE;
         }
-        boolean leads = state.role() instanceof Role.Leader; // Check Quorum has already passed in this step.
+        boolean leads = state.role() instanceof Role.Leader;
         if (leads || state.heardWithinTimeout()) {
             return VoteRefusal.LEADER_ALIVE;
         }

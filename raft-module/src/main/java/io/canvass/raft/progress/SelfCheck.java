@@ -61,8 +61,18 @@ public final class SelfCheck {
         this.appliedByOthers = new Samples(timing.behindNanos());
     }
 
-    /** Call this once per {@link Timing#intervalNanos}. */
+    /** Checks a replica that has never paused. */
     public Vitals check(CoreStatus core, Measurements measured, Voters voters, int priority, long now) {
+        return check(core, measured, voters, priority, now, now);
+    }
+
+    /**
+     * Call this once per {@link Timing#intervalNanos}.
+     *
+     * @param now the time in which the replica could listen, as {@link PeerVitals} gets it
+     * @param realNanos the real time, for the CPU use
+     */
+    public Vitals check(CoreStatus core, Measurements measured, Voters voters, int priority, long now, long realNanos) {
         long applicable = Math.min(core.commitIndex(), core.durableIndex());
         Vitals.Stage log = new Vitals.Stage(core.durableIndex(), measured.writeStalledNanos(), latency(syncs, measured.syncNanos(), now));
         Vitals.Stage state = new Vitals.Stage(
@@ -72,7 +82,7 @@ public final class SelfCheck {
         long unanswered = unansweredNanos(core, measured, now);
         Optional<Impairment> impairment = impairment(core, log, state, unanswered, voters, now).or(() -> ofApplication(measured));
         return new Vitals(starts, core.hardState().epoch(), priority, log, state, peers.roundTrips(now), unanswered,
-                cpuPermille(measured, now), impairment, Optional.empty());
+                cpuPermille(measured, realNanos), impairment, Optional.empty());
     }
 
     /** How long any voter's calls to the leader, or this leader's entries, had been stuck at the last check. */

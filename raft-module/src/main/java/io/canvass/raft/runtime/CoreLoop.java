@@ -32,7 +32,6 @@ final class CoreLoop {
     /** After this many full drains in a row, an expired timer is handled even if the inbox is not empty. */
     private static final int MAX_FULL_DRAINS = 4;
 
-    private static final long MAX_WAIT_NANOS = 100_000_000;
     private static final Logger LOG = LoggerFactory.getLogger(CoreLoop.class);
 
     private final RaftCore core;
@@ -45,7 +44,7 @@ final class CoreLoop {
     private final ProgressWatch progress;
     private final RaftListener listener;
     private final Host host;
-    private final long originNanos;
+    private final ReplicaClock clock;
     private final RaftConfig raft;
     private final long diskStallNanos;
 
@@ -84,7 +83,7 @@ final class CoreLoop {
             RaftListener listener,
             RaftNodeConfig config,
             Host host,
-            long originNanos) {
+            ReplicaClock clock) {
         this.host = host;
         this.core = core;
         this.inbox = inbox;
@@ -103,7 +102,7 @@ final class CoreLoop {
         this.snapshots = new SnapshotTraffic(core, inbox, writer, applier, snapshots);
         this.board = board;
         this.listener = listener;
-        this.originNanos = originNanos;
+        this.clock = clock;
         this.raft = config.raft();
         this.earlyPreVote = new EarlyPreVote(raft.electionTimeoutNanos(), this::receive);
         this.diskStallNanos = config.diskStallLimit().toNanos();
@@ -112,6 +111,7 @@ final class CoreLoop {
     /** Returns how long the next pass may wait for an event, or {@link PassScheduler#ENDED}. */
     long pass() {
         try {
+            clock.tick();
             if (!started) {
                 start();
             }
@@ -130,12 +130,14 @@ final class CoreLoop {
             halt("Internal invariant violated: " + e.getMessage());
         }
         long deadline = Math.min(Math.min(nextDeadline, earlyPreVote.deadlineNanos()), progress.dueNanos());
-        return ended ? PassScheduler.ENDED : Math.min(MAX_WAIT_NANOS, deadline - now());
+        return ended ? PassScheduler.ENDED : Math.min(clock.periodNanos(), deadline - now());
     }
 
     private void start() {
         started = true;
         long begun = now();
+        // The core has no timer before its start.
+        long _ = clock.takePause(begun);
         Outcome start = host.start(core, begun);
         journal.stepped(null, start.effects(), begun, -1);
         carryOut(start);
@@ -143,7 +145,7 @@ final class CoreLoop {
     }
 
     private long now() {
-        return host.nanoTime() - originNanos;
+        return clock.now();
     }
 
     // ---- inputs
@@ -227,12 +229,12 @@ final class CoreLoop {
                 }
                 step(new Input.PeerLost(now(), lost.peer(), lost.lane()));
             }
-            case Event.PeerGone gone -> step(new Input.PeerGone(now(), gone.peer(), gone.seenAtNanos() - originNanos));
+            case Event.PeerGone gone -> step(new Input.PeerGone(now(), gone.peer(), clock.fromHost(gone.seenAtNanos())));
             case Event.ChangeAsked asked -> step(operators.begin(asked, now()));
             case Event.CheckAsked asked -> step(operators.begin(asked, now()));
-            case Event.TransferAsked asked -> step(operators.begin(progress.aimed(asked), now()));
+            case Event.TransferAsked asked -> step(operators.begin(progress.aimed(asked), now(), clock.listened()));
             case Event.ResignAsked resign -> {
-                operators.await(resign, now() + raft.electionTimeoutNanos());
+                operators.await(resign, clock.listened() + raft.electionTimeoutNanos());
                 step(new Input.Resign(now(), resign.reason()));
             }
             case Event.ApplyFailed failed -> fail(failed.failure());
@@ -246,9 +248,8 @@ final class CoreLoop {
             snapshots.take(in, part);
             return;
         }
-        long now = now();
-        step(new Input.Received(now, in.from(), in.lane(), in.correlation(), in.message()));
-        board.heard(in.from(), now);
+        step(new Input.Received(now(), in.from(), in.lane(), in.correlation(), in.message()));
+        board.heard(in.from(), clock.listened());
         if (in.message() instanceof Message.SnapshotResponse response) {
             snapshots.answered(in.from(), response);
         }
@@ -264,7 +265,7 @@ final class CoreLoop {
         Transport.Inbound in = event.inbound();
         snapshots.stepPart(event.part(), () -> {
             step(new Input.Received(now(), in.from(), in.lane(), in.correlation(), event.part()));
-            board.heard(in.from(), now());
+            board.heard(in.from(), clock.listened());
         });
         in.release();
     }
@@ -283,6 +284,10 @@ final class CoreLoop {
     }
 
     private void step(Input input) {
+        long pausedNanos = clock.takePause(input.nowNanos());
+        if (pausedNanos > 0) {
+            carryOut(host.step(core, new Input.Paused(input.nowNanos(), pausedNanos)));
+        }
         Outcome outcome = host.step(core, input);
         journal.stepped(input, outcome.effects(), input.nowNanos(), board.lastContactNanos());
         carryOut(outcome);
@@ -404,7 +409,7 @@ final class CoreLoop {
 
     private void watch() {
         if (now() >= progress.dueNanos()) {
-            progress.check(core.status(), applier.appliedIndex(), writer.stalledNanos(), now()).ifPresent(this::take);
+            progress.check(core.status(), applier.appliedIndex(), writer.stalledNanos()).ifPresent(this::take);
             flush();
         }
         long now = now();
@@ -420,7 +425,7 @@ final class CoreLoop {
         if (operators.awaitLeader()) {
             // Publish the status first: a caller whose transfer completes will immediately ask who the leader is.
             board.publish(core, now);
-            operators.review(core.status().leader(), core.role() instanceof Role.Leader, now);
+            operators.review(core.status().leader(), core.role() instanceof Role.Leader, clock.listened());
         }
         journal.remind(now);
         connections.review(core);

@@ -234,6 +234,7 @@ final class ElectionJournal {
             // A leader that resigns always gives a reason. No reason was given, so this replica was a follower, and its
             // timer must have expired.
             case Input.TimeReached _,
+                    Input.Paused _,
                     Input.Propose _,
                     Input.Read _,
                     Input.ChangeMembers _,

@@ -1,5 +1,6 @@
 package io.canvass.raft.runtime;
 
+import java.util.function.LongSupplier;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -23,6 +24,7 @@ final class LogWriter implements Runnable {
     private final Inbox inbox;
     private final RaftListener listener;
     private final Host host;
+    private final LongSupplier listened;
     private final Wakeup wakeup;
     private final Object lock = new Object();
     private List<Effect.Persist> waiting = new ArrayList<>();
@@ -33,7 +35,9 @@ final class LogWriter implements Runnable {
 
     private record Note(LogBase base, Runnable then) {}
 
-    LogWriter(RaftStore store, Inbox inbox, RaftListener listener, Host host) {
+    /** @param listened times the stalls, so that the disk is not blamed for a pause of the process */
+    LogWriter(RaftStore store, Inbox inbox, RaftListener listener, Host host, LongSupplier listened) {
+        this.listened = listened;
         this.host = host;
         this.wakeup = new Wakeup(host);
         this.store = store;
@@ -45,7 +49,7 @@ final class LogWriter implements Runnable {
     void submit(List<Effect.Persist> writes) {
         synchronized (lock) {
             if (oldestUnfinishedNanos == NONE) {
-                oldestUnfinishedNanos = host.nanoTime();
+                oldestUnfinishedNanos = listened.getAsLong();
             }
             waiting.addAll(writes);
         }
@@ -70,7 +74,7 @@ final class LogWriter implements Runnable {
     /** How long the oldest write has been waiting for the disk; 0 if none is. */
     long stalledNanos() {
         long since = oldestUnfinishedNanos;
-        return since == NONE ? 0 : Math.max(0, host.nanoTime() - since);
+        return since == NONE ? 0 : Math.max(0, listened.getAsLong() - since);
     }
 
     void close() {
@@ -137,7 +141,7 @@ final class LogWriter implements Runnable {
 
     private void finished() {
         synchronized (lock) {
-            oldestUnfinishedNanos = waiting.isEmpty() ? NONE : host.nanoTime();
+            oldestUnfinishedNanos = waiting.isEmpty() ? NONE : listened.getAsLong();
         }
     }
 }

@@ -72,8 +72,9 @@ final class MemberRequests {
         return new Input.ChangeMembers(now, track(new Check(asked.judged())), asked.change(), asked.force(), formats.applyAsInt(asked.change()), true);
     }
 
-    Input begin(Event.TransferAsked asked, long now) {
-        return new Input.TransferTo(now, track(new Transfer(asked.handedOver(), now + asked.timeoutNanos())), asked.target(), asked.timeoutNanos());
+    /** @param listened the listening time, in which all deadlines of this class are */
+    Input begin(Event.TransferAsked asked, long now, long listened) {
+        return new Input.TransferTo(now, track(new Transfer(asked.handedOver(), listened + asked.timeoutNanos())), asked.target(), asked.timeoutNanos());
     }
 
     private long track(Waiting request) {

@@ -69,7 +69,7 @@ public final class RaftNode<R> implements AutoCloseable {
     private final RaftCore core;
     private final @Nullable Snapshots snapshots;
     private final List<Thread> threads;
-    private final long originNanos;
+    private final ReplicaClock clock;
     private final AtomicInteger pendingProposals = new AtomicInteger();
     private final AtomicInteger pendingOperators = new AtomicInteger();
     private final long starts;
@@ -84,7 +84,7 @@ public final class RaftNode<R> implements AutoCloseable {
             Host host) {
         this.config = config;
         this.host = host;
-        this.originNanos = host.nanoTime();
+        this.clock = new ReplicaClock(host, transport, config.raft().electionTimeoutNanos());
         this.inbox = new Inbox();
         this.store = store;
         this.transport = transport;
@@ -93,26 +93,26 @@ public final class RaftNode<R> implements AutoCloseable {
         long applied = machine.appliedIndex();
         StoredState stored = store.recovered(applied);
         this.starts = stored.boot();
-        this.progress = new ProgressWatch(config, starts, transport, this::now, events);
+        this.progress = new ProgressWatch(config, starts, transport, clock, events);
         RaftListener listener = RaftListener.ofAll(List.of(progress, events));
         this.core = new RaftCore(config.raft(), stored, host.random(), 0);
         this.connections = new Connections(transport, store.bootstrap(), config.addresses(), listener);
-        this.writer = new LogWriter(store, inbox, listener, host);
+        this.writer = new LogWriter(store, inbox, listener, host, clock::listened);
         this.applier = new Applier<>(machine, store, inbox, applied, listener, host);
         applier.queueAtMost(config.raft().maxUncommittedBytes() / 2);
         String name = config.raft().self().nodeId();
         this.upkeep = new LogUpkeep(core, store, applier, inbox, config, host);
         this.snapshots = config.log() == null
                 ? null
-                : new Snapshots(config.log(), config, transport, applier, inbox, this::now, listener, host);
+                : new Snapshots(config.log(), config, transport, applier, inbox, clock, listener, host);
         this.loop = new CoreLoop(
                 core, inbox, writer, applier, upkeep, transport, connections, snapshots, board, progress, listener, config, host,
-                originNanos);
+                clock);
         this.threads = List.of(
                 host.newThread("raft-supervisor-" + name, this::supervise),
                 host.newThread("raft-log-writer-" + name, writer),
                 host.newThread("raft-applier-" + name, applier));
-        board.publish(core, now());
+        board.publish(core, clock.now());
     }
 
     /**
@@ -201,10 +201,6 @@ public final class RaftNode<R> implements AutoCloseable {
         if (loop.hasHalted()) {
             transport.close();
         }
-    }
-
-    private long now() {
-        return host.nanoTime() - originNanos;
     }
 
     /**
@@ -382,7 +378,15 @@ public final class RaftNode<R> implements AutoCloseable {
 
     /** Returns this replica's status. Does no I/O. */
     public RaftStatus status() {
-        return board.status(now(), applier.appliedIndex(), writer.stalledNanos(), transport.peers());
+        return board.status(clock.now(), clock.listened(), applier.appliedIndex(), writer.stalledNanos(), transport.peers());
+    }
+
+    /**
+     * Returns for how long this replica has been able to listen to its peers. Judge their silence by this clock; see
+     * {@link io.canvass.raft.system.ListeningClock}. It stands still once the replica has stopped.
+     */
+    public long listeningNanos() {
+        return clock.listened();
     }
 
     /** Sets when this replica hands over as leader, and its priority. The default is {@link HandoverSettings#DEFAULT}. */

@@ -33,6 +33,7 @@ final class SnapshotSender {
     private final Line line;
     private final Limits limits;
     private final LongSupplier clock;
+    private final LongSupplier listened;
     private final Consumer<Ended> told;
     private final RateBound rate;
     private final Thread thread;
@@ -145,6 +146,7 @@ final class SnapshotSender {
 
     /**
      * @param clock the core's clock in nanoseconds, used to timestamp chunks
+     * @param listened the clock for the time limits
      * @param told called once with the outcome, on the sender's thread, after its resources are released
      */
     SnapshotSender(
@@ -153,6 +155,7 @@ final class SnapshotSender {
             Line line,
             Limits limits,
             LongSupplier clock,
+            LongSupplier listened,
             Consumer<Ended> told,
             String threadName,
             Host host) {
@@ -161,6 +164,7 @@ final class SnapshotSender {
         this.line = line;
         this.limits = limits;
         this.clock = clock;
+        this.listened = listened;
         this.told = told;
         this.rate = new RateBound(limits.bytesPerSecond());
         this.wakeup = new Wakeup(host);
@@ -194,7 +198,7 @@ final class SnapshotSender {
             if (underWay > 0) {
                 underWay--;
                 received = there;
-                progressNanos = clock.getAsLong();
+                progressNanos = listened.getAsLong();
             }
         }
         wakeup.signal();
@@ -309,7 +313,7 @@ final class SnapshotSender {
         synchronized (lock) {
             throwIfEnded();
             if (underWay++ == 0) {
-                progressNanos = now;
+                progressNanos = listened.getAsLong();
             }
         }
         line.send(part);
@@ -324,7 +328,7 @@ final class SnapshotSender {
                 if (underWay < fewerThan) {
                     return;
                 }
-                left = progressNanos + timeout.toNanos() - clock.getAsLong();
+                left = progressNanos + timeout.toNanos() - listened.getAsLong();
             }
             if (left <= 0) {
                 throw new EndedException(new Ended(Ending.SILENT, "No answer for " + timeout.toMillis() + " ms"));
@@ -363,9 +367,9 @@ final class SnapshotSender {
     }
 
     private void awaitLine() throws EndedException, InterruptedException {
-        long deadline = clock.getAsLong() + limits.lineTimeout().toNanos();
+        long deadline = listened.getAsLong() + limits.lineTimeout().toNanos();
         while (!line.isReady()) {
-            if (clock.getAsLong() >= deadline) {
+            if (listened.getAsLong() >= deadline) {
                 throw new EndedException(new Ended(
                         Ending.UNREACHABLE, "No connection for " + limits.lineTimeout().toMillis() + " ms"));
             }

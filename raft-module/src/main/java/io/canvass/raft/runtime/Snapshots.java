@@ -13,7 +13,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 
 import io.canvass.raft.core.Effect;
 import io.canvass.raft.core.Lane;
@@ -35,7 +34,7 @@ final class Snapshots implements AutoCloseable {
     private final UUID clusterId;
     private final Transport transport;
     private final Inbox inbox;
-    private final LongSupplier clock;
+    private final ReplicaClock clock;
     private final Host host;
     private final RaftListener listener;
     private final SnapshotSender.Limits limits;
@@ -49,8 +48,7 @@ final class Snapshots implements AutoCloseable {
     private final AtomicLong correlation = new AtomicLong();
     private final String name;
 
-    /** @param clock the core's clock, in nanoseconds */
-    Snapshots(LogPolicy policy, RaftNodeConfig config, Transport transport, Applier<?> applier, Inbox inbox, LongSupplier clock,
+    Snapshots(LogPolicy policy, RaftNodeConfig config, Transport transport, Applier<?> applier, Inbox inbox, ReplicaClock clock,
             RaftListener listener, Host host) {
         this.host = host;
         this.clusterId = config.raft().clusterId();
@@ -155,7 +153,8 @@ final class Snapshots implements AutoCloseable {
                 stopped -> checkpoints.take(logBase, stopped),
                 line,
                 limits,
-                clock,
+                clock::now,
+                clock::listened,
                 ended -> ended(peer, asked.session(), ended),
                 "raft-snapshot-sender-" + name + "-" + peer.nodeId(),
                 host);

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the status last published by the core thread, so that other threads can read it without waiting. Times use the
- * core's clock.
+ * core's clock. A peer's silence and absence are in listening time.
  */
 final class StatusBoard {
     private static final long PUBLISH_EVERY_NANOS = 10_000_000;
@@ -31,10 +31,14 @@ final class StatusBoard {
 
     private record Ended(RoundSummary round, long atNanos) {}
 
+    /** The two times at which a connection was lost. */
+    private record Loss(long hostNanos, long listenedNanos) {}
+
     private final RaftConfig config;
     private final Host host;
     private final Map<String, AtomicLong> heard = new ConcurrentHashMap<>();
     private final Map<RoundOutcome, AtomicLong> rounds = new ConcurrentHashMap<>();
+    private final Map<String, Loss> losses = new ConcurrentHashMap<>();
     private final AtomicLong refused = new AtomicLong();
     private volatile @Nullable Snapshot snapshot;
     private volatile @Nullable Ended lastPreVote;
@@ -44,6 +48,8 @@ final class StatusBoard {
     /** Kept across epochs, so that a candidate can still report when it last heard from a leader. */
     private volatile long lastContactNanos = NEVER;
     private volatile long loopNanos;
+    /** The listening time at which the connections were last looked at. */
+    private volatile long lookedNanos;
 
     StatusBoard(RaftConfig config, Host host) {
         this.host = host;
@@ -83,12 +89,12 @@ final class StatusBoard {
         return lastContactNanos;
     }
 
-    void heard(ReplicaKey from, long now) {
+    void heard(ReplicaKey from, long listened) {
         AtomicLong at = heard.get(from.nodeId());
         if (at == null) {
             at = heard.computeIfAbsent(from.nodeId(), id -> new AtomicLong(NEVER));
         }
-        at.lazySet(now);
+        at.lazySet(listened);
     }
 
     void roundEnded(RoundSummary round, long now) {
@@ -143,12 +149,14 @@ final class StatusBoard {
         return Map.copyOf(copy);
     }
 
-    RaftStatus status(long now, long appliedIndex, long stalledNanos, Map<String, Transport.PeerConnection> connections) {
+    RaftStatus status(
+            long now, long listened, long appliedIndex, long stalledNanos, Map<String, Transport.PeerConnection> connections) {
         Snapshot last = latest();
         CoreStatus core = last.core();
         boolean done = caughtUp || (core.catchUpTarget() >= 0 && appliedIndex >= core.catchUpTarget());
         caughtUp = done;
-        List<RaftStatus.Peer> peers = peers(core, now, connections);
+        List<RaftStatus.Peer> peers = peers(core, listened, connections);
+        lookedNanos = listened;
         Halt halt = halted;
         return new RaftStatus(
                 config.clusterId(),
@@ -196,7 +204,7 @@ final class StatusBoard {
     }
 
     private List<RaftStatus.Peer> peers(
-            CoreStatus core, long now, Map<String, Transport.PeerConnection> connections) {
+            CoreStatus core, long listened, Map<String, Transport.PeerConnection> connections) {
         List<RaftStatus.Peer> peers = new ArrayList<>();
         for (Configuration.Member member : core.configuration().members()) {
             if (member.key().matches(config.self())) {
@@ -211,15 +219,29 @@ final class StatusBoard {
                     connection == null ? member.address() : connection.address(),
                     core.configuration().isVoter(member.key()),
                     matchIndex(core, id),
-                    at == null ? NEVER : ageMillis(now, at.get()),
+                    at == null ? NEVER : ageMillis(listened, at.get()),
                     connection != null && connection.connected(),
-                    connection == null ? 0 : Math.max(0, host.nanoTime() - connection.sinceNanos()) / 1_000_000,
+                    connection == null ? 0 : stableMillis(connection, listened),
                     connection == null ? "not dialled yet" : connection.detail(),
                     seen.map(Transport.Seen::replica).orElse(ReplicaKey.ofNode(id)),
                     seen.map(Transport.Seen::minVersion).orElse(0),
                     seen.map(Transport.Seen::maxVersion).orElse(0)));
         }
         return peers;
+    }
+
+    private long stableMillis(Transport.PeerConnection connection, long listened) {
+        long ageNanos = Math.max(0, host.nanoTime() - connection.sinceNanos());
+        if (connection.connected()) {
+            return ageNanos / 1_000_000;
+        }
+        Loss loss = losses.get(connection.peer().nodeId());
+        if (loss == null || loss.hostNanos() != connection.sinceNanos()) {
+            // A pause may be part of the age, but the loss came after the last look.
+            loss = new Loss(connection.sinceNanos(), Math.max(listened - ageNanos, lookedNanos));
+            losses.put(connection.peer().nodeId(), loss);
+        }
+        return ageMillis(listened, loss.listenedNanos());
     }
 
     private static long matchIndex(CoreStatus core, String nodeId) {

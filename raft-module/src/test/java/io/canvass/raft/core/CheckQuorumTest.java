@@ -79,6 +79,19 @@ class CheckQuorumTest {
     }
 
     @Test
+    void onlyAnswersOfVotersInThisEpochKeepTheLeader() {
+        CoreFixture replica = RoleFixtures.leader(voters(3).observers(N4)).at(ELECTED + T - 1);
+        replica.response(N2, follows(1, 0, 1500, new Message.AppendResult.Fenced()));
+        replica.response(N2, follows(1, 0, 1500, new Message.AppendResult.Refused()));
+        replica.request(N3, Messages.preVote(5, at(4, 5)));
+        replica.response(N4, follows(3, 1500, 4));
+
+        replica.checkQuorum(ELECTED + T);
+
+        assertThat(replica.role().name()).isEqualTo(RoleName.RESIGNED);
+    }
+
+    @Test
     void anObserverDoesNotCount() {
         CoreFixture replica = RoleFixtures.leader(voters(3).observers(N4)).at(1800);
 
@@ -88,16 +101,17 @@ class CheckQuorumTest {
     }
 
     @Test
-    void aLeaderWhoseQuorumContactIsAsOldAsTheTimeoutResignsAndSendsNothingElse() {
+    void aLeaderWithoutAnswersResignsAtItsSecondLookAndSendsNothingElse() {
         CoreFixture replica = RoleFixtures.leader(voters(3));
         replica.at(ELECTED + 100).response(N2, follows(1, ELECTED + 50, 4));
-        assertThat(replica.timeReached(ELECTED + 50 + T - 1)).isNotEmpty();
+        assertThat(replica.timeReached(ELECTED + 100 + T - 1)).isNotEmpty();
         assertThat(replica.role().name()).isEqualTo(RoleName.LEADER);
-        assertThat(replica.deadline()).isEqualTo(ELECTED + 50 + T);
+        assertThat(replica.deadline()).isEqualTo(ELECTED + 100 + T);
+        assertThat(replica.timeReached(ELECTED + 100 + T)).isEmpty();
         List<ReplicaKey> successors = List.of(N2, N3);
         long correlation = replica.lastCorrelation();
 
-        assertThat(replica.timeReached(ELECTED + 50 + T))
+        assertThat(replica.timeReached(ELECTED + 100 + T + T / 10))
                 .containsExactly(
                         send(N2, correlation + 1, new Message.ResigningRequest(CLUSTER, N2, 5, successors), 0),
                         send(N3, correlation + 2, new Message.ResigningRequest(CLUSTER, N3, 5, successors), 0),
@@ -105,50 +119,51 @@ class CheckQuorumTest {
     }
 
     @Test
-    void pausedLeaderResignsOnAnyInputAfterItResumes() {
-        Message.Response late = follows(1, ELECTED, 4);
-        long woken = ELECTED + T;
-        List<Input> inputs = List.of(
-                new Input.TimeReached(woken),
-                new Input.Received(woken, N2, Lane.DATA, 5, late),
-                new Input.LogRead(woken, N2, 1, List.of()),
-                new Input.Resign(woken, ResignReason.REQUESTED));
-        for (Input input : inputs) {
-            CoreFixture replica = RoleFixtures.leader(voters(3));
-            assertThat(replica.step(input)).containsExactlyElementsOf(resignation());
+    void anAnswerThatWaitedInTheInboxKeepsTheLeader() {
+        CoreFixture replica = RoleFixtures.leader(voters(3));
+
+        replica.at(ELECTED + 2 * T).response(N2, follows(1, ELECTED, 4));
+        replica.checkQuorum(replica.now());
+
+        assertThat(replica.role().name()).isEqualTo(RoleName.LEADER);
+        assertThat(contact(replica)).as("the proof for max-staleness").isEqualTo(ELECTED);
+    }
+
+    @Test
+    void anAnswerThatWaitedInTheSocketKeepsTheLeaderEachTime() {
+        CoreFixture replica = RoleFixtures.leader(voters(3));
+        for (int time = 0; time < 2; time++) {
+            replica.timeReached(replica.now() + T);
+            replica.paused(T).timeReached(replica.now());
+            replica.response(N2, follows(1, ELECTED, 4));
+            replica.timeReached(replica.now() + T / 10);
+
+            assertThat(replica.role().name()).isEqualTo(RoleName.LEADER);
         }
     }
 
     @Test
-    void pausedLeaderConfirmsNoReadAndAcceptsNoProposal() {
-        CoreFixture replica = RoleFixtures.leader(voters(3)).at(ELECTED + T);
-        assertThat(replica.read(31L))
-                .containsExactly(
-                        resignation().get(0),
-                        resignation().get(1),
-                        notLeader(31, NONE, 5),
-                        resigned(5, ResignReason.QUORUM_LOST));
+    void theLeadersOwnPauseIsNoSilence() {
+        CoreFixture replica = RoleFixtures.leader(voters(3)).at(ELECTED + T / 2).paused(10 * T);
 
-        replica = RoleFixtures.leader(voters(3)).at(ELECTED + T);
-        assertThat(replica.propose(32, "x"))
-                .containsExactly(
-                        resignation().get(0),
-                        resignation().get(1),
-                        notLeader(32, NONE, 5),
-                        resigned(5, ResignReason.QUORUM_LOST));
+        replica.checkQuorum(replica.now());
+        assertThat(replica.role().name()).isEqualTo(RoleName.LEADER);
+        assertThat(contact(replica)).isEqualTo(ELECTED);
+
+        replica.checkQuorum(ELECTED + 11 * T);
+        assertThat(replica.role().name()).isEqualTo(RoleName.RESIGNED);
     }
 
     @Test
-    void pausedLeaderCommitsNothingWhenItsWriteCompletes() {
+    void pausedLeaderConfirmsNoReadWithAnAnswerFromBeforeThePause() {
         CoreFixture replica = RoleFixtures.leader(voters(3));
-        replica.propose(1, "x");
-        replica.at(1300).response(N2, follows(1, 1250, 5));
-        long before = replica.commitIndex();
+        replica.response(N2, follows(1, ELECTED, 4));
 
-        replica.at(1250 + T).persisted();
+        assertThat(replica.paused(10 * T).read(31L)).noneMatch(Effect.Complete.class::isInstance);
+        assertThat(replica.response(N3, follows(2, ELECTED, 4))).noneMatch(Effect.Complete.class::isInstance);
 
-        assertThat(replica.role().name()).isEqualTo(RoleName.RESIGNED);
-        assertThat(replica.commitIndex()).isEqualTo(before);
+        replica.timeReached(replica.now() + T);
+        assertThat(replica.timeReached(replica.now() + T / 10)).contains(notLeader(31, NONE, 5));
     }
 
     @Test
@@ -166,7 +181,7 @@ class CheckQuorumTest {
         CoreFixture replica = voters(1).observers(N2).start();
         replica.persisted();
         assertThat(replica.deadline()).isEqualTo(HEARTBEAT);
-        replica.timeReached(100 * T);
+        replica.checkQuorum(100 * T);
         assertThat(replica.role().name()).isEqualTo(RoleName.LEADER);
     }
 
@@ -194,14 +209,6 @@ class CheckQuorumTest {
         replication.onAppendResponse(N3, follows(2, 300, 2));
         assertThat(replication.leaderState().quorumContactNanos()).isEqualTo(300);
         assertThat(replication.leaderState().reachedByMajority(Progress::match, 0)).isEqualTo(2);
-    }
-
-    private static List<Effect> resignation() {
-        List<ReplicaKey> successors = List.of(N2, N3);
-        return List.of(
-                send(N2, 7, new Message.ResigningRequest(CLUSTER, N2, 5, successors), 0),
-                send(N3, 8, new Message.ResigningRequest(CLUSTER, N3, 5, successors), 0),
-                resigned(5, ResignReason.QUORUM_LOST));
     }
 
     private static long contact(CoreFixture replica) {

@@ -143,6 +143,18 @@ final class CoreFixture {
         return step(new Input.TimeReached(now));
     }
 
+    /** Lets this time pass without listening. */
+    CoreFixture paused(long nanos) {
+        step(new Input.Paused(at(now() + nanos).now(), nanos));
+        return this;
+    }
+
+    /** Both looks of Check Quorum, the first at this time. */
+    void checkQuorum(long time) {
+        timeReached(time);
+        timeReached(time + T / 10);
+    }
+
     List<Effect> request(ReplicaKey from, Message.Request request) {
         return step(new Input.Received(now, from, Lane.CONTROL, ASKED, request));
     }

@@ -107,6 +107,14 @@ class FourLocksTest {
     }
 
     @Test
+    void lockThreeCountsTheTimeInWhichTheReplicaCouldNotListen() {
+        CoreFixture replica = prospective().paused(FULL);
+
+        assertThat(replica.response(N3, replica.asked(N3), preVoteGranted(5, N2, FIRST)))
+                .containsExactly(preVoteEnded(FIRST, 5, RoundSummary.Ending.GUARD_REFUSED, 2, 2));
+    }
+
+    @Test
     void lockThreeAlsoHoldsForAnUnsupportedVersionResponse() {
         CoreFixture replica = prospective();
 

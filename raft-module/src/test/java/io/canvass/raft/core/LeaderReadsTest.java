@@ -242,7 +242,7 @@ class LeaderReadsTest {
         CoreFixture replica = established();
         forward(replica.at(ELECTED + CoreFixture.T - 1), N3);
 
-        replica.timeReached(ELECTED + CoreFixture.T);
+        replica.checkQuorum(ELECTED + CoreFixture.T);
 
         assertThat(replica.role()).isInstanceOf(Role.Resigned.class);
     }

@@ -66,6 +66,11 @@ class LeaseReadsTest {
     }
 
     @Test
+    void aPauseDoesNotExtendTheLease() {
+        confirmsByARound(leader().paused(LEASE));
+    }
+
+    @Test
     void lateResponseDoesNotExtendTheLease() {
         CoreFixture replica = elected();
         replica.at(replica.now() + LEASE);

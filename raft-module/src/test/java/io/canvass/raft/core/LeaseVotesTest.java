@@ -68,7 +68,7 @@ class LeaseVotesTest {
     @Test
     void leaderWithoutQuorumContactResignsAndAdoptsAHigherEpoch() {
         CoreFixture replica = RoleFixtures.leader(leases());
-        replica.at(replica.now() + T);
+        replica.checkQuorum(replica.now() + T);
         assertGrants(replica);
     }
 

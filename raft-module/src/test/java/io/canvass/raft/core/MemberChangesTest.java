@@ -222,10 +222,10 @@ class MemberChangesTest {
         assertThat(replica.commitIndex()).as("n1 alone").isEqualTo(6);
         replica.forceChange(3, new MemberChange.Promote(N4, 99));
 
-        replica.propose(4, "x");
-        assertThat(replica.role().name()).isEqualTo(RoleName.LEADER);
         assertThat(replica.deadline()).isLessThanOrEqualTo(ELECTED + 2 * T + HEARTBEAT);
-        replica.timeReached(ELECTED + 3 * T);
+        replica.checkQuorum(replica.now());
+        assertThat(replica.role().name()).isEqualTo(RoleName.LEADER);
+        replica.checkQuorum(ELECTED + 3 * T);
         assertThat(replica.role().name()).as("for T, and no longer").isEqualTo(RoleName.RESIGNED);
     }
 

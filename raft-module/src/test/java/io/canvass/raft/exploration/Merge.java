@@ -93,6 +93,8 @@ enum Merge {
         table.put("Progress.session", SESSION);
         table.put("Progress.matchedNanos", PAST);
         table.put("Progress.contactNanos", PAST);
+        table.put("Progress.silentSinceNanos", PAST);
+        table.put("Replication.secondLookNanos", DUE_OR_NEVER);
         table.put("Progress.leaseNanos", FORGOTTEN);
         table.put("Progress.lastHeardNanos", PAST);
         table.put("Progress.lostNanos", FORGOTTEN);

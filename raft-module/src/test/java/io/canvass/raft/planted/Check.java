@@ -69,7 +69,7 @@ record Check(
             "progress",
             Set.of("progress", "runtime"),
             "io.canvass.raft.simulation.ProgressRuns",
-            fault -> List.of("310"));
+            fault -> List.of("340"));
 
     static final Check NODES = new Check(
             "runs of the whole node",

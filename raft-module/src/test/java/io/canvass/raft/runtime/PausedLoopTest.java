@@ -52,7 +52,7 @@ class PausedLoopTest {
         }
     }
 
-    /** The control case: it shows that the timer does expire during the pause. */
+    /** The control case: the timer does expire without a heartbeat. */
     @Test
     void expiredTimerFiresWithoutAQueuedHeartbeat() {
         PausingTransport transport = new PausingTransport(false);

@@ -109,6 +109,7 @@ class SnapshotOverTransportTest {
                 line,
                 LIMITS,
                 System::nanoTime,
+                System::nanoTime,
                 ends::add,
                 "test-snapshot-sender",
                 Host.SYSTEM);

@@ -43,6 +43,7 @@ final class SnapshotPipe implements SnapshotSender.Line {
                 this,
                 limits,
                 System::nanoTime,
+                System::nanoTime,
                 ends::add,
                 "test-snapshot-sender",
                 Host.SYSTEM);

@@ -53,7 +53,7 @@ final class ScriptedProcess extends VirtualHost implements RaftListener {
     private long deadline = Outcome.NEVER;
     /** The clock of the loop's timers, which moves only on command. */
     private long loopNanos;
-    private boolean rings;
+    private int readingsUntilDue;
     private boolean noticed;
     /** Volatile because the JDK's cleaner threads also read it. */
     private volatile boolean ended;
@@ -122,7 +122,7 @@ final class ScriptedProcess extends VirtualHost implements RaftListener {
     /** Fires the node's timer: wakes its loop and makes the deadline appear to have passed. */
     void ring() {
         loopNanos += Duration.ofSeconds(1).toNanos();
-        rings = true;
+        readingsUntilDue = 2;
         noticed = false;
         LockSupport.unpark(loop);
         cluster.settle();
@@ -131,11 +131,11 @@ final class ScriptedProcess extends VirtualHost implements RaftListener {
         }
     }
 
-    /** After {@link #ring}, the loop reads the clock twice: to check its deadline, and then to timestamp the step. */
+    /** After {@link #ring}, the loop reads the clock three times: for its tick, to check its deadline, and to timestamp the step. */
     @Override
     public long nanoTime() {
-        boolean due = rings;
-        rings = false;
+        boolean due = readingsUntilDue == 1;
+        readingsUntilDue = Math.max(0, readingsUntilDue - 1);
         return due ? started + ON_COMMAND : cluster.now();
     }
 

@@ -31,6 +31,9 @@ final class Failover implements Observer {
 
     private final Tally tally;
     private final Map<Integer, Contact> contacts = new HashMap<>();
+    /** For how long each replica could not listen since its last contact. */
+    private final Map<Integer, Long> paused = new HashMap<>();
+
     private final Map<Slot, ReplicaKey> slots = new HashMap<>();
     private final Map<Integer, Long> lastRound = new HashMap<>();
     private final Map<Integer, Integer> earlyRounds = new HashMap<>();
@@ -55,7 +58,9 @@ final class Failover implements Observer {
     @Override
     public void stepped(Step step) {
         boolean protecting = mustProtect(step);
-        if (step.input() instanceof Input.PeerGone gone) {
+        if (step.input() instanceof Input.Paused pause) {
+            paused.merge(step.replica().number(), pause.pausedNanos(), Long::sum);
+        } else if (step.input() instanceof Input.PeerGone gone) {
             evidence(step, gone, protecting);
         } else if (step.input() instanceof Input.Received received) {
             message(step, received, protecting);
@@ -70,7 +75,7 @@ final class Failover implements Observer {
                 && contact.epoch() == step.stateBefore().epoch()
                 && !contact.gone()
                 && !contact.resigned()
-                && step.input().nowNanos() - contact.atClock() < T;
+                && step.input().nowNanos() - contact.atClock() < T + paused.getOrDefault(step.replica().number(), 0L);
     }
 
     private void evidence(Step step, Input.PeerGone gone, boolean protecting) {
@@ -131,6 +136,7 @@ final class Failover implements Observer {
         SimulatedReplica replica = step.replica();
         long epoch = received.message().epoch();
         contacts.put(replica.number(), new Contact(received.from(), epoch, received.nowNanos(), false, false));
+        paused.remove(replica.number());
         lastRound.remove(replica.number());
         earlyRounds.remove(replica.number());
         if (undoes) {

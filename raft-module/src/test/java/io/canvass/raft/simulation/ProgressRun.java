@@ -33,7 +33,10 @@ final class ProgressRun {
         FOLLOWER_FALLS_BEHIND,
         RAISED_DISK_STALL_LIMIT,
         OPERATOR_OVERRULES_PRIORITY,
-        SLOWEST_OF_SLOW_DISKS_LEADS
+        SLOWEST_OF_SLOW_DISKS_LEADS,
+        PAUSES_IN_TURN,
+        ALL_PAUSE_TOGETHER,
+        ALL_PAUSE_ALL_THE_TIME
     }
 
     /** This many consecutive seeds cover each fault on a leader and on a follower, and each situation. */
@@ -117,6 +120,9 @@ final class ProgressRun {
                 strike(PartialFault.STARVED, leader);
                 cluster.requireCalm(16 * T, simulation.replicas());
             }
+            case PAUSES_IN_TURN -> new Pauses(cluster, random).inTurn();
+            case ALL_PAUSE_TOGETHER -> new Pauses(cluster, random).together();
+            case ALL_PAUSE_ALL_THE_TIME -> new Pauses(cluster, random).allTheTime();
             case MOVING_HICCUPS -> movingHiccups();
             case SLOW_HANDOVERS_OFF -> {
                 leader.raft().use(new HandoverSettings(0, false));

@@ -54,6 +54,8 @@ final class SimulatedProcess extends VirtualHost {
     /** With an application, a pause ends with the messages, then the new requests, and then the old threads. */
     private final Deque<Runnable> early = new ArrayDeque<>();
     private final Deque<Runnable> heldTurns = new ArrayDeque<>();
+    private final Deque<Runnable> unread = new ArrayDeque<>();
+    private boolean reads = true;
     private int alive;
     private boolean asked;
     private boolean paused;
@@ -85,7 +87,23 @@ final class SimulatedProcess extends VirtualHost {
 
     /** Runs the task now, or after a pause ends. Drops it if the process has ended. */
     void run(Runnable task) {
-        run(task, held);
+        if (reads) {
+            run(task, held);
+        } else {
+            unread.addLast(task);
+        }
+    }
+
+    /** Leaves all input in the sockets, whether or not the threads run. */
+    void stopReading() {
+        reads = false;
+    }
+
+    void readAgain() {
+        reads = true;
+        while (!unread.isEmpty()) {
+            run(unread.removeFirst());
+        }
     }
 
     private void run(Runnable turn, Deque<Runnable> ifPaused) {
@@ -132,7 +150,7 @@ final class SimulatedProcess extends VirtualHost {
         for (Deque<Runnable> waiting : List.of(held, early, heldTurns)) {
             while (!waiting.isEmpty()) {
                 Runnable next = waiting.removeFirst();
-                simulation.agenda().soon(() -> run(next));
+                simulation.agenda().soon(() -> run(next, held));
             }
         }
     }
@@ -271,7 +289,7 @@ final class SimulatedProcess extends VirtualHost {
             if (lag == 0) {
                 offerTurn(turn);
             } else {
-                simulation.agenda().in(lag, () -> run(turn));
+                simulation.agenda().in(lag, () -> run(turn, held));
             }
         }), name, task);
     }

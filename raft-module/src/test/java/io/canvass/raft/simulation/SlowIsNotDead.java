@@ -13,15 +13,15 @@ import io.canvass.raft.core.Message;
 import io.canvass.raft.core.Role;
 
 /**
- * Checks that a leader never loses its quorum only because followers are syncing. A heartbeat response that waits for
- * the follower's disk counts as sent, provided that its epoch is durable.
+ * Checks that a leader loses its quorum only if no majority has answered while it listened for an election timeout. A
+ * heartbeat response that waits for the follower's disk counts as sent, provided that its epoch is durable.
  */
 final class SlowIsNotDead implements Observer {
     /** A heartbeat response, with the heartbeat's send time on the leader's clock. */
     private record Answer(int follower, long life, long epoch, long sentAtNanos) {}
 
     private final List<Answer> heldBack = new ArrayList<>();
-    /** For each epoch, the newest response that the leader received from each follower. */
+    /** For each epoch, when each follower's newest response arrived, plus the leader's pauses since. */
     private final Map<Long, Map<Integer, Long>> arrived = new HashMap<>();
 
     private final Simulation simulation;
@@ -37,20 +37,22 @@ final class SlowIsNotDead implements Observer {
 
     @Override
     public void stepped(Step step) {
-        // Check before recording this input, as the core does: responses queued during a pause are too late.
-        if (step.before() instanceof Role.Leader
-                && !(step.after() instanceof Role.Leader)
-                && isForWantOfAQuorum(step)) {
-            judge(step);
+        if (step.input() instanceof Input.Paused paused && step.before() instanceof Role.Leader) {
+            arrived.computeIfAbsent(step.stateBefore().epoch(), _ -> new HashMap<>()).replaceAll((_, at) -> at + paused.pausedNanos());
         }
         if (step.input() instanceof Input.Received received) {
             switch (received.message()) {
                 case Message.AppendRequest request when isHeartbeat(received, request) -> noteHeldBack(step, request);
                 case Message.AppendResponse response when isToItsLeader(step, response) ->
                     arrived.computeIfAbsent(response.epoch(), epoch -> new HashMap<>())
-                            .merge(numberOf(received), response.sentAtNanos(), Math::max);
+                            .merge(numberOf(received), received.nowNanos(), Math::max);
                 default -> {}
             }
+        }
+        if (step.before() instanceof Role.Leader
+                && !(step.after() instanceof Role.Leader)
+                && isForWantOfAQuorum(step)) {
+            judge(step);
         }
     }
 

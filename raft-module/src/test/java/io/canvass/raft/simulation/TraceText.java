@@ -21,6 +21,7 @@ public final class TraceText {
                     case Input.LogRead r -> "log read for " + r.peer().nodeId() + ", " + r.entries().size() + " entries";
                     case Input.LogReadFailed r -> "log not read for " + r.peer().nodeId() + ": " + r.reason();
                     case Input.PeerLost l -> "lost " + l.peer().nodeId() + " " + l.lane();
+                    case Input.Paused p -> "could not listen for " + p.pausedNanos() + " ns";
                     case Input.PeerGone g -> g.peer().nodeId() + " seemed gone " + (g.nowNanos() - g.seenAtNanos()) + " ns ago";
                     case Input.ChangeMembers c -> "is to change the members: " + c.change();
                     case Input.TransferTo t -> "is to hand over to " + t.target().nodeId();
