@@ -34,7 +34,6 @@ public final class NodeHealth implements NodeAlarms, Outages, AutoCloseable {
     /** A node that has started keeps its waiting clients if it catches up within this many election timeouts. */
     private static final int CATCH_UP_TIMEOUTS = 5;
 
-    private final Host host;
     private final RaftAccess raft;
     private final NodeGate gate;
     private final Members members;
@@ -59,7 +58,6 @@ public final class NodeHealth implements NodeAlarms, Outages, AutoCloseable {
             Map<String, String> urls,
             KvProperties properties,
             List<Alarms> others) {
-        this.host = host;
         this.thread = new GuardedScheduler(host, "kv-health");
         this.raft = raft;
         this.gate = gate;
@@ -73,7 +71,7 @@ public final class NodeHealth implements NodeAlarms, Outages, AutoCloseable {
     }
 
     public void start() {
-        var _ = thread.scheduleWithFixedDelay(() -> observe(host.nanoTime()), OBSERVE_MILLIS, OBSERVE_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = thread.scheduleWithFixedDelay(() -> observe(raft.listeningNanos()), OBSERVE_MILLIS, OBSERVE_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     void observe(long nowNanos) {

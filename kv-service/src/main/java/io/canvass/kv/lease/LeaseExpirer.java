@@ -1,5 +1,6 @@
 package io.canvass.kv.lease;
 
+import io.canvass.raft.system.ListeningClock;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -36,9 +37,7 @@ import org.slf4j.LoggerFactory;
  *   <li>Expiries are never forwarded, because they are valid only in this leader's epoch.
  *   <li>One entry with at most {@value #MAX_DUE} leases is in flight at a time, so a mass expiry does not block other
  *       writes.
- *   <li>After a pause longer than an election timeout, keep-alives may be waiting in the sockets. Expiry is then
- *       suspended for one election timeout.
- *   <li>While the leader is stalled or cannot be reached, {@link Stalls} delays expiries. They must not even be proposed, because
+ *   <li>While the leader is paused, is stalled or cannot be reached, {@link Stalls} delays expiries. They must not even be proposed, because
  *       the next leader could commit them.
  * </ul>
  *
@@ -68,15 +67,15 @@ final class LeaseExpirer implements AutoCloseable {
     private final Timing timing;
     private final ExpiryListener listener;
     private final Executor executor;
+    private final ListeningClock listening;
     private @Nullable ScheduledExecutorService timer;
 
     private long epoch;
     private boolean inFlight;
     private boolean checkpointInFlight;
-    private long lastTickNanos;
+    /** The sum of all pauses up to the last tick. */
+    private long pausedNanos;
     private long hadSpaceNanos;
-    private boolean listening;
-    private long listenUntilNanos;
 
     /**
      * @param tick the interval between checks for expired leases
@@ -112,8 +111,8 @@ final class LeaseExpirer implements AutoCloseable {
         this.timing = timing;
         this.listener = listener;
         this.executor = executor;
-        lastTickNanos = times.nanoTime();
-        hadSpaceNanos = lastTickNanos;
+        hadSpaceNanos = times.nanoTime();
+        listening = new ListeningClock(timing.tick().toNanos(), hadSpaceNanos);
     }
 
     /** @param scheduler the executor passed to the constructor, which {@link #close} shuts down */
@@ -127,13 +126,9 @@ final class LeaseExpirer implements AutoCloseable {
         try {
             long now = times.nanoTime();
             follow(now);
-            boolean wasPaused = now - lastTickNanos > timing.tick().plus(timing.electionTimeout()).toNanos();
-            lastTickNanos = now;
-            long delayNanos = times.stalls().delayNanos(stalledNanos(now), now);
-            if (mayEnd(now, wasPaused)) {
-                end(now - delayNanos);
-                checkpoint(now, Math.max(0, delayNanos - COVERED_DELAY_NANOS));
-            }
+            long delayNanos = times.stalls().delayNanos(Math.max(takePause(now), stalledNanos(now)), now);
+            end(now - delayNanos);
+            checkpoint(now, Math.max(0, delayNanos - COVERED_DELAY_NANOS));
         } catch (RuntimeException e) {
             LOG.warn("Lease expiry failed: {}", e.toString());
         }
@@ -171,20 +166,12 @@ final class LeaseExpirer implements AutoCloseable {
         }
     }
 
-    /**
-     * Whether leases may expire now. A process pause suspends expiry, but a further pause does not extend the suspension.
-     * Leases therefore expire even if the process pauses on every tick.
-     */
-    private boolean mayEnd(long now, boolean wasPaused) {
-        if (wasPaused && !listening) {
-            listening = true;
-            listenUntilNanos = now + timing.electionTimeout().toNanos();
-        }
-        if (listening && now - listenUntilNanos < 0) {
-            return false;
-        }
-        listening = false;
-        return true;
+    /** For how long the process could not listen since the last tick. Renewals from that time may wait in its sockets. */
+    private long takePause(long now) {
+        long before = pausedNanos;
+        listening.tick(now);
+        pausedNanos = now - listening.at(now);
+        return pausedNanos - before;
     }
 
     /** Expires the leases that were due at the given time. */

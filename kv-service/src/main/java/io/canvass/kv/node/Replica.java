@@ -371,6 +371,11 @@ public final class Replica implements RaftAccess, PeerAccess {
         return node.queues();
     }
 
+    @Override
+    public long listeningNanos() {
+        return node.listeningNanos();
+    }
+
     /** See {@link RaftNode#stalledFor}. */
     public Duration stalledFor() {
         return node.stalledFor();

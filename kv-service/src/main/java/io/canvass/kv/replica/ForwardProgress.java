@@ -11,19 +11,19 @@ import io.canvass.raft.runtime.Leadership;
 
 /**
  * Measures whether this node can reach its leader on the connection that carries forwarded writes. It pings a quiet leader,
- * which answers without its disk, so a slow leader does not count as unreachable. Time is counted in ticks, so a pause of this
- * process does not count either.
+ * which answers without its disk, so a slow leader does not count as unreachable.
  */
 public final class ForwardProgress {
     static final Duration TICK = Duration.ofMillis(100);
-    /** Ticks without a sign of life before the first ping. */
-    static final int QUIET_TICKS = 3;
+    /** The time without a sign of life before the first ping. */
+    static final Duration QUIET = Duration.ofMillis(300);
 
     private static final Duration PING_TIMEOUT = Duration.ofSeconds(3);
 
     private final RaftAccess raft;
     private final PeerAccess peers;
-    private final AtomicLong silentTicks = new AtomicLong();
+    private final AtomicLong silentNanos = new AtomicLong();
+    private long tickNanos;
     private volatile long epoch;
     private CompletableFuture<?> ping = CompletableFuture.completedFuture(null);
 
@@ -37,25 +37,28 @@ public final class ForwardProgress {
      * and until all members support {@link Commands#TAGS_VERSION}. Cheap and thread-safe.
      */
     public Duration unansweredFor() {
-        return raft.leadership().epoch() == epoch ? TICK.multipliedBy(Math.max(0, silentTicks.get() - QUIET_TICKS)) : Duration.ZERO;
+        return raft.leadership().epoch() == epoch ? Duration.ofNanos(Math.max(0, silentNanos.get() - QUIET.toNanos())) : Duration.ZERO;
     }
 
     /** The leader of this epoch has answered, or has appended a write of this node. Thread-safe. */
     void heard(long leaderEpoch) {
         if (leaderEpoch == epoch) {
-            silentTicks.set(0);
+            silentNanos.set(0);
         }
     }
 
-    /** One thread calls this every {@link #TICK}. */
-    void tick() {
+    /** One thread calls this every {@link #TICK}, with the time of {@link RaftAccess#listeningNanos}. */
+    void tick(long listenedNanos) {
+        // A late tick has also sent its ping late.
+        long passedNanos = Math.min(listenedNanos - tickNanos, TICK.toNanos());
+        tickNanos = listenedNanos;
         Leadership now = raft.leadership();
         if (now.epoch() != epoch || now.here() || now.leader().isNone()
                 || !VersionGate.allSupport(Commands.TAGS_VERSION, raft.configuration())) {
-            silentTicks.set(0);
+            silentNanos.set(0);
             epoch = now.epoch();
             ping = CompletableFuture.completedFuture(null);
-        } else if (silentTicks.incrementAndGet() >= QUIET_TICKS && ping.isDone()) {
+        } else if (silentNanos.addAndGet(passedNanos) >= QUIET.toNanos() && ping.isDone()) {
             ping = peers.ask(now.leader().nodeId(), ForwardGrpc.getPingMethod(), ForwardPing.getDefaultInstance(), PING_TIMEOUT)
                     .reply()
                     .thenAccept(reply -> {

@@ -1,5 +1,6 @@
 package io.canvass.kv.replica;
 
+import java.util.function.LongSupplier;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,11 +19,12 @@ final class ForwardReaders implements Executor {
      */
     private final ExecutorService threads;
 
-    private final Host host;
+    private final LongSupplier listened;
     private final Map<Thread, Long> startedNanos = new ConcurrentHashMap<>();
 
-    ForwardReaders(Host host) {
-        this.host = host;
+    /** @param listened times the reads, so that the disk is not blamed for a pause of the process */
+    ForwardReaders(Host host, LongSupplier listened) {
+        this.listened = listened;
         AtomicInteger count = new AtomicInteger();
         threads = Executors.newFixedThreadPool(4, task -> host.newThread("kv-forwarded-" + count.incrementAndGet(), task));
     }
@@ -30,7 +32,7 @@ final class ForwardReaders implements Executor {
     @Override
     public void execute(Runnable read) {
         threads.execute(() -> {
-            startedNanos.put(Thread.currentThread(), host.nanoTime());
+            startedNanos.put(Thread.currentThread(), listened.getAsLong());
             try {
                 read.run();
             } finally {
@@ -45,7 +47,7 @@ final class ForwardReaders implements Executor {
 
     /** The age of the oldest running read; zero if there is none. */
     Duration oldest() {
-        long now = host.nanoTime();
+        long now = listened.getAsLong();
         return Duration.ofNanos(startedNanos.values().stream().mapToLong(started -> now - started).reduce(0, Math::max));
     }
 }

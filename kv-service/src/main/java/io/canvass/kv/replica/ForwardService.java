@@ -1,5 +1,6 @@
 package io.canvass.kv.replica;
 
+import java.util.function.LongSupplier;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
@@ -26,12 +27,13 @@ public final class ForwardService extends ForwardGrpc.ForwardImplBase {
     private final Fences fences = new Fences();
     private final ForwardReaders readers;
     private volatile ForwardSession.Results results = ForwardSession.Results.UNLIMITED;
+    private volatile LongSupplier listened = () -> 0;
 
     /** @param maxInFlight maximum unanswered requests per stream; gRPC's flow control holds back the rest */
     ForwardService(
             Host host, int maxInFlight, VersionGate versions, SpaceGuard space, KeepAlives keepAlives, Spans spans,
             Delays delays) {
-        this.readers = new ForwardReaders(host);
+        this.readers = new ForwardReaders(host, () -> listened.getAsLong());
         this.maxInFlight = maxInFlight;
         this.versions = versions;
         this.space = space;
@@ -55,6 +57,7 @@ public final class ForwardService extends ForwardGrpc.ForwardImplBase {
 
     /** Called once, when the replica is open. Requests that arrive earlier are refused. */
     public void attach(RaftAccess access) {
+        listened = access::listeningNanos;
         gate.open(access.status().clusterId(), access);
     }
 

@@ -105,7 +105,7 @@ public final class Forwarding implements AutoCloseable {
                 machine.fates(), new LeaderPatience(delays), progress::heard);
         FenceSender fences = new FenceSender(context);
         delays.every(ForwardProgress.TICK.toNanos(), () -> {
-            progress.tick();
+            progress.tick(raft.listeningNanos());
             fences.run();
         });
         return new Started(context, progress);

@@ -60,6 +60,9 @@ public interface RaftAccess extends AutoCloseable {
         return status().damaged();
     }
 
+    /** See {@link io.canvass.raft.runtime.RaftNode#listeningNanos}. Cheap. */
+    long listeningNanos();
+
     /** Why this replica cannot do its work, if so. Cheap. */
     default Optional<Impairment> impairment() {
         return Optional.empty();

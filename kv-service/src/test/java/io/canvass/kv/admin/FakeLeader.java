@@ -125,6 +125,11 @@ final class FakeLeader implements RaftAccess {
     }
 
     @Override
+    public long listeningNanos() {
+        return System.nanoTime();
+    }
+
+    @Override
     public RaftStatus status() {
         return status;
     }

@@ -168,6 +168,11 @@ public final class FakeRaft implements RaftAccess {
     }
 
     @Override
+    public long listeningNanos() {
+        return System.nanoTime();
+    }
+
+    @Override
     public RaftStatus status() {
         return status;
     }

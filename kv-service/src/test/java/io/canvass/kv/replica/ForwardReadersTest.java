@@ -12,7 +12,7 @@ import static org.awaitility.Awaitility.await;
 class ForwardReadersTest {
     @Test
     void aHungReadKeepsAgeingWhileOthersFinish() {
-        ForwardReaders readers = new ForwardReaders(Host.SYSTEM);
+        ForwardReaders readers = new ForwardReaders(Host.SYSTEM, System::nanoTime);
         CompletableFuture<Boolean> disk = new CompletableFuture<>();
         try {
             readers.execute(disk::join);

@@ -53,6 +53,7 @@ class TaggedWritesTest {
     private final FakeRaft kv1 = new FakeRaft(speaking(Statuses.follower(), Commands.TAGS_VERSION).get()).isLedBy(Statuses.replica(0));
     private final FakeRaft kv2 = new FakeRaft(speaking(Statuses.leader(), Commands.TAGS_VERSION).epoch(8).get());
     private final ForwardClient forwards = new ForwardClient(peers, Statuses.CLUSTER, new ForwardClient.Bounds(MAX_IN_FLIGHT, 1 << 20), delays);
+    private long listenedNanos;
     private final WriteAttempt.Context context =
             new WriteAttempt.Context("kv-1", kv1, forwards, Gates.open(), delays, VersionGate.ofThisRelease(), KeepAlives.NONE);
     private final SpaceGuard withRoom = Disks.withRoom();
@@ -243,15 +244,17 @@ class TaggedWritesTest {
     void aLeaderIsUnansweredOnlyWhileEvenAPingGetsNoAnswer() throws Exception {
         ForwardProgress progress = new ForwardProgress(kv1, peers);
         try (AutoCloseable _ = peers.hang("kv-0")) {
-            tick(progress, 1 + ForwardProgress.QUIET_TICKS + 20);
+            tick(progress, 1 + ForwardProgress.QUIET.dividedBy(ForwardProgress.TICK) + 20);
             assertThat(progress.unansweredFor()).isEqualTo(ForwardProgress.TICK.multipliedBy(20));
+            progress.tick(listenedNanos);
+            assertThat(progress.unansweredFor()).as("while this node cannot listen").isEqualTo(ForwardProgress.TICK.multipliedBy(20));
             elect();
             assertThat(progress.unansweredFor()).isZero();
         }
-        tick(progress, 1 + ForwardProgress.QUIET_TICKS + 20);
+        tick(progress, 1 + ForwardProgress.QUIET.dividedBy(ForwardProgress.TICK) + 20);
         await().until(() -> {
             boolean answered = progress.unansweredFor().isZero();
-            progress.tick();
+            tick(progress, 1);
             return answered;
         });
     }
@@ -271,9 +274,10 @@ class TaggedWritesTest {
         await().until(() -> write.isDone() && service.stalledFor().isZero());
     }
 
-    private static void tick(ForwardProgress progress, int times) {
-        for (int i = 0; i < times; i++) {
-            progress.tick();
+    private void tick(ForwardProgress progress, long times) {
+        for (long i = 0; i < times; i++) {
+            listenedNanos += ForwardProgress.TICK.toNanos();
+            progress.tick(listenedNanos);
         }
     }
 
