@@ -407,6 +407,19 @@ class LeaseExpirerTest {
     }
 
     @Test
+    void aPauseBelowTheElectionTimeoutAlsoLetsKeepAlivesArrive() {
+        lead(7);
+        grant();
+        expectProposals(1);
+        pass(TTL.minus(ALMOST));
+        nowNanos += TIMEOUT.minus(TICK).toNanos();
+        expirer.tick();
+        assertThat(raft.proposed()).isEmpty();
+        pass(TIMEOUT);
+        assertThat(raft.proposed()).hasSize(1);
+    }
+
+    @Test
     void aPauseDuringAnExpiryAlsoSuspendsTheNextBatch() {
         lead(7);
         for (int i = 0; i <= LeaseExpirer.MAX_DUE; i++) {

@@ -45,8 +45,8 @@ final class Stability {
     }
 
     private void run(String scenario) throws InterruptedException {
-        SteadyLoad.warmUp(cluster);
         LeaderChanges changes = new LeaderChanges(cluster.nodes());
+        SteadyLoad.warmUp(cluster);
         try {
             switch (scenario) {
                 case "slow-disks" -> underSteadyLoad(_ -> slowDisks());

@@ -141,6 +141,7 @@ abstract class EtcdAtChartSize {
     @Order(2)
     void burstsOfWritesAreServed() throws Exception {
         LocalNode leader = cluster.awaitLeader();
+        long epoch = leader.health().epoch();
         List<KVGrpc.KVFutureStub> nodes = Stream.concat(Stream.of(leader), cluster.others(leader)).map(this::kv).toList();
         TxnRequest large = update("large", 500_000);
         PutRequest small = update("small", 2000).getSuccess(0).getRequestPut();
@@ -148,6 +149,7 @@ abstract class EtcdAtChartSize {
 
         succeed(atOnce(200, i -> nodes.get(i % 3).txn(large)));
         succeed(atOnce(3000, _ -> nodes.getLast().put(small)));
+        assertThat(leader.health().epoch()).isEqualTo(epoch);
     }
 
     @Test
