@@ -16,7 +16,6 @@ final class ReplicaClock {
     private final long originNanos;
     private final long periodNanos;
     private final ListeningClock listening;
-    private final long listeningOriginNanos;
 
     // The two times at the last call of takePause.
     private long takenAtNanos;
@@ -27,7 +26,6 @@ final class ReplicaClock {
         this.transport = transport;
         originNanos = host.nanoTime();
         periodNanos = Math.clamp(electionTimeoutNanos / TICKS_PER_TIMEOUT, MIN_PERIOD_NANOS, ListeningClock.PERIOD_NANOS);
-        listeningOriginNanos = transport.listeningNanos(originNanos);
         listening = new ListeningClock(periodNanos, 0);
     }
 
@@ -45,8 +43,11 @@ final class ReplicaClock {
         return listening.at(transportTime(now()));
     }
 
+    /** The real time without the transport's pauses. */
     private long transportTime(long now) {
-        return transport.listeningNanos(originNanos + now) - listeningOriginNanos;
+        // The transport has the system's clock, whatever the host is.
+        long systemNanos = Host.SYSTEM.nanoTime();
+        return now - (systemNanos - transport.listeningNanos(systemNanos));
     }
 
     // ---- core thread
