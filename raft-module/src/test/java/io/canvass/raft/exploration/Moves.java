@@ -195,6 +195,12 @@ final class Moves {
                 FailoverChecker.Memory.NONE);
     }
 
+    /** Whether the next deadline is the second look of Check Quorum. It needs no bound, because the first look has one. */
+    static boolean isSecondLook(Replica replica) {
+        return replica.role() instanceof Role.Leader leader
+                && (Long) Shape.read(leader.replication(), "secondLookNanos") <= Math.max(replica.clock(), replica.deadline());
+    }
+
     /** Whether the next deadline is for a heartbeat or a repeated resignation notice. */
     static boolean isHeartbeat(Replica replica) {
         long clock = Math.max(replica.clock(), replica.deadline());

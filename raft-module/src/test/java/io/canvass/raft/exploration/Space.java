@@ -150,7 +150,7 @@ final class Space {
 
     private void addOf(List<Choice> choices, int[] state, int number) {
         Replica replica = replica(state, number);
-        if (replica.deadline() != Long.MAX_VALUE && isLeft(state, timerBudget(bounds, state[BUDGET], replica))) {
+        if (replica.deadline() != Long.MAX_VALUE && (Moves.isSecondLook(replica) || isLeft(state, timerBudget(bounds, state[BUDGET], replica)))) {
             addWithSlowDisk(choices, state, Choice.of(Choice.Kind.TIMER, number));
         }
         if (isLeft(state, Bound.PAUSES) && moves.nextMoment(replica) != Long.MAX_VALUE) {
@@ -220,7 +220,7 @@ final class Space {
         return switch (choice.kind()) {
             case DELIVER, LOSE, SYNC -> left;
             case REPEAT -> bounds.spend(left, Bound.DUPLICATES);
-            case TIMER -> bounds.spend(left, timerBudget(bounds, budget, replica));
+            case TIMER -> Moves.isSecondLook(replica) ? left : bounds.spend(left, timerBudget(bounds, budget, replica));
             case PAUSE -> bounds.spend(left, Bound.PAUSES);
             case RESTART -> bounds.spend(left, Bound.RESTARTS);
             case PROPOSE -> bounds.spend(left, Bound.PROPOSALS);

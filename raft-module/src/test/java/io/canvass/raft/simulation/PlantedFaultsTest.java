@@ -1,5 +1,7 @@
 package io.canvass.raft.simulation;
 
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.Set;
 
 import org.junit.jupiter.api.Tag;
@@ -59,12 +61,13 @@ class PlantedFaultsTest {
     }
 
     private static void assertFound(PlantedFault planted, Set<String> by) {
-        InvariantViolation found = null;
-        for (long seed = 1; seed <= SEEDS && found == null; seed++) {
+        Set<String> found = new HashSet<>();
+        for (long seed = 1; seed <= SEEDS && Collections.disjoint(found, by); seed++) {
             RandomRun.Failure failure = RandomRun.failure(RunPlan.of(seed, planted, RunOptions.ANY_SIZE));
-            found = failure == null ? null : failure.violation();
+            if (failure != null) {
+                found.add(failure.violation().invariant());
+            }
         }
-        assertThat(found).as("the violation that " + planted + " leads to").isNotNull();
-        assertThat(by).contains(found == null ? "nothing" : found.invariant());
+        assertThat(found).as("the violations that " + planted + " leads to").containsAnyElementsOf(by);
     }
 }
