@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.FieldSource;
 import org.springframework.context.ConfigurableApplicationContext;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -29,6 +29,9 @@ import static org.awaitility.Awaitility.await;
  */
 @Tag("promise")
 class ReleasedDataTest {
+    static final List<String> FIXTURES = List.of(
+            "state-format-3", "state-format-5", "padded-log", "state-format-8", "state-format-9", "state-format-10");
+
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final String AUTHENTICATION = "--kv.security.authentication=true";
     /** Fields that describe the request or the moment, not the stored data. */
@@ -50,7 +53,7 @@ class ReleasedDataTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"state-format-3", "state-format-5", "padded-log", "state-format-8"})
+    @FieldSource("FIXTURES")
     void aDataDirectoryOpensWholeAndAcceptsWrites(String fixture) throws IOException {
         List<Answer> answers = unpack(fixture);
         // The second start reads what this release has written in the first.
@@ -59,13 +62,13 @@ class ReleasedDataTest {
                 String url = ready(node);
                 answers.forEach(answer -> assertSame(answer, url));
                 assertThat(writeAndDelete(answers, url, start)).isEqualTo(revision(answers) + 2L * start);
-                assertOnlyNewVersionsHaveAuthors(answers, url, 2 * start);
+                assertAuthors(answers, url, 2 * start);
             }
         }
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"state-format-3", "state-format-5", "padded-log", "state-format-8"})
+    @FieldSource("FIXTURES")
     void aBackupRestoresWholeExceptForItsHistory(String fixture) throws IOException {
         List<Answer> answers = unpack(fixture);
         Path restored = folder.resolve("restored");
@@ -76,7 +79,7 @@ class ReleasedDataTest {
             String url = ready(node);
             answers.stream().filter(answer -> !answer.subject().equals("history")).forEach(answer -> assertSame(answer, url));
             assertThat(writeAndDelete(answers, url, 1)).isEqualTo(revision(answers) + RAISE + 2);
-            assertOnlyNewVersionsHaveAuthors(answers, url, 2);
+            assertAuthors(answers, url, 2);
         }
     }
 
@@ -140,14 +143,16 @@ class ReleasedDataTest {
         }
     }
 
-    private static void assertOnlyNewVersionsHaveAuthors(List<Answer> answers, String url, int written) {
+    /** New versions have authors, and old ones only if the release recorded them. */
+    private static void assertAuthors(List<Answer> answers, String url, int written) {
+        boolean recorded = answers.stream().anyMatch(answer -> !answer.response().findValues("author").isEmpty());
         try (Http http = new Http(PATIENCE, allKeys(answers).token())) {
             assertThat(http.get(url + "/v1/kv/new?history=true").json().required("items").values())
                     .hasSize(written)
                     .allMatch(version -> version.has("author") && version.has("time"));
             assertThat(http.get(url + "/v1/kv/app/many/01?history=true").json().required("items").values())
                     .isNotEmpty()
-                    .noneMatch(version -> version.has("author") || version.has("time"));
+                    .allMatch(version -> version.has("author") == recorded && version.has("time") == recorded);
         }
     }
 

@@ -36,7 +36,6 @@ class ReleasedFilesIT {
               - {name: batch, roles: [app], certificate: "dns:batch.example.net"}
             """;
 
-    private final List<String> released = Repository.application(Repository.releasedJar("7f2bcf3d"));
     private final List<String> current = Repository.application();
     private final List<Process> nodes = new ArrayList<>();
 
@@ -50,20 +49,65 @@ class ReleasedFilesIT {
 
     @Test
     void foldersContextsAccessFilesAndBackupsKeepWorking() throws IOException {
+        List<String> released = Repository.application(Repository.releasedJar("7f2bcf3d"));
+        String recipient = init(released);
+        startWithData(released, recipient);
+        String backup = awaitBackup();
+        stopNodes();
+
+        continueWithCurrent(recipient, backup);
+    }
+
+    @Test
+    void aChangeOfTheCaAPulledFolderAndTheAlarmOfAnEmptyStartAlsoContinue() throws IOException {
+        List<String> released = Repository.application(Repository.releasedJar("89f52ec7"));
+        String recipient = init(released);
+        startWithData(released, recipient);
+        String backup = awaitBackup();
+        kvctl(released, "put", "app/lost", "with the disk");
+        kvctl(released, "pull", "app", "pulled");
+        assertThat(folder.resolve("pulled/lost")).exists();
+        stopNodes();
+        Files.move(folder.resolve("data"), folder.resolve("lost-data"));
+        startWithData(released, recipient);
+        await("the release's alarm").atMost(PATIENCE).until(() -> log().contains("this cluster started empty"));
+        kvctl(released, "init", "--new-ca", "trust");
+        stopNodes();
+
+        kvctl(current, "init", "--new-ca", "switch", "--unchecked");
+        kvctl(current, "init", "--new-ca", "retire", "--unchecked");
+        continueWithCurrent(recipient, backup);
+        assertThat(run(current, "alarms").out()).contains("STARTED_EMPTY");
+        // A pull replaces and deletes only the files that it knows from an earlier pull.
+        kvctl(current, "put", "app/color", "blue");
+        kvctl(current, "pull", "app", "pulled");
+        assertThat(folder.resolve("pulled/color")).hasContent("blue");
+        assertThat(folder.resolve("pulled/lost")).doesNotExist();
+    }
+
+    /** Returns the recipient of the backups. */
+    private String init(List<String> released) throws IOException {
         kvctl(released, "init", "127.0.0.1", "--port", "" + Ports.next(), "--peer-port", "" + Ports.next());
         kvctl(released, "context", "use", "cluster/admin");
-        String recipient = Pattern.compile("age1\\w+").matcher(kvctl(released, "snapshot", "keygen", "backup.key"))
-                .results().findFirst().orElseThrow().group();
         Files.writeString(folder.resolve("access.yaml"), ACCESS);
         Files.writeString(folder.resolve("web.token"), "a-declared-token-of-more-than-32-characters");
+        return Pattern.compile("age1\\w+").matcher(kvctl(released, "snapshot", "keygen", "backup.key"))
+                .results().findFirst().orElseThrow().group();
+    }
+
+    private void startWithData(List<String> released, String recipient) throws IOException {
         start(released, recipient);
         kvctl(released, "access", "apply", "access.yaml");
         kvctl(released, "put", "app/color", "green", "--token-file", "web.token");
-        String backup = await("a backup with the key").atMost(PATIENCE)
+    }
+
+    private String awaitBackup() {
+        return await("a backup with the key").atMost(PATIENCE)
                 .until(() -> goodBackups().stream().filter(name -> name.contains("-r1-")).findAny().orElse(""),
                         name -> !name.isEmpty());
-        stopNodes();
+    }
 
+    private void continueWithCurrent(String recipient, String backup) throws IOException {
         kvctl(current, "init", "--renew");
         kvctl(current, "init", "--add", "kv-2=127.0.0.2");
         start(current, recipient);
@@ -85,6 +129,7 @@ class ReleasedFilesIT {
 
     private void start(List<String> release, String recipient) throws IOException {
         nodes.add(new ProcessBuilder(command(release, "--kv.backup.destination=" + folder.resolve("backups"),
+                        "--kv.data-dir=" + folder.resolve("data"),
                         "--kv.backup.schedule=1s", "--kv.backup.keep=0", "--kv.backup.recipients=" + recipient))
                 .directory(folder.resolve("cluster/kv-1").toFile())
                 .redirectErrorStream(true)
@@ -100,12 +145,16 @@ class ReleasedFilesIT {
     }
 
     private String kvctl(List<String> release, String... arguments) {
+        Shell.Result result = run(release, arguments);
+        assertThat(result.exitValue()).as("%s: %s", List.of(arguments), result).isZero();
+        return result.out();
+    }
+
+    private Shell.Result run(List<String> release, String... arguments) {
         List<String> command = command(release, "kvctl");
         command.addAll(0, List.of("env", "KVCTL_HOME=" + folder.resolve("contexts")));
         command.addAll(List.of(arguments));
-        Shell.Result result = Shell.run(folder, PATIENCE, command);
-        assertThat(result.exitValue()).as("%s: %s", List.of(arguments), result).isZero();
-        return result.out();
+        return Shell.run(folder, PATIENCE, command);
     }
 
     private static List<String> command(List<String> release, String... arguments) {

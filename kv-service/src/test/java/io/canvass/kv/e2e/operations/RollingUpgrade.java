@@ -18,6 +18,7 @@ import io.canvass.kv.e2e.harness.LocalNode;
 import io.canvass.kv.e2e.harness.Repository;
 import io.canvass.kv.e2e.harness.Secured;
 import io.canvass.kv.e2e.load.MixedLoad;
+import io.canvass.kv.store.model.Commands;
 import io.canvass.kv.tools.Kvctl;
 import io.canvass.proto.etcd.LeaseGrantRequest;
 import io.canvass.proto.etcd.LeaseGrpc;
@@ -80,6 +81,7 @@ abstract class RollingUpgrade {
         Access access = Secured.application(cluster);
         checkJavaClient(cluster.urls(), access);
         requirePreflightPasses(first, folder);
+        int olderProtocol = newestProtocol(first);
         try (Http http = new Http(PATIENCE, access); MixedLoad load = new MixedLoad(cluster, access)) {
             String lease = succeed(() -> http.send("POST", first.url() + "/v1/leases", "{\"ttl\":\"1h\"}")).path("id").asString();
             succeed(() -> http.put(first.url() + "/v1/kv/leased?lease=" + lease, "v"));
@@ -109,7 +111,7 @@ abstract class RollingUpgrade {
             try (EtcdConnection etcd = new EtcdConnection(second, access)) {
                 assertThat(despiteElections(() -> grantChosenLease(etcd))).isEqualTo(CHOSEN_LEASE);
             }
-            requireAuthorOnlyAfterTheUpgrade(http, first);
+            requireAuthors(http, first, olderProtocol);
             load.verify();
         }
     }
@@ -127,7 +129,8 @@ abstract class RollingUpgrade {
         });
     }
 
-    private void requireAuthorOnlyAfterTheUpgrade(Http http, LocalNode writer) {
+    /** A mixed cluster records authors only if the older release does. */
+    private void requireAuthors(Http http, LocalNode writer, int olderProtocol) {
         String path = "/v1/kv/authored";
         // A linearizable read brings the node's configuration up to date.
         succeed(() -> http.get(writer.url() + path + "?format=json"));
@@ -137,8 +140,9 @@ abstract class RollingUpgrade {
                 .toList();
         assertThat(histories).containsOnly(histories.getFirst());
         assertThat(histories.getFirst().values()).allSatisfy(version -> {
-            boolean upgraded = version.required("value").asString().equals("upgraded");
-            assertThat(List.of(version.has("author"), version.has("time"))).containsOnly(upgraded);
+            boolean recorded = olderProtocol >= Commands.AUTHORS_VERSION
+                    || version.required("value").asString().equals("upgraded");
+            assertThat(List.of(version.has("author"), version.has("time"))).containsOnly(recorded);
         });
     }
 
@@ -196,11 +200,15 @@ abstract class RollingUpgrade {
     private void awaitNewestProtocol() {
         for (LocalNode node : cluster.nodes()) {
             cluster.transferTo(node);
-            int newest = succeed(() -> node.http().get(node.url() + "/actuator/info")).requiredAt("/protocol/max").asInt();
+            int newest = newestProtocol(node);
             await("the recorded protocol version of " + node).atMost(PATIENCE).until(
                     () -> succeed(() -> node.http().get(node.url() + "/v1/cluster")).required("members").valueStream()
                             .allMatch(member -> member.path("peerProtocol").path("max").asInt(0) == newest));
         }
+    }
+
+    private static int newestProtocol(LocalNode node) {
+        return succeed(() -> node.http().get(node.url() + "/actuator/info")).requiredAt("/protocol/max").asInt();
     }
 
     /** Repeats the request until it succeeds, because an election can fail it. */

@@ -6,7 +6,7 @@ import io.canvass.kv.e2e.harness.Repository;
 import org.junit.jupiter.api.Tag;
 
 /** The upgrade from the last release without the etcd API, which speaks peer protocol 7. */
-@Tag("promise")
+@Tag("long")
 class UpgradeFromProtocol7IT extends RollingUpgrade {
     @Override
     Path olderJar() {

@@ -6,7 +6,7 @@ import io.canvass.kv.e2e.harness.Repository;
 import org.junit.jupiter.api.Tag;
 
 /** The upgrade from the first release with the etcd API, which speaks peer protocol 9. */
-@Tag("promise")
+@Tag("long")
 class UpgradeFromProtocol9IT extends RollingUpgrade {
     @Override
     Path olderJar() {
