@@ -5,6 +5,7 @@ import io.canvass.kv.e2e.faults.HealthReports;
 import io.canvass.kv.e2e.faults.IdempotentWrites;
 import io.canvass.kv.e2e.faults.JavaClientUnderFaults;
 import io.canvass.kv.e2e.faults.KillLoop;
+import io.canvass.kv.e2e.faults.ShortPauses;
 import io.canvass.kv.e2e.faults.UncommittedAcknowledgement;
 import io.canvass.kv.e2e.faults.WatchBursts;
 import io.canvass.kv.e2e.manual.Guide;
@@ -26,7 +27,7 @@ import org.junit.platform.suite.api.Suite;
 @ConfigurationParameter(key = "junit.jupiter.testclass.order.default", value = "org.junit.jupiter.api.ClassOrderer$OrderAnnotation")
 @SelectClasses({
     Guide.class, SameAsEtcd.class, EtcdctlCommands.class, FreshReads.class, IdempotentWrites.class, HealthReports.class,
-    WatchBursts.class, LeaseRenewals.class, JavaClientUnderFaults.class,
+    WatchBursts.class, LeaseRenewals.class, JavaClientUnderFaults.class, ShortPauses.class,
     LeaderShutdown.class, RollingRestart.class, UndoFailover.class, UncommittedAcknowledgement.class,
     KillLoop.class
 })

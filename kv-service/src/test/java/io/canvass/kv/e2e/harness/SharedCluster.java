@@ -21,7 +21,9 @@ public class SharedCluster implements ParameterResolver, TestWatcher {
     /** A node that misses more entries than this may need a snapshot. */
     public static final int KEPT_ENTRIES = 50;
     /** Long enough to prevent unplanned elections on a busy machine. */
-    public static final String ELECTION_TIMEOUT = "--kv.raft.election-timeout=5s";
+    public static final int ELECTION_TIMEOUT_SECONDS = 5;
+
+    public static final String ELECTION_TIMEOUT = "--kv.raft.election-timeout=" + ELECTION_TIMEOUT_SECONDS + "s";
 
     @Override
     public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {

@@ -61,7 +61,7 @@ abstract class EtcdAtChartSize {
         return LocalCluster.ofRelease(EtcdAtChartSize::asInTheChart, new Secured(), 3, all).withEtcdPorts();
     }
 
-    private static List<String> asInTheChart() {
+    static List<String> asInTheChart() {
         return Stream.concat(Stream.of("-XX:MaxRAM=2048m"), Repository.imageApplication().stream()).toList();
     }
 
