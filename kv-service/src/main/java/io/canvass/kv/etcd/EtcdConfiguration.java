@@ -1,6 +1,8 @@
 package io.canvass.kv.etcd;
 
 import io.canvass.kv.config.EtcdPortIsSet;
+import io.canvass.kv.tasks.ClientClock;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.ComponentScan;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
@@ -11,4 +13,9 @@ import org.springframework.context.annotation.FullyQualifiedAnnotationBeanNameGe
 @Conditional(EtcdPortIsSet.class)
 // Some classes have the same simple name as one of the HTTP API. The pattern skips nested classes.
 @ComponentScan(resourcePattern = "**/{name:[^$]+}.class", nameGenerator = FullyQualifiedAnnotationBeanNameGenerator.class)
-class EtcdConfiguration {}
+class EtcdConfiguration {
+    @Bean
+    ClientClock etcdClientClock() {
+        return new ClientClock();
+    }
+}

@@ -188,11 +188,12 @@ public final class Admitted implements AutoCloseable {
 
     /** Records that a long request has begun its next part, so that its client does not count as stalled. */
     public void madeProgress() {
-        progressNanos = host().nanoTime();
+        progressNanos = client.listenedNanos(host().nanoTime());
     }
 
+    /** Counts only the time in which the client's port could listen. */
     public Duration sinceProgress() {
-        return Duration.ofNanos(host().nanoTime() - progressNanos);
+        return Duration.ofNanos(client.listenedNanos(host().nanoTime()) - progressNanos);
     }
 
     /**

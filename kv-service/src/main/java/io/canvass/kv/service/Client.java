@@ -27,6 +27,11 @@ public interface Client {
         return Optional.empty();
     }
 
+    /** The clock of the client's port at this current time of the host. It stands while the port cannot listen. */
+    default long listenedNanos(long nowNanos) {
+        return nowNanos;
+    }
+
     /** Makes the request fail if it is waiting for the client, and no bytes have moved for at least this long. */
     void disconnectIfBlocked(Duration silence);
 }

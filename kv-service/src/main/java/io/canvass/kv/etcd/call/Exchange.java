@@ -84,8 +84,8 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
         this.requiresLeader = requiresLeader;
         this.span = span;
         inbox = new Inbox(node, this, transport);
-        outbox = new Outbox(transport, node.backlog, () -> onLoop(this::tellReady));
-        slowClient = new SlowClientCheck(this, inbox, outbox, node.bodyNanos, System::nanoTime);
+        outbox = new Outbox(transport, node.backlog, node.clock, () -> onLoop(this::tellReady));
+        slowClient = new SlowClientCheck(this, inbox, outbox, node.bodyNanos, node.clock::nanos);
     }
 
     /** The call whose handler the event loop is running. */
@@ -253,9 +253,14 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
     }
 
     @Override
+    public long listenedNanos(long nowNanos) {
+        return node.clock.at(nowNanos);
+    }
+
+    @Override
     public void disconnectIfBlocked(Duration silence) {
         // A stream's unsent output keeps other requests waiting only in the middle of a large message.
-        if (stream == null || outbox.blocksSender() || inbox.awaitedNanos(System.nanoTime()) > 0) {
+        if (stream == null || outbox.blocksSender() || inbox.awaitedNanos(node.clock.nanos()) > 0) {
             // Not the given time, which also counts how long the call has waited for this node.
             cutIfStalled(Backlog.PATIENCE);
         }
@@ -300,7 +305,7 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
             gone = true;
             endWith(EXPIRED, new Metadata());
         }
-        slowClient.cutIfOverdue(now);
+        slowClient.cutIfOverdue(listenedNanos(now));
         if (isQueued()) {
             cutIfStalled(Backlog.PATIENCE);
         }

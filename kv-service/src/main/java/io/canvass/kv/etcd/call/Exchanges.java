@@ -21,6 +21,7 @@ import io.canvass.kv.security.Security;
 import io.canvass.kv.service.Admission;
 import io.canvass.kv.service.ReadBarrier;
 import io.canvass.kv.store.model.ApplyLimits;
+import io.canvass.kv.tasks.ClientClock;
 import io.canvass.kv.tasks.GuardedScheduler;
 import io.canvass.kv.tracing.Spans;
 import io.canvass.proto.etcd.AuthGrpc;
@@ -52,6 +53,7 @@ public final class Exchanges implements AutoCloseable {
 
     final Admission admission;
     final Backlog backlog;
+    final ClientClock clock;
     final CallMeters meters;
     final Failures failures;
     final long bodyNanos;
@@ -69,11 +71,11 @@ public final class Exchanges implements AutoCloseable {
     private final GuardedScheduler sweeper = new GuardedScheduler("kv-etcd-calls");
     private volatile boolean crowded;
     private volatile boolean stopping;
-    private long sweptNanos = System.nanoTime();
 
     Exchanges(
             Admission admission,
             Backlog backlog,
+            ClientClock clock,
             CallMeters meters,
             Failures failures,
             Security security,
@@ -84,6 +86,7 @@ public final class Exchanges implements AutoCloseable {
             KvProperties settings) {
         this.admission = admission;
         this.backlog = backlog;
+        this.clock = clock;
         this.meters = meters;
         this.failures = failures;
         this.security = security;
@@ -91,7 +94,7 @@ public final class Exchanges implements AutoCloseable {
         this.shedding = shedding;
         this.spans = spans.getIfAvailable(() -> Spans.OFF);
         maxCalls = capacity.calls();
-        leader = new LeaderRequirement(settings.raft().electionTimeout(), System.nanoTime());
+        leader = new LeaderRequirement(settings.raft().electionTimeout(), clock.nanos());
         bodyNanos = settings.request().bodyTimeout().toNanos();
         meters.gauge("kv.etcd.calls", "Open calls on the etcd port, including streams", open::size);
         meters.gauge("kv.etcd.backlog.bytes", "Memory held for unsent output and waiting input on the etcd port", backlog::usedBytes);
@@ -202,12 +205,9 @@ public final class Exchanges implements AutoCloseable {
 
     private void sweep() {
         long now = System.nanoTime();
-        leader.observe(reads.view().leaderId(), now);
+        leader.observe(reads.view().leaderId(), clock.at(now));
         boolean fewPlaces = crowded;
-        // After a pause of this process, every client looks stalled.
-        boolean paused = now - sweptNanos > TimeUnit.MILLISECONDS.toNanos(4 * SWEEP_MILLIS);
-        sweptNanos = now;
-        boolean shortage = !paused && (fewPlaces || backlog.isFull());
+        boolean shortage = fewPlaces || backlog.isFull();
         crowded = false;
         Status ending = ending();
         for (Exchange<?, ?> exchange : open) {

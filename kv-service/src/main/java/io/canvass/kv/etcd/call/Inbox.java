@@ -45,7 +45,7 @@ final class Inbox {
         this.transport = transport;
         oneMessage = transport.getMethodDescriptor().getType().clientSendsOneMessage();
         if (oneMessage) {
-            awaitedSinceNanos = System.nanoTime();
+            awaitedSinceNanos = node.clock.nanos();
         }
     }
 
@@ -129,7 +129,7 @@ final class Inbox {
 
     private void take() {
         taking = true;
-        awaitedSinceNanos = System.nanoTime();
+        awaitedSinceNanos = node.clock.nanos();
         transport.request(1);
     }
 

@@ -5,7 +5,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 
-/** The transport of one call. Thread-safe. */
+import io.canvass.kv.tasks.ClientClock;
+
+/** The transport of one call. Times are those of the port's {@link io.canvass.kv.tasks.ClientClock}. Thread-safe. */
 public interface Link {
     /** The client's IP address. */
     String address();

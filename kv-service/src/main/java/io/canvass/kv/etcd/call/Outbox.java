@@ -4,6 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.canvass.kv.service.Admitted;
+import io.canvass.kv.tasks.ClientClock;
 import io.canvass.proto.etcd.LeaseGrpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -23,6 +24,7 @@ final class Outbox {
 
     private final ServerCall<?, ?> transport;
     private final Backlog backlog;
+    private final ClientClock clock;
     private final Runnable resume;
 
     /** Keep-alive answers are tiny, and a client that misses them gives up its locks. */
@@ -41,9 +43,10 @@ final class Outbox {
     private Runnable afterSend = () -> {};
 
     /** @param resume called, without blocking, when the backlog no longer holds the call back */
-    Outbox(ServerCall<?, ?> transport, Backlog backlog, Runnable resume) {
+    Outbox(ServerCall<?, ?> transport, Backlog backlog, ClientClock clock, Runnable resume) {
         this.transport = transport;
         this.backlog = backlog;
+        this.clock = clock;
         this.resume = resume;
         keepsLeasesAlive =
                 transport.getMethodDescriptor().getFullMethodName().equals(LeaseGrpc.getLeaseKeepAliveMethod().getFullMethodName());
@@ -81,7 +84,7 @@ final class Outbox {
                 return false;
             }
             awaited = written;
-            waitingSinceNanos = System.nanoTime();
+            waitingSinceNanos = clock.nanos();
         }
         boolean taken = written.join();
         synchronized (this) {
@@ -138,7 +141,7 @@ final class Outbox {
 
     private void beginWaiting() {
         if (waitingSinceNanos == 0) {
-            waitingSinceNanos = System.nanoTime();
+            waitingSinceNanos = clock.nanos();
         }
     }
 
@@ -168,7 +171,7 @@ final class Outbox {
 
     synchronized void tookPiece() {
         if (waitingSinceNanos != 0) {
-            waitingSinceNanos = System.nanoTime();
+            waitingSinceNanos = clock.nanos();
         }
     }
 

@@ -4,12 +4,14 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
+import io.canvass.kv.tasks.ClientClock;
 import io.grpc.Status;
 
 /**
  * The rule for slow clients. While memory is short, a call ends if its client keeps the node waiting: for a request,
  * for taking output, or for the answer to a ping. A call that waits for a budget pings its client, because each call of
- * a frozen client would otherwise get the memory in turn, and hold it until it counts as stalled. Thread-safe.
+ * a frozen client would otherwise get the memory in turn, and hold it until it counts as stalled. All times are
+ * those of the port's {@link io.canvass.kv.tasks.ClientClock}. Thread-safe.
  */
 final class SlowClientCheck {
     private static final long SECOND_LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -45,8 +47,8 @@ final class SlowClientCheck {
     void cutIfStalled(Duration silence) {
         long now = clock.getAsLong();
         if (Math.max(outbox.waitedNanos(now), inbox.awaitedNanos(now)) > stallNanos(silence, now) || ignoresPing()) {
-            // The event loop may be the slow one, so it first gets time to read and write, and more if it lags.
-            call.onLoop(() -> call.onLoopAfter(SECOND_LOOK_NANOS + clock.getAsLong() - now, () -> cutIfStillStalled(silence, now)));
+            // A loop that turns can still be behind on this socket, which only its next read shows.
+            call.onLoop(() -> call.onLoopAfter(SECOND_LOOK_NANOS, () -> cutIfStillStalled(silence, now)));
         }
     }
 

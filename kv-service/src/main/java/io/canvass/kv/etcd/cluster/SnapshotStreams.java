@@ -23,6 +23,7 @@ import io.canvass.kv.service.Consistency;
 import io.canvass.kv.service.ReadBarrier;
 import io.canvass.kv.store.model.RequiredPermission;
 import io.canvass.kv.store.model.Right;
+import io.canvass.kv.tasks.ClientClock;
 import io.canvass.proto.etcd.SnapshotResponse;
 import io.grpc.Status;
 import org.slf4j.Logger;
@@ -42,19 +43,22 @@ final class SnapshotStreams {
     private final LocalView view;
     private final Calls calls;
     private final Headers headers;
+    private final ClientClock clock;
     private final Duration stallLimit;
     /** A platform thread, because the work is long. The limit on open calls bounds the queue. */
     private final ThreadPoolExecutor sender = new ThreadPoolExecutor(
             0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Thread.ofPlatform().name("kv-snapshot").daemon().factory());
 
     SnapshotStreams(
-            Backups backups, Admission admission, ReadBarrier reads, LocalView view, Calls calls, Headers headers, KvProperties settings) {
+            Backups backups, Admission admission, ReadBarrier reads, LocalView view, Calls calls, Headers headers,
+            ClientClock clock, KvProperties settings) {
         this.backups = backups;
         this.admission = admission;
         this.reads = reads;
         this.view = view;
         this.calls = calls;
         this.headers = headers;
+        this.clock = clock;
         stallLimit = settings.request().bodyTimeout();
     }
 
@@ -121,8 +125,11 @@ final class SnapshotStreams {
         }
 
         private void awaitClient() throws IOException, InterruptedException {
+            long sinceNanos = clock.nanos();
             while (!stream.isReady() && !hasEnded()) {
-                if (!changed.tryAcquire(stallLimit.toNanos(), TimeUnit.NANOSECONDS)) {
+                if (changed.tryAcquire(1, TimeUnit.SECONDS)) {
+                    sinceNanos = clock.nanos();
+                } else if (clock.nanos() - sinceNanos > stallLimit.toNanos()) {
                     throw new IOException("The client read nothing for " + stallLimit.toMillis() + " ms (kv.request.body-timeout)");
                 }
             }

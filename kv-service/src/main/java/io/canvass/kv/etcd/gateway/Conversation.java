@@ -10,7 +10,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
@@ -103,7 +102,7 @@ final class Conversation extends ChannelInboundHandlerAdapter implements HttpStr
     }
 
     private void closeAfter(Duration time) {
-        deadline = channel.eventLoop().schedule(peer::close, time.toNanos(), TimeUnit.NANOSECONDS);
+        deadline = peer.clock().after(time, peer.loop(), peer::close);
     }
 
     private void cancelDeadline() {

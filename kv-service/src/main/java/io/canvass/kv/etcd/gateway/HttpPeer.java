@@ -5,6 +5,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 
+import io.canvass.kv.tasks.ClientClock;
+
 /** The gateway's view of a connection. Methods that change it must run on its event loop, except where noted. */
 public interface HttpPeer {
     String address();
@@ -12,6 +14,8 @@ public interface HttpPeer {
     List<X509Certificate> certificates();
 
     ScheduledExecutorService loop();
+
+    ClientClock clock();
 
     /** Runs the task later on the loop, unless the port has closed. Any thread may call it. */
     void onLoop(Runnable task);

@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import io.canvass.kv.config.InvalidSettingException;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.etcd.gateway.Probes.Answer;
+import io.canvass.kv.tasks.ClientClock;
 import io.grpc.netty.shaded.io.netty.bootstrap.ServerBootstrap;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.buffer.UnpooledByteBufAllocator;
@@ -52,15 +53,17 @@ final class MetricsPort implements SmartLifecycle {
     private final KvProperties settings;
     private final ServerProperties http;
     private final Probes probes;
+    private final ClientClock clock;
     /** Oldest first. Only the loop uses it. */
     private final SequencedSet<Channel> open = new LinkedHashSet<>();
 
     private volatile @Nullable EventLoopGroup loop;
 
-    MetricsPort(KvProperties settings, ServerProperties http, Probes probes) {
+    MetricsPort(KvProperties settings, ServerProperties http, Probes probes, ClientClock clock) {
         this.settings = settings;
         this.http = http;
         this.probes = probes;
+        this.clock = clock;
     }
 
     @Override
@@ -97,7 +100,7 @@ final class MetricsPort implements SmartLifecycle {
             close(open.removeFirst());
         }
         open.add(channel);
-        Future<?> limit = channel.eventLoop().schedule(() -> close(channel), settings.request().headTimeout().toNanos(), TimeUnit.NANOSECONDS);
+        Future<?> limit = clock.after(settings.request().headTimeout(), channel.eventLoop(), () -> close(channel));
         ChannelFuture _ = channel.closeFuture().addListener(_ -> {
             open.remove(channel);
             limit.cancel(false);

@@ -85,7 +85,7 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext listener, Object message) {
         Channel channel = (Channel) message;
-        Connection connection = new Connection(channel, port.backlog());
+        Connection connection = new Connection(channel, port.backlog(), port.clock());
         if (!connections.admit(connection)) {
             // Not registered with an event loop yet, so it cannot be closed in the usual way.
             channel.unsafe().closeForcibly();

@@ -14,6 +14,7 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 
 import io.canvass.kv.etcd.call.Backlog;
 import io.canvass.kv.etcd.gateway.HttpPeer;
+import io.canvass.kv.tasks.ClientClock;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
@@ -32,6 +33,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements HttpPeer 
 
     private final Channel channel;
     private final Backlog backlog;
+    private final ClientClock clock;
     private final String address;
     private List<X509Certificate> certificates = List.of();
     private int calls;
@@ -41,21 +43,24 @@ final class Connection extends ChannelInboundHandlerAdapter implements HttpPeer 
     private long fullReadNanos;
 
     /** When the last call ended, or the connection began; 0 during a call. */
-    private volatile long idleSinceNanos = System.nanoTime();
+    private volatile long idleSinceNanos;
 
     /** When the connection stopped being writable; 0 while it is writable. */
     private volatile long blockedSinceNanos;
 
     private volatile boolean identified;
     private volatile @Nullable Runnable ping;
-    private volatile long heardNanos = System.nanoTime();
+    private volatile long heardNanos;
 
     /** When the unanswered ping was sent; 0 if there is none. */
     private volatile long pingedNanos;
 
-    Connection(Channel channel, Backlog backlog) {
+    Connection(Channel channel, Backlog backlog, ClientClock clock) {
         this.channel = channel;
         this.backlog = backlog;
+        this.clock = clock;
+        idleSinceNanos = clock.nanos();
+        heardNanos = idleSinceNanos;
         address = channel.remoteAddress() instanceof InetSocketAddress remote ? remote.getAddress().getHostAddress() : "";
     }
 
@@ -82,11 +87,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements HttpPeer 
 
     @Override
     public boolean hasUnreadInputSince(long nanos) {
-        return fullReadNanos != 0 && fullReadNanos - nanos > 0;
+        // The clock may have stood still since then.
+        return fullReadNanos != 0 && fullReadNanos - nanos >= 0;
     }
 
     private void heard() {
-        heardNanos = System.nanoTime();
+        heardNanos = clock.nanos();
         pingedNanos = 0;
     }
 
@@ -96,7 +102,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements HttpPeer 
 
     @Override
     public boolean ignoresPing(Duration quiet, Duration limit) {
-        long now = System.nanoTime();
+        long now = clock.nanos();
         Runnable send = ping;
         if (send != null && pingedNanos == 0 && now - heardNanos > quiet.toNanos()) {
             pingedNanos = now;
@@ -111,7 +117,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements HttpPeer 
             // A ping may be far behind in the output that the client is taking.
             heard();
         }
-        setBlocked(channel.isActive() && !channel.isWritable() ? System.nanoTime() : 0);
+        setBlocked(channel.isActive() && !channel.isWritable() ? clock.nanos() : 0);
         context.fireChannelWritabilityChanged();
     }
 
@@ -152,7 +158,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements HttpPeer 
     @Override
     public void callEnded() {
         if (--calls == 0) {
-            idleSinceNanos = System.nanoTime();
+            idleSinceNanos = clock.nanos();
         }
     }
 
@@ -187,6 +193,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements HttpPeer 
     @Override
     public ScheduledExecutorService loop() {
         return channel.eventLoop();
+    }
+
+    @Override
+    public ClientClock clock() {
+        return clock;
     }
 
     @Override

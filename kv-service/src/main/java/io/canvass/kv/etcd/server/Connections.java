@@ -10,6 +10,7 @@ import java.util.Set;
 
 import io.canvass.kv.etcd.call.Backlog;
 import io.canvass.kv.etcd.call.CallMeters;
+import io.canvass.kv.tasks.ClientClock;
 
 /** The open connections. When there are too many, idle ones make room for new ones. Only the accepting loop uses it. */
 final class Connections {
@@ -29,6 +30,7 @@ final class Connections {
     private final int max;
     private final long headNanos;
     private final Backlog backlog;
+    private final ClientClock clock;
     private final CallMeters meters;
     private final Set<Connection> open = new HashSet<>();
 
@@ -39,10 +41,11 @@ final class Connections {
     private volatile int count;
 
     /** @param headTimeout how long a new connection may take to show its protocol */
-    Connections(int max, Duration headTimeout, Backlog backlog, CallMeters meters) {
+    Connections(int max, Duration headTimeout, Backlog backlog, ClientClock clock, CallMeters meters) {
         this.max = max;
         this.headNanos = headTimeout.toNanos();
         this.backlog = backlog;
+        this.clock = clock;
         this.meters = meters;
         meters.gauge("kv.etcd.connections", "Open connections on the etcd port", () -> count);
     }
@@ -59,7 +62,7 @@ final class Connections {
     }
 
     private boolean closeIdle() {
-        long now = System.nanoTime();
+        long now = clock.nanos();
         if (spare.isEmpty() && !searched) {
             searched = true;
             open.stream()
@@ -89,7 +92,7 @@ final class Connections {
 
     /** Call it a few times a second. */
     void sweep() {
-        long now = System.nanoTime();
+        long now = clock.nanos();
         long patience = backlog.isFull() ? backlog.patience().toNanos() : BLOCKED_NANOS;
         spare.clear();
         searched = false;

@@ -17,6 +17,7 @@ import io.canvass.kv.etcd.call.Services;
 import io.canvass.kv.etcd.call.Shedding;
 import io.canvass.kv.etcd.cluster.Unimplemented;
 import io.canvass.kv.etcd.gateway.Gateway;
+import io.canvass.kv.tasks.ClientClock;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
@@ -61,20 +62,23 @@ final class EtcdServer implements SmartLifecycle {
             Exchanges exchanges,
             Shedding shedding,
             Backlog backlog,
+            ClientClock clock,
             CallMeters meters) {
         this.settings = settings;
         this.http = http;
         this.port = port;
         this.exchanges = exchanges;
         this.shedding = shedding;
-        connections = new Connections(capacity.connections(), settings.request().headTimeout(), backlog, meters);
-        shared = new Http2Session.Shared(new GrpcMethods(services, exchanges, RequestLimits.of(settings), unimplemented), gateway, backlog);
+        connections = new Connections(capacity.connections(), settings.request().headTimeout(), backlog, clock, meters);
+        shared = new Http2Session.Shared(
+                new GrpcMethods(services, exchanges, RequestLimits.of(settings), unimplemented), gateway, backlog, clock);
         tls = ServerTls.of(Optional.ofNullable(http.getSsl()), bundles);
     }
 
     @Override
     public void start() {
         Loops loops = new Loops();
+        loops.drive(shared.clock());
         InetSocketAddress address = new InetSocketAddress(http.getAddress(), port.port());
         GrpcAdmission admission = new GrpcAdmission(shedding, settings.request().timeout().plus(LAST_CALLS));
         ChannelFuture bound = new Acceptor(loops, connections, admission, this::newTlsHandler, shared).listen(address).awaitUninterruptibly();

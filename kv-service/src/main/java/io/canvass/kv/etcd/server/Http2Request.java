@@ -3,7 +3,6 @@ package io.canvass.kv.etcd.server;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 
 import io.canvass.kv.etcd.call.Backlog;
 import io.canvass.kv.etcd.call.EtcdError;
@@ -191,7 +190,7 @@ final class Http2Request implements HttpStream {
         long bytes = content.stream().mapToLong(ByteBuf::readableBytes).sum();
         if (!isCall() && !closed) {
             // No call accounts for this output, or notices that it stalls.
-            Future<?> deadline = context.executor().schedule(this::abort, ANSWER_SECONDS, TimeUnit.SECONDS);
+            Future<?> deadline = peer().clock().after(Duration.ofSeconds(ANSWER_SECONDS), peer().loop(), this::abort);
             backlog.addOutput(bytes);
             onClose = () -> {
                 deadline.cancel(false);
@@ -271,7 +270,7 @@ final class Http2Request implements HttpStream {
 
     @Override
     public void abort() {
-        if (session.peer().blockedNanos(System.nanoTime()) > BLOCKED_NANOS) {
+        if (session.peer().blockedNanos(peer().clock().nanos()) > BLOCKED_NANOS) {
             // The client reads nothing at all, so it would not get the reset.
             peer().close();
         } else {

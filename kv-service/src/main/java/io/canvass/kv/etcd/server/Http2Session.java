@@ -8,6 +8,7 @@ import java.util.Set;
 import io.canvass.kv.etcd.call.Backlog;
 import io.canvass.kv.etcd.gateway.Gateway;
 import io.canvass.kv.service.Admitted;
+import io.canvass.kv.tasks.ClientClock;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
@@ -64,8 +65,8 @@ final class Http2Session extends Http2ConnectionHandler {
 
     private static final long GOAWAY_PING = 1;
 
-    final Traffic input = new Traffic();
-    final Traffic output = new Traffic();
+    final Traffic input;
+    final Traffic output;
 
     private final Connection peer;
     private final Shared port;
@@ -76,12 +77,14 @@ final class Http2Session extends Http2ConnectionHandler {
     private boolean flushDue;
 
     /** What all connections of the port use. */
-    record Shared(GrpcMethods grpc, Gateway gateway, Backlog backlog) {}
+    record Shared(GrpcMethods grpc, Gateway gateway, Backlog backlog, ClientClock clock) {}
 
     private Http2Session(Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder, Http2Settings settings, Connection peer, Shared port) {
         super(decoder, encoder, settings);
         this.peer = peer;
         this.port = port;
+        input = new Traffic(port.clock());
+        output = new Traffic(port.clock());
         Events events = new Events();
         decoder.frameListener(events);
         connection().addListener(events);

@@ -1,8 +1,10 @@
 package io.canvass.kv.etcd.server;
 
 import java.util.concurrent.TimeUnit;
+import java.util.stream.StreamSupport;
 
 import io.canvass.kv.config.TcpKeepAlive;
+import io.canvass.kv.tasks.ClientClock;
 import io.grpc.netty.shaded.io.netty.bootstrap.ServerBootstrap;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.buffer.PooledByteBufAllocator;
@@ -46,6 +48,11 @@ final class Loops {
 
     EventLoopGroup workers() {
         return workers;
+    }
+
+    /** Makes the clock stand while any of these loops does. */
+    void drive(ClientClock clock) {
+        clock.follow(acceptor, StreamSupport.stream(workers.spliterator(), false).toList());
     }
 
     ServerChannel newServerChannel() {

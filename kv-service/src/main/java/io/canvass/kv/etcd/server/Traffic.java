@@ -1,17 +1,25 @@
 package io.canvass.kv.etcd.server;
 
+import io.canvass.kv.tasks.ClientClock;
+
 /** Tells whether one direction of a connection is busy. Keep-alives and other trickles do not count. Not thread-safe. */
 final class Traffic {
     private static final int BUSY_BYTES = 64 << 10;
 
+    private final ClientClock clock;
     private long bytes;
-    private long busyNanos = System.nanoTime();
+    private long busyNanos;
+
+    Traffic(ClientClock clock) {
+        this.clock = clock;
+        busyNanos = clock.nanos();
+    }
 
     void add(long more) {
         bytes += more;
         if (bytes >= BUSY_BYTES) {
             bytes = 0;
-            busyNanos = System.nanoTime();
+            busyNanos = clock.nanos();
         }
     }
 

@@ -6,13 +6,24 @@ import java.util.Optional;
 
 import io.canvass.kv.service.Admitted;
 import io.canvass.kv.service.Client;
+import io.canvass.kv.tasks.ClientClock;
 import jakarta.servlet.http.HttpServletRequest;
 
 /** What a request needs from its connection beyond the servlet API. The web server attaches a subclass to each. Thread-safe. */
 public abstract class ClientConnection implements Client {
     private static final String ATTRIBUTE = ClientConnection.class.getName();
 
+    private final ClientClock clock;
     private volatile boolean cutOff;
+
+    protected ClientConnection(ClientClock clock) {
+        this.clock = clock;
+    }
+
+    @Override
+    public final long listenedNanos(long nowNanos) {
+        return clock.at(nowNanos);
+    }
 
     public static Optional<ClientConnection> of(HttpServletRequest request) {
         return Optional.ofNullable((ClientConnection) request.getAttribute(ATTRIBUTE));

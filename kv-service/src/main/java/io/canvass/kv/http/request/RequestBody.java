@@ -135,7 +135,7 @@ public final class RequestBody extends InputStream {
     @Override
     public int read(byte[] target, int offset, int length) {
         int n;
-        long startNanos = nanoTime.getAsLong();
+        long startNanos = listenedNanos();
         try {
             n = connection == null ? in.read(target, offset, length) : connection.read(in, target, offset, length);
         } catch (IOException e) {
@@ -151,7 +151,7 @@ public final class RequestBody extends InputStream {
         if (count > maxBytes) {
             throw tooLarge(-1);
         }
-        waitedNanos += nanoTime.getAsLong() - startNanos;
+        waitedNanos += listenedNanos() - startNanos;
         if (declaredBytes < 0 && count > Admitted.SMALL_BYTES) {
             holdMemory();
         }
@@ -164,6 +164,11 @@ public final class RequestBody extends InputStream {
     @Override
     public int available() throws IOException {
         return in.available();
+    }
+
+    private long listenedNanos() {
+        long nowNanos = nanoTime.getAsLong();
+        return connection == null ? nowNanos : connection.listenedNanos(nowNanos);
     }
 
     private String consequence() {

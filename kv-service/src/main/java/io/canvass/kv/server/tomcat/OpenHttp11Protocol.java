@@ -6,11 +6,14 @@ import java.util.Objects;
 import java.util.Set;
 
 import io.canvass.kv.http.request.OpenStreams;
+import io.canvass.kv.server.tomcat.connection.BoundedEndpoint;
 import io.canvass.kv.server.tomcat.connection.BoundedHttp2;
+import io.canvass.kv.server.tomcat.connection.Connection;
 import io.canvass.kv.server.tomcat.connection.LeanProcessor;
 import io.canvass.kv.server.tomcat.connection.StreamClient;
 import io.canvass.kv.server.tomcat.fast.FastPath;
 import io.canvass.kv.server.tomcat.fast.LendingEndpoint;
+import io.canvass.kv.tasks.ClientClock;
 import org.apache.catalina.connector.Connector;
 import org.apache.coyote.Processor;
 import org.apache.coyote.UpgradeProtocol;
@@ -28,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * Extends Tomcat's HTTP/1.1 handler to lend connections to the fast path and to disconnect stalled clients. Tomcat creates
  * it by class name.
  */
-public final class OpenHttp11Protocol extends Http11NioProtocol implements FastPath.Lender {
+public final class OpenHttp11Protocol extends Http11NioProtocol implements FastPath.Lender, BoundedEndpoint.Owner {
     /** Tomcat's start time for a request whose first byte has not arrived. */
     private static final long NOT_BEGUN = -1;
 
@@ -44,6 +47,11 @@ public final class OpenHttp11Protocol extends Http11NioProtocol implements FastP
     @Override
     public LendingEndpoint lendingEndpoint() {
         return (LendingEndpoint) getEndpoint();
+    }
+
+    @Override
+    public ClientClock clock() {
+        return lendingEndpoint().clock();
     }
 
     /** Spring Boot adds a protocol with Tomcat's defaults, and customizes it afterwards. */
@@ -111,11 +119,11 @@ public final class OpenHttp11Protocol extends Http11NioProtocol implements FastP
      */
     int endHeadsOlderThan(Duration limit) {
         int ended = 0;
-        long now = System.nanoTime();
         for (SocketWrapperBase<NioChannel> connection : getEndpoint().getConnections()) {
             if (connection.getCurrentProcessor() instanceof Processor processor && !processor.isAsync() && !processor.isUpgrade()) {
                 long began = processor.getRequest().getStartTimeNanos();
-                if (began != NOT_BEGUN && now - began > limit.toNanos()) {
+                long awaitedNanos = Connection.of(connection).map(open -> open.awaitedHeadersNanos(began)).orElse(0L);
+                if (began != NOT_BEGUN && awaitedNanos > limit.toNanos()) {
                     connection.close();
                     ended++;
                 }

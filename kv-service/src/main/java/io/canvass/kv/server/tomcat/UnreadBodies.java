@@ -7,7 +7,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.canvass.kv.http.request.BodyTime;
 import io.canvass.kv.http.request.OpenStreams;
+import io.canvass.kv.server.tomcat.connection.BoundedEndpoint;
 import io.canvass.kv.server.tomcat.connection.LeanProcessor;
+import io.canvass.kv.tasks.ClientClock;
 import jakarta.servlet.ServletException;
 import org.apache.catalina.connector.Request;
 import org.apache.catalina.connector.Response;
@@ -61,11 +63,12 @@ final class UnreadBodies extends ValveBase {
 
     /** Returns true if the end of the body was reached. */
     private static boolean drop(Request request, Duration limit) {
+        ClientClock clock = BoundedEndpoint.clockOf(request);
         long limitNanos = limit.toNanos();
-        long startNanos = System.nanoTime();
+        long startNanos = clock.nanos();
         Dropped dropped = new Dropped();
         try {
-            while (System.nanoTime() - startNanos <= limitNanos) {
+            while (clock.nanos() - startNanos <= limitNanos) {
                 // The servlet's stream may be closed.
                 if (request.getCoyoteRequest().doRead(dropped) < 0) {
                     return true;

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.canvass.kv.config.EtcdCapacity;
+import io.canvass.kv.tasks.ClientClock;
 import io.canvass.proto.etcd.LeaseGrpc;
 import io.canvass.proto.etcd.WatchGrpc;
 import io.grpc.Metadata;
@@ -29,7 +30,7 @@ class OutboxTest {
 
         Transport(MethodDescriptor<Q, R> method) {
             this.method = method;
-            outbox = new Outbox(this, backlog, resumed::incrementAndGet);
+            outbox = new Outbox(this, backlog, new ClientClock(), resumed::incrementAndGet);
         }
 
         Transport<Q, R> send(long bytes) {

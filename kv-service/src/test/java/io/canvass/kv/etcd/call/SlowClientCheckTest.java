@@ -8,8 +8,6 @@ import java.util.Queue;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.ArgumentMatchers.any;
@@ -45,12 +43,10 @@ class SlowClientCheckTest {
         check.cutIfStalled(SILENCE);
     }
 
-    @ParameterizedTest
-    @CsvSource({"0, 100", "3000, 3100"})
-    void theSecondLookWaitsLongerByTheLagOfTheLoop(long lagMillis, long delayMillis) {
-        now = now.plusMillis(lagMillis);
+    @Test
+    void aCallEndsOnlyAtTheSecondLook() {
         loop.remove().run();
-        assertThat(delays).containsExactly(Duration.ofMillis(delayMillis));
+        assertThat(delays).containsExactly(Duration.ofMillis(100));
         verify(call, never()).abort(any());
 
         loop.remove().run();

@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.canvass.kv.etcd.call.Backlog;
+import io.canvass.kv.tasks.ClientClock;
 import io.grpc.netty.shaded.io.netty.bootstrap.ServerBootstrap;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
@@ -31,6 +32,7 @@ class ConnectionTest {
     private static final int READ_BYTES = 64;
 
     private final Loops loops = new Loops();
+    private final ClientClock clock = new ClientClock();
     private final CompletableFuture<Connection> accepted = new CompletableFuture<>();
     private final AtomicInteger received = new AtomicInteger();
 
@@ -47,7 +49,7 @@ class ConnectionTest {
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        Connection connection = new Connection(channel, mock(Backlog.class));
+                        Connection connection = new Connection(channel, mock(Backlog.class), clock);
                         channel.config().setRecvByteBufAllocator(new FixedRecvByteBufAllocator(READ_BYTES).maxMessagesPerRead(1));
                         channel.pipeline().addLast(connection, new SimpleChannelInboundHandler<ByteBuf>() {
                             @Override
@@ -81,6 +83,27 @@ class ConnectionTest {
             assertThat(secondLook.get()).isTrue();
             await().atMost(Duration.ofMinutes(1)).until(() -> received.get() == bytes);
             assertThat(connection.loop().submit(() -> connection.hasUnreadInputSince(noticed)).get()).isFalse();
+        }
+    }
+
+    @Test
+    void aPingIsOverdueOnlyAfterTheLoopCouldHaveReadItsAnswer() throws Exception {
+        Duration limit = Duration.ofSeconds(1);
+        loops.drive(clock);
+        try (Socket _ = connect()) {
+            Connection connection = accepted.get();
+            CompletableFuture<Boolean> pinged = new CompletableFuture<>();
+            connection.pingWith(() -> pinged.complete(true));
+
+            Future<Boolean> afterLongTask = connection.loop().submit(() -> {
+                boolean _ = connection.ignoresPing(Duration.ofNanos(-1), limit);
+                Thread.sleep(limit.plusMillis(100));
+                return connection.ignoresPing(Duration.ZERO, limit);
+            });
+
+            assertThat(afterLongTask.get()).isFalse();
+            assertThat(pinged).succeedsWithin(Duration.ofMinutes(1));
+            await().atMost(Duration.ofMinutes(1)).until(() -> connection.ignoresPing(Duration.ZERO, limit));
         }
     }
 

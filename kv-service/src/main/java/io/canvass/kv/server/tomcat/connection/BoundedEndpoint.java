@@ -5,10 +5,12 @@ import java.lang.management.ManagementFactory;
 import java.net.SocketOption;
 import java.net.StandardSocketOptions;
 import java.nio.channels.SocketChannel;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -18,7 +20,10 @@ import java.util.function.Supplier;
 
 import io.canvass.kv.config.TcpKeepAlive;
 import io.canvass.kv.http.error.ProblemReplies;
+import io.canvass.kv.tasks.ClientClock;
+import io.canvass.kv.tasks.GuardedScheduler;
 import jdk.management.VirtualThreadSchedulerMXBean;
+import org.apache.catalina.connector.Request;
 import org.apache.coyote.Processor;
 import org.apache.tomcat.util.net.NioChannel;
 import org.apache.tomcat.util.net.NioEndpoint;
@@ -60,6 +65,12 @@ public class BoundedEndpoint extends NioEndpoint {
      */
     public record Limits(int connections, int activeRequests, long slowClientBytes, int spareFiles, int http2Streams) {}
 
+    /** A protocol handler with such an endpoint. Tomcat does not expose a handler's endpoint. */
+    public interface Owner {
+        ClientClock clock();
+    }
+
+    private final ClientClock clock = new ClientClock();
     private final IdleConnections idle = new IdleConnections();
     private final VirtualThreadSchedulerMXBean scheduler = ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
     private final ProbeThreads probes = new ProbeThreads();
@@ -70,6 +81,7 @@ public class BoundedEndpoint extends NioEndpoint {
     private Semaphore threads = new Semaphore(Integer.MAX_VALUE);
     private Stalls stalls = new Stalls(Long.MAX_VALUE, () -> {});
     private @Nullable BoundedHttp2 http2;
+    private @Nullable GuardedScheduler ticker;
     private Consumer<String> exceeded = _ -> {};
     private Supplier<ProblemReplies> replies = () -> {
         throw new IllegalStateException("A port without limits refuses nothing");
@@ -127,10 +139,30 @@ public class BoundedEndpoint extends NioEndpoint {
         return connections.size();
     }
 
+    /** The clock of the port on which the request arrived. */
+    public static ClientClock clockOf(Request request) {
+        return ((Owner) request.getConnector().getProtocolHandler()).clock();
+    }
+
+    public ClientClock clock() {
+        return clock;
+    }
+
+    /** Virtual threads read the requests, so the port does not listen while they wait for a processor. */
+    @Override
+    public void startInternal() throws Exception {
+        ticker = new GuardedScheduler("kv-http-clock");
+        clock.follow(ticker, List.<Executor>of(Thread::startVirtualThread));
+        super.startInternal();
+    }
+
     /** Waits briefly for requests on threads. One that reaches the servlet while Tomcat destroys it can deadlock with Tomcat. */
     @Override
     public void stopInternal() {
         super.stopInternal();
+        if (ticker != null) {
+            ticker.shutdownNow();
+        }
         int all = limits.activeRequests() + SPARE_THREADS;
         try {
             if (threads.tryAcquire(all, STOP_SECONDS, TimeUnit.SECONDS)) {
@@ -269,7 +301,7 @@ public class BoundedEndpoint extends NioEndpoint {
         if (body == null) {
             return true;
         }
-        if (!body.discard(wrapper)) {
+        if (!body.discard(wrapper, clock)) {
             wrapper.close();
             return false;
         }
@@ -300,6 +332,7 @@ public class BoundedEndpoint extends NioEndpoint {
     /** Records that the connection waits for its client. No other thread may be using it. */
     protected final void rest(Connection connection) {
         if (connection.wrapper().getCurrentProcessor() instanceof LeanProcessor incomplete) {
+            connection.awaitsHeaders(incomplete.getRequest().getStartTimeNanos());
             connection.holdsRequest(incomplete.shrinkIncomplete() + connection.dropBuffers());
         } else if (connection.isUpgraded()) {
             connection.holdsRequest(0);

@@ -36,6 +36,10 @@ public final class Connection {
     private volatile long requestBytes;
     private volatile long unsentBytes;
     private volatile boolean used;
+    private volatile @Nullable AwaitedHeaders headers;
+
+    /** Tomcat's real start time identifies the request. The other time is that of the port's clock. */
+    private record AwaitedHeaders(long requestStartNanos, long sinceNanos) {}
 
     Connection(BoundedEndpoint endpoint, LazyBuffers buffers) {
         this.endpoint = endpoint;
@@ -145,6 +149,22 @@ public final class Connection {
         }
         wrapper().close();
         return false;
+    }
+
+    /** Records that the headers of the request with this start time are incomplete. */
+    void awaitsHeaders(long requestStartNanos) {
+        AwaitedHeaders known = headers;
+        if (known == null || known.requestStartNanos() != requestStartNanos) {
+            headers = new AwaitedHeaders(requestStartNanos, endpoint.clock().nanos());
+        }
+    }
+
+    /** For how long the port has listened for the rest of that request's headers. Any thread may ask. */
+    public long awaitedHeadersNanos(long requestStartNanos) {
+        AwaitedHeaders known = headers;
+        return known == null || known.requestStartNanos() != requestStartNanos
+                ? 0
+                : endpoint.clock().nanos() - known.sinceNanos();
     }
 
     /** Whether a TLS connection has had no request yet. */

@@ -46,7 +46,7 @@ final class EarlyRefusal {
         // It fits into the socket's buffer, unless the client has left earlier responses unread.
         connection.channel().write(ByteBuffer.allocate(head.length + bodyBytes).put(head).put(body, 0, bodyBytes).flip());
         connection.channel().shutdownOutput();
-        connection.unread(UnreadBody.endless(System.nanoTime() + DISCARD_NANOS));
+        connection.unread(UnreadBody.endless(connection.endpoint().clock().nanos() + DISCARD_NANOS));
     }
 
     private static boolean startsWith(ByteBuffer input, ByteBuffer start) {

@@ -315,8 +315,8 @@ public final class LeanProcessor extends Http11Processor {
         }
         boolean keepAlive = request.protocol().equals(Constants.HTTP_11)
                 && !Constants.CLOSE.equalsIgnoreCase(response.getMimeHeaders().getHeader(Constants.CONNECTION));
-        connection.unread(new UnreadBody(
-                left, System.nanoTime() + limit.toNanos(), keepAlive ? UnreadBody.Then.KEEP_ALIVE : UnreadBody.Then.CLOSE));
+        long endNanos = connection.endpoint().clock().nanos() + limit.toNanos();
+        connection.unread(new UnreadBody(left, endNanos, keepAlive ? UnreadBody.Then.KEEP_ALIVE : UnreadBody.Then.CLOSE));
         action(ActionCode.DISABLE_SWALLOW_INPUT, null);
         return true;
     }

@@ -9,6 +9,7 @@ import java.time.Duration;
 import io.canvass.kv.http.request.ClientConnection;
 import io.canvass.kv.http.request.Parking;
 import io.canvass.kv.service.Admitted;
+import io.canvass.kv.tasks.ClientClock;
 import jakarta.servlet.http.HttpServletRequest;
 import org.apache.catalina.connector.Request;
 import org.apache.tomcat.util.net.NioEndpoint;
@@ -33,11 +34,12 @@ public final class SocketClient extends ClientConnection {
     private boolean ended;
 
     /** For a request on the fast path. */
-    public SocketClient(NioEndpoint.NioSocketWrapper socket) {
-        this(socket, null);
+    public SocketClient(NioEndpoint.NioSocketWrapper socket, ClientClock clock) {
+        this(socket, clock, null);
     }
 
-    private SocketClient(NioEndpoint.NioSocketWrapper socket, @Nullable LeanProcessor processor) {
+    private SocketClient(NioEndpoint.NioSocketWrapper socket, ClientClock clock, @Nullable LeanProcessor processor) {
+        super(clock);
         this.socket = socket;
         this.processor = processor;
     }
@@ -99,7 +101,7 @@ public final class SocketClient extends ClientConnection {
         }
     }
 
-    /** On a busy node, the socket may have been ready for long before Tomcat notices. */
+    /** Tomcat dates reads and writes in real time, and its poller may notice a ready socket late. */
     private boolean waitsForClient(SocketChannel channel, int operation) {
         if (!socket.interestOpsHas(operation)) {
             return false;
@@ -117,7 +119,7 @@ public final class SocketClient extends ClientConnection {
     public static void attach(Request request) {
         if (ClientConnection.of(request).isEmpty()) {
             ClientConnection connection = request.getCoyoteRequest().getNote(SOCKET_NOTE) instanceof NioEndpoint.NioSocketWrapper socket
-                    ? new SocketClient(socket, LeanProcessor.of(request).orElse(null))
+                    ? new SocketClient(socket, BoundedEndpoint.clockOf(request), LeanProcessor.of(request).orElse(null))
                     : new StreamClient(request);
             connection.attachTo(request);
         }

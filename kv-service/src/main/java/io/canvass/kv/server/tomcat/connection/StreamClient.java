@@ -34,6 +34,7 @@ public final class StreamClient extends ClientConnection {
     private record Awaited(FutureTask<Integer> read, long sinceNanos) {}
 
     StreamClient(Request request) {
+        super(BoundedEndpoint.clockOf(request));
         this.request = request;
     }
 
@@ -101,7 +102,7 @@ public final class StreamClient extends ClientConnection {
      * write to the shared socket, and end every stream of the connection.
      */
     private int await(FutureTask<Integer> read) throws IOException {
-        awaited = new Awaited(read, System.nanoTime());
+        awaited = new Awaited(read, listenedNanos(System.nanoTime()));
         Thread.startVirtualThread(read);
         try {
             return read.get();
@@ -124,7 +125,7 @@ public final class StreamClient extends ClientConnection {
         Awaited blocked = awaited;
         if (blocked == null) {
             Optional.ofNullable(admitted).ifPresent(Admitted::releaseThreadAndTurn);
-        } else if (System.nanoTime() - blocked.sinceNanos() >= silence.toNanos()) {
+        } else if (listenedNanos(System.nanoTime()) - blocked.sinceNanos() >= silence.toNanos()) {
             blocked.read().cancel(false);
         }
     }

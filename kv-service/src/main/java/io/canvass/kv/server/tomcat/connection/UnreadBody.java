@@ -2,6 +2,7 @@ package io.canvass.kv.server.tomcat.connection;
 
 import java.io.IOException;
 
+import io.canvass.kv.tasks.ClientClock;
 import org.apache.tomcat.util.net.SocketWrapperBase;
 
 /** The rest of a request body that arrives after its response. Discarding it needs no waiting thread and no buffer. */
@@ -37,12 +38,12 @@ final class UnreadBody {
     }
 
     /** Discards what has arrived. Returns false if the connection must be closed. */
-    boolean discard(SocketWrapperBase<?> wrapper) {
+    boolean discard(SocketWrapperBase<?> wrapper, ClientClock clock) {
         byte[] dropped = new byte[READ_BYTES];
         try {
             int read = 1;
             for (int reads = 0; leftBytes > 0 && read > 0 && (reads < POLLER_READS || !isEndless()); reads++) {
-                if (System.nanoTime() - deadlineNanos > 0) {
+                if (clock.nanos() - deadlineNanos > 0) {
                     return false;
                 }
                 read = wrapper.read(false, dropped, 0, (int) Math.min(dropped.length, leftBytes));

@@ -93,7 +93,7 @@ final class LentSocket {
         in.position(in.position() + taken.headBytes()).get(body);
         dropBuffersIfCrowded();
         LoopRequest request = new LoopRequest(taken, body, wrapper, context);
-        new SocketClient((NioSocketWrapper) wrapper).attachTo(request);
+        new SocketClient((NioSocketWrapper) wrapper, endpoint.clock()).attachTo(request);
         X509Certificate[] chain = endpoint.asksForCertificates() ? wrapper.getSslSupport().getPeerCertificateChain() : null;
         if (chain != null) {
             request.setAttribute(SSLSupport.CERTIFICATE_KEY, chain);

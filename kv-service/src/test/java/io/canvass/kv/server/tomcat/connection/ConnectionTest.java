@@ -80,6 +80,7 @@ class ConnectionTest {
     void theEndOfTheInputEndsTheDiscardingOfABody() throws Exception {
         client.shutdownOutput();
         UnreadBody body = new UnreadBody(1, System.nanoTime() + TimeUnit.HOURS.toNanos(1), UnreadBody.Then.KEEP_ALIVE);
-        assertThat(body.discard(endpoint.readable.get().wrapper())).as("the connection stays open").isFalse();
+        assertThat(body.discard(endpoint.readable.get().wrapper(), endpoint.clock()))
+                .as("the connection stays open").isFalse();
     }
 }

@@ -9,6 +9,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 
+import io.canvass.kv.tasks.ClientClock;
 import org.apache.tomcat.util.net.NioChannel;
 import org.apache.tomcat.util.net.NioEndpoint;
 import org.junit.jupiter.api.AfterEach;
@@ -44,7 +45,7 @@ class SocketClientTest {
 
     private void disconnectIfBlockedOn(int operation) {
         doReturn(true).when(socket).interestOpsHas(operation);
-        new SocketClient(socket).disconnectIfBlocked(Duration.ofSeconds(2));
+        new SocketClient(socket, new ClientClock()).disconnectIfBlocked(Duration.ofSeconds(2));
     }
 
     @Test
