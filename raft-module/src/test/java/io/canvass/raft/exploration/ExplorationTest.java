@@ -46,7 +46,7 @@ class ExplorationTest {
     @Test
     void aLeaderLosesItsQuorumWhileClocksRunOn() {
         assertSeen(
-                explore("--led 1 --timeouts 2 --in-flight 3 --heartbeats 1 --pauses 1"),
+                explore("--led 1 --timeouts 2 --in-flight 3 --heartbeats 2 --pauses 1"),
                 150_000,
                 EnumSet.of(
                         CoverageGoal.RESIGNED_LEADER,
