@@ -1,6 +1,5 @@
 package io.canvass.kv.aot;
 
-import java.net.InetAddress;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
@@ -12,13 +11,17 @@ import io.canvass.proto.etcd.PutRequest;
 import io.canvass.proto.etcd.RangeRequest;
 import io.canvass.proto.etcd.RequestOp;
 import io.canvass.proto.etcd.TxnRequest;
+import io.grpc.ChannelCredentials;
 import io.grpc.Grpc;
-import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.TlsChannelCredentials;
+import io.grpc.stub.MetadataUtils;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingSystem;
+import org.springframework.boot.ssl.SslBundle;
 
 /** The gRPC calls that train a node's etcd port. They share one connection, as those of etcd's clients do. Thread-safe. */
 final class EtcdLoad implements AutoCloseable {
@@ -26,10 +29,14 @@ final class EtcdLoad implements AutoCloseable {
 
     private final ManagedChannel channel;
 
-    EtcdLoad(int port) {
+    EtcdLoad(int port, SslBundle trust, String token) {
         // Without a configuration, Netty would log every frame.
         LoggingSystem.get(EtcdLoad.class.getClassLoader()).setLogLevel(LoggingSystem.ROOT_LOGGER_NAME, LogLevel.WARN);
-        channel = Grpc.newChannelBuilderForAddress(InetAddress.getLoopbackAddress().getHostAddress(), port, InsecureChannelCredentials.create())
+        ChannelCredentials tls = TlsChannelCredentials.newBuilder().trustManager(trust.getManagers().getTrustManagers()).build();
+        Metadata headers = new Metadata();
+        headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
+        channel = Grpc.newChannelBuilderForAddress("127.0.0.1", port, tls)
+                .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
                 .proxyDetector(_ -> null)
                 .directExecutor()
                 .build();

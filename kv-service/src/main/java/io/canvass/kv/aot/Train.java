@@ -37,13 +37,14 @@ public final class Train {
 
     private static void train(Path cache, Duration time, List<String> flags) throws IOException, InterruptedException {
         try (TrainingCluster cluster = new TrainingCluster(cache)) {
-            TrainingLoad load = new TrainingLoad(time.isZero() ? cluster.start(2, withoutProfiles(flags)) : cluster.start(3, flags));
+            List<String> urls = time.isZero() ? cluster.start(2, withoutProfiles(flags)) : cluster.start(3, flags);
+            TrainingLoad load = new TrainingLoad(urls, cluster.trust(), cluster.adminToken());
             load.touchCommonRoutes();
             load.touchEtcdCalls(cluster.etcdPort());
             if (!time.isZero()) {
-                String token = load.createToken(cluster.adminToken());
+                String token = load.createToken();
                 Duration loaded = time.minus(FAILOVER_TIME);
-                try (EtcdLoad etcd = new EtcdLoad(cluster.etcdPort())) {
+                try (EtcdLoad etcd = new EtcdLoad(cluster.etcdPort(), cluster.trust(), token)) {
                     load.run(loaded.dividedBy(3), 1, token, etcd);
                     load.run(loaded.multipliedBy(2).dividedBy(3), 0, token, etcd);
                 }

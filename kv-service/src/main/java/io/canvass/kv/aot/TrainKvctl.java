@@ -1,8 +1,6 @@
 package io.canvass.kv.aot;
 
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 import io.canvass.kv.tools.Kvctl;
 import org.springframework.util.FileSystemUtils;
@@ -50,11 +49,7 @@ public final class TrainKvctl {
 
     private static void startNode(Path folder, List<String> flags, Path nodeCache) throws IOException, InterruptedException {
         List<Integer> ports = TrainingCluster.freePorts(2);
-        StringWriter said = new StringWriter();
-        PrintWriter out = new PrintWriter(said);
-        if (Kvctl.run(out, out, "init", "node=127.0.0.1", "--dir=" + folder, "--port=" + ports.get(0), "--peer-port=" + ports.get(1)) != 0) {
-            throw new IOException(said.toString());
-        }
+        TrainingCluster.init(folder, Stream.of("node=127.0.0.1", "--port=" + ports.get(0), "--peer-port=" + ports.get(1)));
         Path home = folder.resolve("node");
         Process node = java(home, flags, "-Xmx256m", "-XX:AOTCache=" + nodeCache, "-jar", JAR, "--canvass.beside-jar=", "--kv.cluster.form-delay=0s");
         long deadline = System.nanoTime() + TIMEOUT.toNanos();

@@ -1,6 +1,8 @@
 package io.canvass.kv.aot;
 
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
@@ -11,20 +13,21 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
+import io.canvass.kv.tools.Kvctl;
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.pem.PemSslStoreBundle;
+import org.springframework.boot.ssl.pem.PemSslStoreDetails;
 import org.springframework.util.FileSystemUtils;
 
-/** Temporary nodes on the loopback interface. The first one records the cache. */
+/** Temporary nodes on the loopback interface, secured as by {@code kvctl init}. The first one records the cache. */
 final class TrainingCluster implements AutoCloseable {
-    /** This node requires a token, so that the others also apply commands that name a principal. */
-    static final int SECURED_NODE = 2;
-
     private static final int MAX_NODES = 3;
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final Pattern UP = Pattern.compile(" is up: .* HTTP on port (\\d+),");
@@ -43,7 +46,6 @@ final class TrainingCluster implements AutoCloseable {
 
     private final Path cache;
     private final Path folder;
-    private final String adminToken = UUID.randomUUID().toString();
     private final List<Process> nodes = new CopyOnWriteArrayList<>();
     /** The recording node's etcd port, and then the peer ports. */
     private final List<Integer> ports = freePorts(1 + MAX_NODES);
@@ -58,8 +60,23 @@ final class TrainingCluster implements AutoCloseable {
         return "train-" + node;
     }
 
-    String adminToken() {
-        return adminToken;
+    String adminToken() throws IOException {
+        return Files.readString(folder.resolve("admin/admin-token")).strip();
+    }
+
+    /** Trusts the CA of the started nodes. */
+    SslBundle trust() throws IOException {
+        String authority = Files.readString(folder.resolve("admin/ca.crt"));
+        return SslBundle.of(new PemSslStoreBundle(null, PemSslStoreDetails.forCertificate(authority)));
+    }
+
+    /** Runs {@code kvctl init}. */
+    static void init(Path folder, Stream<String> arguments) throws IOException {
+        StringWriter said = new StringWriter();
+        PrintWriter out = new PrintWriter(said);
+        if (Kvctl.run(out, out, Stream.concat(Stream.of("init", "--dir=" + folder), arguments).toArray(String[]::new)) != 0) {
+            throw new IOException(said.toString());
+        }
     }
 
     /** The recording node's etcd port. */
@@ -72,8 +89,10 @@ final class TrainingCluster implements AutoCloseable {
         String voters = IntStream.range(0, count)
                 .mapToObj(node -> nodeId(node) + "@127.0.0.1:" + ports.get(1 + node))
                 .collect(Collectors.joining(","));
+        init(folder, IntStream.range(0, count).mapToObj(node -> nodeId(node) + "=127.0.0.1"));
         Path directives = Files.writeString(folder.resolve("directives.json"), START_UP_CODE);
         for (int node = 0; node < count; node++) {
+            Path home = folder.resolve(nodeId(node));
             List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
             command.addAll(NO_MACHINE_CODE);
             command.add("-XX:CompilerDirectivesFile=" + directives);
@@ -82,23 +101,31 @@ final class TrainingCluster implements AutoCloseable {
                     node == 0 ? "-XX:AOTCacheOutput=" + folder.resolve("cache") : "-XX:TieredStopAtLevel=1",
                     "-jar", System.getProperty("java.class.path"),
                     // Ignore the user's settings, here and in the environment: they may name real data or a real cluster.
-                    "--spring.config.location=classpath:/application.yaml", "--canvass.beside-jar=",
-                    "--server.port=0", "--kv.node.id=" + nodeId(node), "--kv.cluster.voters=" + voters,
-                    "--kv.data-dir=" + folder.resolve(nodeId(node))));
+                    "--spring.config.location=classpath:/application.yaml,file:" + home.resolve("application.yaml"),
+                    "--canvass.beside-jar=", "--server.port=0", "--kv.cluster.voters=" + voters));
+            command.addAll(pathsIn(home));
             if (node == 0) {
                 command.add("--kv.etcd.port=" + etcdPort());
-            }
-            if (node == SECURED_NODE) {
-                command.add("--kv.security.authentication=true");
-                command.add("--kv.security.admin-token-file=" + Files.writeString(folder.resolve("admin-token"), adminToken));
             }
             nodes.add(isolated(command, logFile(node)).start());
         }
         List<String> urls = new ArrayList<>();
         for (int node = 0; node < count; node++) {
-            urls.add("http://127.0.0.1:" + awaitPort(node));
+            urls.add("https://127.0.0.1:" + awaitPort(node));
         }
         return urls;
+    }
+
+    /** The node does not run in its folder, because the JVM flags may have relative paths too. */
+    private static List<String> pathsIn(Path home) {
+        List<String> paths = new ArrayList<>(List.of(
+                "--kv.data-dir=" + home.resolve("data"), "--kv.security.admin-token-file=" + home.resolve("admin-token.sha256")));
+        for (String bundle : List.of("--spring.ssl.bundle.pem.http", "--spring.ssl.bundle.pem.peers")) {
+            paths.add(bundle + ".keystore.certificate=" + home.resolve("tls/node.crt"));
+            paths.add(bundle + ".keystore.private-key=" + home.resolve("tls/node.key"));
+            paths.add(bundle + ".truststore.certificate=" + home.resolve("tls/ca.crt"));
+        }
+        return paths;
     }
 
     /** A process that gets none of the user's settings from the environment. */

@@ -21,7 +21,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLSocketFactory;
+
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.ssl.SslBundle;
 
 /** The requests that train a node. */
 final class TrainingLoad {
@@ -35,9 +39,13 @@ final class TrainingLoad {
     private static final String VALUE = "v".repeat(256);
 
     private final List<String> urls;
+    private final SSLSocketFactory sockets;
+    private final String adminToken;
 
-    TrainingLoad(List<String> urls) {
+    TrainingLoad(List<String> urls, SslBundle trust, String adminToken) {
         this.urls = urls;
+        this.sockets = trust.createSslContext().getSocketFactory();
+        this.adminToken = adminToken;
         System.setProperty("http.maxConnections", Integer.toString(CONNECTIONS));
     }
 
@@ -59,7 +67,7 @@ final class TrainingLoad {
     /** The same for the etcd port. The JSON gateway reaches the handlers of gRPC, and the peer port loads its transport. */
     void touchEtcdCalls(int port) throws IOException {
         String put = "{\"key\":\"dHJhaW4=\",\"value\":\"dg==\"}";
-        String base = "http://127.0.0.1:" + port + "/v3/";
+        String base = "https://127.0.0.1:" + port + "/v3/";
         send("POST", base + "kv/put", put);
         send("POST", base + "kv/txn", "{\"success\":[{\"request_put\":" + put + "}]}");
         send("POST", base + "kv/range", "{\"key\":\"dHJhaW4=\"}");
@@ -67,13 +75,12 @@ final class TrainingLoad {
     }
 
     /** Creates a token that may read and write the training keys. */
-    String createToken(String adminToken) throws IOException {
-        String auth = urls.get(TrainingCluster.SECURED_NODE) + "/v1/auth/";
-        Map<String, String> admin = Map.of("Authorization", "Bearer " + adminToken);
+    String createToken() throws IOException {
+        String auth = urls.getFirst() + "/v1/auth/";
         send("PUT", auth + "roles/train", """
-                {"rights":[{"right":"read","prefix":"train/"},{"right":"write","prefix":"train/"}]}""", admin);
+                {"rights":[{"right":"read","prefix":"train/"},{"right":"write","prefix":"train/"}]}""");
         String created = send("POST", auth + "tokens", """
-                {"name":"train","roles":["train"]}""", admin).body();
+                {"name":"train","roles":["train"]}""").body();
         Matcher token = TOKEN.matcher(created);
         if (!token.find()) {
             throw new IOException("Could not create a token for the training: " + created);
@@ -82,13 +89,14 @@ final class TrainingLoad {
     }
 
     /**
-     * Moves the leadership to the given node and sends most of the requests to that node. Some writes have a token or an
+     * Moves the leadership to the given node and sends most of the requests to that node. Some writes have the admin token or an
      * idempotency key. The JVM would otherwise compile the write path without these cases, and compile it again when they
      * occur. Some requests go to the recording node's etcd port.
      */
     void run(Duration time, int leader, String token, EtcdLoad etcd) throws IOException, InterruptedException {
         makeLeader(leader);
         long deadline = System.nanoTime() + time.toNanos();
+        Map<String, String> user = Map.of("Authorization", "Bearer " + token);
         Callable<Boolean> client = () -> {
             ThreadLocalRandom random = ThreadLocalRandom.current();
             while (deadline - System.nanoTime() > 0) {
@@ -100,11 +108,11 @@ final class TrainingLoad {
                 String path = "/v1/kv/" + key;
                 String url = urls.get(random.nextInt(4) == 0 ? 0 : leader) + path;
                 switch (random.nextInt(16)) {
-                    case 0 -> send("PUT", urls.get(TrainingCluster.SECURED_NODE) + path, VALUE, Map.of("Authorization", "Bearer " + token));
+                    case 0 -> send("PUT", url, VALUE);
                     case 1 -> send("PUT", url, VALUE, Map.of("Idempotency-Key", "\"" + UUID.randomUUID() + "\""));
-                    default -> send("PUT", url, VALUE);
+                    default -> send("PUT", url, VALUE, user);
                 }
-                send("GET", url, "");
+                send("GET", url, "", user);
             }
             return true;
         };
@@ -177,14 +185,16 @@ final class TrainingLoad {
 
     private record Response(int status, @Nullable String leader, String body) {}
 
-    private static Response send(String method, String url, String body) throws IOException {
+    private Response send(String method, String url, String body) throws IOException {
         return send(method, url, body, Map.of());
     }
 
-    private static Response send(String method, String url, String body, Map<String, String> headers) throws IOException {
-        HttpURLConnection connection = (HttpURLConnection) URI.create(url).toURL().openConnection(Proxy.NO_PROXY);
+    private Response send(String method, String url, String body, Map<String, String> headers) throws IOException {
+        HttpsURLConnection connection = (HttpsURLConnection) URI.create(url).toURL().openConnection(Proxy.NO_PROXY);
         connection.setRequestMethod(method);
         connection.setReadTimeout(TIMEOUT_MILLIS);
+        connection.setSSLSocketFactory(sockets);
+        connection.setRequestProperty("Authorization", "Bearer " + adminToken);
         headers.forEach(connection::setRequestProperty);
         if (!body.isEmpty()) {
             connection.setRequestProperty("Content-Type", "application/json");
