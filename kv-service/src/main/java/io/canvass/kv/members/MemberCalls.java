@@ -16,6 +16,7 @@ import io.canvass.proto.kv.v1.JoinReply;
 import io.canvass.proto.kv.v1.JoinRequest;
 import io.canvass.proto.kv.v1.MembersGrpc;
 import io.canvass.raft.runtime.Host;
+import io.canvass.raft.transport.GrowingLimit;
 import io.canvass.raft.transport.NodeChannels;
 import io.canvass.raft.transport.PeerSecurity;
 import io.grpc.Attributes;
@@ -38,13 +39,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class MemberCalls implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofSeconds(1);
-    /** Longer than a call, so that a slow handshake can finish for the next one. */
+    /** Longer than a first call, so that a slow handshake can finish for the next one. */
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(3);
 
     private static final int MAX_ANSWER_BYTES = 1 << 20;
     private static final Duration IDLE = Duration.ofSeconds(30);
 
     private final ConcurrentHashMap<String, Dialled> channels = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<String, GrowingLimit> limits = new ConcurrentHashMap<>();
     private final Host host;
     private final PeerSecurity security;
     private final Function<String, ManagedChannel> dialer;
@@ -115,6 +117,7 @@ final class MemberCalls implements AutoCloseable {
 
     /** Closes the connections to all other addresses. */
     void keepOnly(Collection<String> addresses) {
+        limits.keySet().retainAll(addresses);
         channels.forEach((address, dialled) -> {
             if (!addresses.contains(address)) {
                 drop(address, dialled);
@@ -132,9 +135,14 @@ final class MemberCalls implements AutoCloseable {
     private <Q, T> CompletableFuture<T> call(
             String address, MethodDescriptor<Q, T> method, Q request, ClientInterceptor... interceptors) {
         Supplier<Channel> channel = () -> ClientInterceptors.intercept(channelTo(address), interceptors);
-        return PeerCall.start(channel, method, request, TIMEOUT).reply().thenApply(reply -> switch (reply) {
+        GrowingLimit limit = limits.computeIfAbsent(address, _ -> new GrowingLimit(TIMEOUT, host::nanoTime));
+        long limitNanos = limit.nanos();
+        return PeerCall.start(channel, method, request, Duration.ofNanos(limitNanos)).reply().thenApply(reply -> switch (reply) {
             case PeerReply.Answered<T> answered -> answered.response();
             case PeerReply.Failed<T> failed -> {
+                if (failed.status().getCode() == Status.Code.DEADLINE_EXCEEDED) {
+                    limit.ranOut(limitNanos);
+                }
                 // gRPC would wait without a limit on a connection that the other end no longer has.
                 Dialled dialled = channels.get(address);
                 if (dialled != null && host.nanoTime() - dialled.sinceNanos() > CONNECT_LIMIT.toNanos()) {

@@ -20,15 +20,18 @@ import io.canvass.raft.core.LogBase;
 import io.canvass.raft.core.LogPosition;
 import io.canvass.raft.runtime.StateFiles;
 import io.canvass.raft.storage.StoreInspection;
+import io.canvass.raft.transport.GrowingLimit;
 import io.canvass.raft.transport.NodeChannels;
 import io.canvass.raft.transport.PeerSecurity;
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 
 /** Fetches a copy of the state from a peer's {@link StateSender}. Not thread-safe. */
 final class StateReceiver {
-    /** The timeout for a quick initial query, which skips unresponsive peers. */
+    /** The first timeout for a quick initial query, which skips unresponsive peers. */
     private static final Duration ANSWER = Duration.ofSeconds(5);
-    /** A transfer is abandoned if the peer is silent for this long plus {@link #ANSWER}. */
+    /** A transfer is abandoned if the peer is silent for this long plus the timeout of that query. */
     private static final Duration SILENCE = Duration.ofSeconds(10);
 
     private static final Duration TRANSFER = Duration.ofMinutes(30);
@@ -38,6 +41,7 @@ final class StateReceiver {
     private final int maxMessageBytes;
     private final StateHealing.Trace trace;
     private final PeerSecurity security;
+    private final GrowingLimit answerLimit = new GrowingLimit(ANSWER, System::nanoTime);
 
     StateReceiver(StoreInspection log, int maxMessageBytes, StateHealing.Trace trace, PeerSecurity security) {
         this.security = security;
@@ -53,18 +57,19 @@ final class StateReceiver {
      * @param copy the directory to create; must not exist
      * @return the log position and configuration of the copy, which is then durable
      * @throws IOException if the copy is corrupt or too old, or cannot be written
-     * @throws io.grpc.StatusRuntimeException if the peer does not respond or refuses
+     * @throws StatusRuntimeException if the peer does not respond or refuses
      * @throws IllegalArgumentException if the address is malformed or the copy's base cannot be decoded
      */
     LogBase receive(String nodeId, String address, Path copy) throws IOException {
+        long answerNanos = answerLimit.nanos();
         ManagedChannel channel = NodeChannels.direct(address, security.towards(nodeId), ANSWER)
                 .maxInboundMessageSize(maxMessageBytes)
                 .keepAliveTime(SILENCE.toSeconds(), TimeUnit.SECONDS)
-                .keepAliveTimeout(ANSWER.toSeconds(), TimeUnit.SECONDS)
+                .keepAliveTimeout(answerNanos, TimeUnit.NANOSECONDS)
                 .build();
         try {
             CheckGrpc.CheckBlockingStub peer = CheckGrpc.newBlockingStub(channel);
-            peer.withDeadlineAfter(ANSWER.toSeconds(), TimeUnit.SECONDS)
+            peer.withDeadlineAfter(answerNanos, TimeUnit.NANOSECONDS)
                     .look(LookRequest.newBuilder().setClusterId(clusterId).setIndex(leastIndex).build());
             return received(
                     peer.withDeadlineAfter(TRANSFER.toMinutes(), TimeUnit.MINUTES)
@@ -73,6 +78,11 @@ final class StateReceiver {
                                     .setLeastIndex(leastIndex)
                                     .build()),
                     copy);
+        } catch (StatusRuntimeException e) {
+            if (e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
+                answerLimit.ranOut(answerNanos);
+            }
+            throw e;
         } finally {
             channel.shutdownNow();
         }

@@ -79,6 +79,16 @@ class DiscoveryTest {
     }
 
     @Test
+    void aNodeThatIsTooSlowForTheFirstCallGetsMoreTime() throws Exception {
+        serve("kv-2", running(5));
+        try (SilentProxy proxy = new SilentProxy(port("kv-2"))) {
+            proxy.delay(MemberCalls.TIMEOUT.plusMillis(200));
+            await().atMost(Duration.ofMinutes(1)).ignoreExceptions()
+                    .until(() -> calls.discover("127.0.0.1:" + proxy.port()).join().replica().equals(Statuses.replica(1)));
+        }
+    }
+
+    @Test
     void aClusterOfThreeFormsOnlyWhenAllHaveStarted() throws Exception {
         Discovery one = begin("kv-1", "kv-1", "kv-2", "kv-3");
         Discovery two = begin("kv-2", "kv-1", "kv-2", "kv-3");

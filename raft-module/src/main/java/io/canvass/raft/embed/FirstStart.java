@@ -16,11 +16,13 @@ import io.canvass.raft.bootstrap.BootstrapSettings;
 import io.canvass.raft.bootstrap.NodeReport;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.storage.Formation;
+import io.canvass.raft.transport.GrowingLimit;
 import io.canvass.raft.transport.NodeChannels;
 import io.canvass.raft.transport.PeerAddress;
 import io.canvass.raft.transport.PeerSecurity;
 import io.canvass.raft.transport.ServicePort;
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 
 /**
@@ -29,7 +31,7 @@ import io.grpc.StatusRuntimeException;
  */
 record FirstStart(String nodeId, Configuration voters, PeerAddress listen, PeerSecurity security) {
     private static final Duration PAUSE = Duration.ofMillis(100);
-    private static final long CALL_SECONDS = 2;
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
 
     Formation decide(UUID directoryId, Duration timeout) throws InterruptedException {
         // The builder's list names every member, so there are no other members to listen for.
@@ -39,8 +41,9 @@ record FirstStart(String nodeId, Configuration voters, PeerAddress listen, PeerS
         try (ServicePort _ = new ServicePort(listen.host(), listen.port(), security, List.of(reports))) {
             long started = System.nanoTime();
             Bootstrap bootstrap = new Bootstrap(settings, directoryId, started);
+            GrowingLimit limit = new GrowingLimit(CALL_TIMEOUT, System::nanoTime);
             while (true) {
-                settings.others().forEach(other -> bootstrap.heard(other.key().nodeId(), ask(other)));
+                settings.others().forEach(other -> bootstrap.heard(other.key().nodeId(), ask(other, limit)));
                 switch (bootstrap.decide(System.nanoTime())) {
                     case BootstrapDecision.Form form -> {
                         return Formation.founding(nodeId, form.clusterId(), false, form.first());
@@ -57,13 +60,17 @@ record FirstStart(String nodeId, Configuration voters, PeerAddress listen, PeerS
     }
 
     /** Opens a new channel for each call. A reused channel could still be backing off after the other replica has started. */
-    private NodeReport ask(Configuration.Member other) {
+    private NodeReport ask(Configuration.Member other, GrowingLimit limit) {
+        long limitNanos = limit.nanos();
         String id = other.key().nodeId();
-        ManagedChannel channel = NodeChannels.direct(other.address(), security.towards(id), Duration.ofSeconds(CALL_SECONDS)).build();
+        ManagedChannel channel = NodeChannels.direct(other.address(), security.towards(id), CALL_TIMEOUT).build();
         try {
-            var reports = ReportsGrpc.newBlockingStub(channel).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
+            var reports = ReportsGrpc.newBlockingStub(channel).withDeadlineAfter(limitNanos, TimeUnit.NANOSECONDS);
             return ReportService.decode(reports.report(ReportRequest.getDefaultInstance()), id);
         } catch (StatusRuntimeException | IllegalArgumentException e) {
+            if (Status.fromThrowable(e).getCode() == Status.Code.DEADLINE_EXCEEDED) {
+                limit.ranOut(limitNanos);
+            }
             Throwable cause = e.getCause();
             return new NodeReport.Silent(String.valueOf((cause == null ? e : cause).getMessage()));
         } finally {

@@ -1,5 +1,6 @@
 package io.canvass.raft.transport;
 
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.canvass.raft.system.OpenFiles;
@@ -14,14 +15,14 @@ final class ConnectionGate extends ChannelInboundHandlerAdapter {
     private final Refusals refusals;
     private final InboundTls tls;
     private final CallWatch calls;
-    private final long prefaceNanos;
+    private final Deadlines deadlines;
     private final AtomicInteger open = new AtomicInteger();
 
-    ConnectionGate(Refusals refusals, InboundTls tls, CallWatch calls, long prefaceNanos) {
+    ConnectionGate(Refusals refusals, InboundTls tls, CallWatch calls, EventLoops loops, Duration connectTimeout) {
         this.refusals = refusals;
         this.tls = tls;
         this.calls = calls;
-        this.prefaceNanos = prefaceNanos;
+        this.deadlines = new Deadlines(loops, connectTimeout, () -> open.get() > MAX_CONNECTIONS / 2);
     }
 
     @Override
@@ -38,8 +39,8 @@ final class ConnectionGate extends ChannelInboundHandlerAdapter {
                 return;
             }
             var _ = accepted.closeFuture().addListener(_ -> open.decrementAndGet());
-            PrefaceGuard preface = new PrefaceGuard(refusals, calls, prefaceNanos);
-            accepted.pipeline().addFirst(tls.isOn() ? new TlsGate(tls, refusals, preface, prefaceNanos) : preface);
+            PrefaceGuard preface = new PrefaceGuard(refusals, calls, deadlines);
+            accepted.pipeline().addFirst(tls.isOn() ? new TlsGate(tls, refusals, preface, deadlines) : preface);
         }
         ctx.fireChannelRead(message);
     }

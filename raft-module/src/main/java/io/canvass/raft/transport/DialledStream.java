@@ -32,6 +32,8 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
     private final long session;
     private final ClientCall<Frame, Frame> call;
     private final AtomicBoolean awaitsLargeProbe = new AtomicBoolean();
+    /** Set by the peer's acceptance or by the time limit, whichever comes first. */
+    private final AtomicBoolean handshakeEnded = new AtomicBoolean();
 
     // Set after the handshake. Used only on gRPC's thread.
     private @Nullable Deliveries deliveries;
@@ -48,6 +50,7 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
 
     private volatile boolean acceptsProbes;
     private volatile int peerVersion;
+    private volatile long heardNanos;
 
     /** Receives the stream's events on gRPC's thread: at most one handshake result, and then the end. */
     interface Owner {
@@ -91,6 +94,7 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
         if (isClosed()) {
             return;
         }
+        heardNanos = System.nanoTime();
         Deliveries open = deliveries;
         if (open == null) {
             acknowledge(frame);
@@ -124,6 +128,9 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
     }
 
     private void open(Transport.Seen seen, Incarnation incarnation) {
+        if (handshakeEnded.getAndSet(true)) {
+            return;
+        }
         peerVersion = seen.maxVersion();
         if (refuseIfTooOld()) {
             owner.met(seen);
@@ -272,6 +279,11 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
         return refusedByPeer;
     }
 
+    /** Whether this established stream has been silent for so long that an unanswered ping may have ended it. */
+    boolean mayHaveMissedPing() {
+        return System.nanoTime() - heardNanos >= context.config().keepAliveInterval().toNanos();
+    }
+
     /** Whether the TCP connection was refused. */
     boolean foundPortClosed() {
         return portClosed;
@@ -287,6 +299,15 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
     private void refuse(RefusalReason reason, String what) {
         context.refusals().count(reason, to.nodeId(), what);
         cancel(what);
+    }
+
+    /** Cancels the stream unless the peer has accepted it, and returns whether it did. May be called from any thread. */
+    boolean expire(String reason) {
+        boolean overdue = !handshakeEnded.getAndSet(true);
+        if (overdue) {
+            cancel(reason);
+        }
+        return overdue;
     }
 
     /** May be called from any thread. The owner is notified when the stream has ended. */

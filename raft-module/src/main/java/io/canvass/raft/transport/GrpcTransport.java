@@ -19,6 +19,7 @@ import io.canvass.raft.core.Lane;
 import io.canvass.raft.core.Message;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.progress.Vitals;
+import io.canvass.raft.system.ListeningClock;
 import io.grpc.BindableService;
 import io.grpc.Channel;
 import io.grpc.ServerServiceDefinition;
@@ -54,6 +55,9 @@ public final class GrpcTransport implements Transport {
     private final AtomicReference<@Nullable Running> running = new AtomicReference<>();
     private final AtomicBoolean started = new AtomicBoolean();
     private final AtomicBoolean closed = new AtomicBoolean();
+
+    /** Kept after the close, so that its time never jumps. */
+    private volatile @Nullable ListeningClock clock;
 
     private volatile boolean crashDetection = true;
     private volatile IntSupplier requiredToSend = () -> TransportConfig.OLDEST_PROTOCOL_VERSION;
@@ -145,6 +149,7 @@ public final class GrpcTransport implements Transport {
                     + " changes will not be found. Set the property to a few seconds.");
         }
         Running parts = assemble(new GatedListener(listener, crashDetection), incarnation);
+        clock = parts.eventLoops().clock();
         running.set(parts);
         try {
             parts.server().start();
@@ -164,9 +169,9 @@ public final class GrpcTransport implements Transport {
                 config.clusterId(), config.self(), incarnation, config.protocolVersion(), random,
                 (peer, again) -> peerStarted(listener, peer, again));
         Handshake handshake = new Handshake(config, table, requiredToSend, requiredToReceive);
-        InboundTls tls = new InboundTls(security, refusals, config.connectTimeout().toNanos());
+        InboundTls tls = new InboundTls(security, refusals);
         InboundStreams inbound = new InboundStreams(
-                table, handshake, listener, tls, refusals, drops, duplicates, loop, config.connectTimeout().toNanos());
+                table, handshake, listener, tls, refusals, drops, duplicates, loop, eventLoops, config.connectTimeout());
         PeerContext context = new PeerContext(
                 config,
                 table,
@@ -176,6 +181,7 @@ public final class GrpcTransport implements Transport {
                 drops,
                 duplicates,
                 loop,
+                eventLoops,
                 resolver,
                 new PeerChannels(config, eventLoops, security),
                 new AtomicLong());
@@ -289,6 +295,12 @@ public final class GrpcTransport implements Transport {
     @Override
     public Optional<ScheduledExecutorService> loop() {
         return Optional.ofNullable(running.get()).map(parts -> parts.eventLoops().first());
+    }
+
+    @Override
+    public long listeningNanos(long nowNanos) {
+        ListeningClock current = clock;
+        return current == null ? nowNanos : current.at(nowNanos);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.canvass.raft.transport;
 
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 
 import io.canvass.proto.raft.v1.Frame;
@@ -22,6 +23,9 @@ final class InboundStream extends ServerCall.Listener<Frame> implements PeerStre
     private final InboundStreams streams;
     private final AtomicReference<@Nullable Greeting> greeting = new AtomicReference<>();
 
+    // Used only on gRPC's thread.
+    private @Nullable Future<?> greetingDeadline;
+
     // Set after the handshake. Used only on gRPC's thread.
     private @Nullable Deliveries deliveries;
     private boolean acted;
@@ -35,7 +39,8 @@ final class InboundStream extends ServerCall.Listener<Frame> implements PeerStre
         this.streams = streams;
     }
 
-    void begin() {
+    void begin(Future<?> deadline) {
+        greetingDeadline = deadline;
         call.setOnReadyThreshold(StreamBounds.RESPONSE_QUEUE_BYTES);
         call.sendHeaders(new Metadata());
         call.request(1);
@@ -54,7 +59,12 @@ final class InboundStream extends ServerCall.Listener<Frame> implements PeerStre
         }
     }
 
+    private void cancelDeadline() {
+        Objects.requireNonNull(greetingDeadline).cancel(false);
+    }
+
     private void greet(Frame frame) {
+        cancelDeadline();
         switch (streams.handshake().judge(frame)) {
             case HelloVerdict.Accepted(Greeting accepted, long session) -> greet(accepted, session);
             case HelloVerdict.Refused(RefusalReason reason, String why) ->
@@ -269,11 +279,13 @@ final class InboundStream extends ServerCall.Listener<Frame> implements PeerStre
         synchronized (sending) {
             closed = true;
         }
+        cancelDeadline();
         streams.ended(this);
     }
 
     @Override
     public void onComplete() {
+        cancelDeadline();
         streams.ended(this);
     }
 }

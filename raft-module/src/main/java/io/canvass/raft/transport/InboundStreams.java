@@ -1,5 +1,6 @@
 package io.canvass.raft.transport;
 
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.canvass.proto.raft.v1.Frame;
@@ -23,10 +24,9 @@ final class InboundStreams {
     private final EnumCounters<DropReason> drops;
     private final DuplicateReplicas duplicates;
     private final DialLoop loop;
-    private final long greetingNanos;
+    private final Deadlines deadlines;
     private final AtomicInteger open = new AtomicInteger();
 
-    /** @param greetingNanos the handshake timeout */
     InboundStreams(
             StreamTable<PeerStream> table,
             Handshake handshake,
@@ -36,7 +36,8 @@ final class InboundStreams {
             EnumCounters<DropReason> drops,
             DuplicateReplicas duplicates,
             DialLoop loop,
-            long greetingNanos) {
+            EventLoops loops,
+            Duration connectTimeout) {
         this.table = table;
         this.handshake = handshake;
         this.listener = listener;
@@ -45,7 +46,7 @@ final class InboundStreams {
         this.drops = drops;
         this.duplicates = duplicates;
         this.loop = loop;
-        this.greetingNanos = greetingNanos;
+        this.deadlines = new Deadlines(loops, connectTimeout, () -> open.get() > MAX_STREAMS / 2);
     }
 
     ServerServiceDefinition service() {
@@ -65,8 +66,7 @@ final class InboundStreams {
             return new ServerCall.Listener<>() {};
         }
         InboundStream stream = new InboundStream(call, this);
-        stream.begin();
-        var _ = loop.schedule(stream::expireGreeting, greetingNanos);
+        stream.begin(deadlines.start(loop::execute, stream::expireGreeting));
         return stream;
     }
 

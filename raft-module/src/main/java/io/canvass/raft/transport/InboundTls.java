@@ -4,7 +4,6 @@ import java.net.SocketAddress;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.TimeUnit;
 
 import io.grpc.Attributes;
 import io.grpc.Grpc;
@@ -20,15 +19,13 @@ import org.jspecify.annotations.Nullable;
 final class InboundTls {
     private final Optional<PeerTls> tls;
     private final Refusals refusals;
-    private final long handshakeNanos;
     private final ConcurrentMap<Connection, PeerCertificate> certificates = new ConcurrentHashMap<>();
 
     private record Connection(@Nullable SocketAddress here, @Nullable SocketAddress there) {}
 
-    InboundTls(PeerSecurity security, Refusals refusals, long handshakeNanos) {
+    InboundTls(PeerSecurity security, Refusals refusals) {
         this.tls = security instanceof PeerTls on ? Optional.of(on) : Optional.empty();
         this.refusals = refusals;
-        this.handshakeNanos = handshakeNanos;
     }
 
     /** Whether TLS connections are accepted. */
@@ -50,7 +47,8 @@ final class InboundTls {
                 var _ = first.close();
             }
         }));
-        handler.setHandshakeTimeout(handshakeNanos, TimeUnit.NANOSECONDS);
+        // The limit of PrefaceGuard covers the handshake.
+        handler.setHandshakeTimeoutMillis(0);
         Connection connection = new Connection(channel.localAddress(), channel.remoteAddress());
         var _ = channel.closeFuture().addListener(_ -> {
             certificates.remove(connection);

@@ -1,6 +1,8 @@
 package io.canvass.raft.transport;
 
+import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -17,6 +19,7 @@ record PeerContext(
         EnumCounters<DropReason> drops,
         DuplicateReplicas duplicates,
         DialLoop loop,
+        EventLoops eventLoops,
         AsyncResolver resolver,
         PeerChannels channels,
         AtomicLong sessions) {
@@ -44,6 +47,15 @@ record PeerContext(
         duplicates.found(config.self(), why);
         // The listener closes this transport, so give the peers time to receive the withdrawal.
         var _ = loop.schedule(() -> listener.withdrawn(why), WITHDRAWAL_NANOS);
+    }
+
+    /** Runs the task on the dial loop once this node has listened for so long. */
+    Future<?> afterListening(long nanos, Runnable task) {
+        return eventLoops.afterListening(nanos, loop::execute, task);
+    }
+
+    GrowingLimit growing(Duration first) {
+        return new GrowingLimit(first, eventLoops::listeningNanos);
     }
 
     long nextSession() {

@@ -73,9 +73,9 @@ final class PeerLink implements LaneLink.Watcher {
             made = services;
         }
         long intervalNanos = context.config().connectTimeout().toNanos() / ServiceChannel.CHECKS_PER_TIMEOUT;
-        var _ = context.loop().schedule(this::checkServices, intervalNanos);
+        var _ = context.afterListening(intervalNanos, this::checkServices);
         if (made != null && control.isUp()) {
-            made.peerIsReachable();
+            made.peerIsReachable(intervalNanos);
         } else if (made != null) {
             made.peerIsUnreachable();
         }
@@ -132,7 +132,9 @@ final class PeerLink implements LaneLink.Watcher {
             made = null;
         }
         if (made == null) {
-            made = context.channels().forServices(peer.nodeId(), address, this::locateServices);
+            made = new ServiceChannel(
+                    context.channels().forServices(peer.nodeId(), address, this::locateServices),
+                    context.growing(context.config().connectTimeout()));
             services = made;
         }
         return made.channel();

@@ -27,9 +27,9 @@ final class PeerLookup {
      */
     void resolve(Consumer<Resolution> then) {
         if (!last.isEmpty()) {
-            var _ = context.loop().schedule(
-                    () -> then.accept(new Resolution.Failed("The name " + host + " is still being looked up")),
-                    context.config().connectTimeout().toNanos() / PATIENCE_SHARE);
+            var _ = context.afterListening(
+                    context.config().connectTimeout().toNanos() / PATIENCE_SHARE,
+                    () -> then.accept(new Resolution.Failed("The name " + host + " is still being looked up")));
         }
         context.resolver().resolve(host, answer -> context.loop().execute(() -> {
             if (answer instanceof Resolution.Found(List<InetAddress> addresses)) {

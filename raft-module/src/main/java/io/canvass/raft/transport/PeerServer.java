@@ -62,7 +62,7 @@ final class PeerServer {
                 .maxConnectionIdle(MAX_IDLE.toNanos(), TimeUnit.NANOSECONDS)
                 .maxRstFramesPerWindow(MAX_RESETS, RESET_WINDOW_SECONDS)
                 .keepAliveTime(config.keepAliveInterval().toNanos(), TimeUnit.NANOSECONDS)
-                .keepAliveTimeout(config.keepAliveTimeout().toNanos(), TimeUnit.NANOSECONDS)
+                .keepAliveTimeout(loops.fixedPingNanos(config.keepAliveTimeout()), TimeUnit.NANOSECONDS)
                 .permitKeepAliveTime(PERMITTED_PING_NANOS, TimeUnit.NANOSECONDS)
                 .permitKeepAliveWithoutCalls(true)
                 .addStreamTracerFactory(new OversizeCounter(refusals))
@@ -82,7 +82,7 @@ final class PeerServer {
 
     private ServerChannel listening(EventLoops loops, Refusals refusals, InboundTls tls, CallWatch calls) {
         ServerChannel channel = loops.newServerChannel();
-        channel.pipeline().addLast(new ConnectionGate(refusals, tls, calls, config.connectTimeout().toNanos()));
+        channel.pipeline().addLast(new ConnectionGate(refusals, tls, calls, loops, config.connectTimeout()));
         return channel;
     }
 

@@ -2,12 +2,11 @@ package io.canvass.raft.transport;
 
 import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Future;
 
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
-import io.grpc.netty.shaded.io.netty.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,24 +18,20 @@ final class PrefaceGuard extends ChannelInboundHandlerAdapter {
 
     private final Refusals refusals;
     private final CallWatch calls;
-    private final long prefaceNanos;
+    private final Deadlines deadlines;
     private int matched;
     private @Nullable Future<?> deadline;
 
-    /** @param prefaceNanos how long to wait for the preface */
-    PrefaceGuard(Refusals refusals, CallWatch calls, long prefaceNanos) {
+    PrefaceGuard(Refusals refusals, CallWatch calls, Deadlines deadlines) {
         this.refusals = refusals;
         this.calls = calls;
-        this.prefaceNanos = prefaceNanos;
+        this.deadlines = deadlines;
     }
 
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
-        deadline = ctx.executor()
-                .schedule(
-                        () -> refuse(ctx, RefusalReason.SILENT_CONNECTION, "Timed out waiting for the HTTP/2 preface"),
-                        prefaceNanos,
-                        TimeUnit.NANOSECONDS);
+        deadline = deadlines.start(
+                ctx.executor(), () -> refuse(ctx, RefusalReason.SILENT_CONNECTION, "Timed out waiting for the HTTP/2 preface"));
     }
 
     @Override

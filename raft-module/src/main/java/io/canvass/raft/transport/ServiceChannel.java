@@ -26,11 +26,13 @@ final class ServiceChannel implements ClientInterceptor {
 
     private final ManagedChannel channel;
     private final Channel watched;
+    private final GrowingLimit limit;
     private volatile boolean broken;
     /** The number of checks in a row that found the channel without a connection. Only the dial loop uses it. */
     private int unconnected;
 
-    ServiceChannel(ManagedChannel channel) {
+    ServiceChannel(ManagedChannel channel, GrowingLimit limit) {
+        this.limit = limit;
         this.channel = channel;
         watched = ClientInterceptors.intercept(channel, this);
     }
@@ -50,16 +52,20 @@ final class ServiceChannel implements ClientInterceptor {
     }
 
     /**
-     * Starts afresh if the channel has failed to connect to a reachable peer for a whole connect timeout. gRPC waits
+     * Starts afresh if the channel has failed to connect to a reachable peer within its time limit. gRPC waits
      * for the server's first frame without a limit, and its backoff can reach minutes. Waiting calls move to the new
      * connection.
+     *
+     * @param intervalNanos the time between two checks
      */
-    void peerIsReachable() {
+    void peerIsReachable(long intervalNanos) {
         ConnectivityState state = channel.getState(false);
         // After one failure, gRPC reports TRANSIENT_FAILURE throughout all further attempts.
         boolean connecting = state == ConnectivityState.CONNECTING || state == ConnectivityState.TRANSIENT_FAILURE;
         unconnected = connecting ? unconnected + 1 : 0;
-        if (unconnected > CHECKS_PER_TIMEOUT) {
+        long limitNanos = limit.nanos();
+        if ((unconnected - 1) * intervalNanos >= limitNanos) {
+            limit.ranOut(limitNanos);
             unconnected = 0;
             channel.enterIdle();
         }

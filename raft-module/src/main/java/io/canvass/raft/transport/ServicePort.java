@@ -45,15 +45,14 @@ public final class ServicePort implements AutoCloseable {
             List<BindableService> services,
             Optional<Supplier<Set<String>>> members) {
         Refusals refusals = new Refusals();
-        Duration timeout = TransportConfig.DEFAULT_CONNECT_TIMEOUT;
         ServerSettings listening = new ServerSettings(
                 host,
                 port,
                 MAX_MESSAGE_BYTES,
-                timeout,
+                TransportConfig.DEFAULT_CONNECT_TIMEOUT,
                 TransportConfig.MIN_KEEP_ALIVE_INTERVAL,
                 TransportConfig.DEFAULT_KEEP_ALIVE_TIMEOUT);
-        InboundTls tls = new InboundTls(security, refusals, timeout.toNanos());
+        InboundTls tls = new InboundTls(security, refusals);
         CallerCheck callers = new CallerCheck(tls, refusals, members);
         List<ServerServiceDefinition> guarded = services.stream()
                 .map(service -> PeerServer.guarded(service, callers, refusals))

@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Future;
 
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
@@ -15,7 +15,6 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelPipeline;
 import io.grpc.netty.shaded.io.netty.channel.ChannelPromise;
 import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
-import io.grpc.netty.shaded.io.netty.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,32 +35,26 @@ final class TlsGate extends ChannelDuplexHandler {
     private final InboundTls tls;
     private final Refusals refusals;
     private final PrefaceGuard preface;
-    private final long nanos;
+    private final Deadlines deadlines;
     private final Deque<Held> held = new ArrayDeque<>();
     private @Nullable Future<?> deadline;
     private boolean decided;
 
     private record Held(Object message, ChannelPromise promise) {}
 
-    /**
-     * @param preface checks the stream after decryption, or directly for plaintext
-     * @param nanos how long to wait for the first byte
-     */
-    TlsGate(InboundTls tls, Refusals refusals, PrefaceGuard preface, long nanos) {
+    /** @param preface checks the stream after decryption, or directly for plaintext */
+    TlsGate(InboundTls tls, Refusals refusals, PrefaceGuard preface, Deadlines deadlines) {
         this.tls = tls;
         this.refusals = refusals;
         this.preface = preface;
-        this.nanos = nanos;
+        this.deadlines = deadlines;
     }
 
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
-        deadline = ctx.executor()
-                .schedule(
-                        () -> refuse(ctx, RefusalReason.SILENT_CONNECTION, "Timed out waiting for the first"
-                                + " byte", Unpooled.EMPTY_BUFFER),
-                        nanos,
-                        TimeUnit.NANOSECONDS);
+        deadline = deadlines.start(
+                ctx.executor(),
+                () -> refuse(ctx, RefusalReason.SILENT_CONNECTION, "Timed out waiting for the first byte", Unpooled.EMPTY_BUFFER));
     }
 
     @Override

@@ -15,9 +15,10 @@ import io.canvass.raft.core.ReplicaKey;
  * @param bindHost the local address to listen on, or {@code 0.0.0.0} for all
  * @param bindPort 0 for an ephemeral port
  * @param maxMessageBytes the largest frame to send or accept; must be the same on all members
- * @param connectTimeout the limit for one attempt, including DNS, TCP and the handshake
+ * @param connectTimeout the limit for a first attempt, including DNS, TCP and the handshake. See {@link GrowingLimit}
  * @param keepAliveInterval how long a peer may be silent before it is sent an HTTP/2 ping
- * @param keepAliveTimeout how long a ping (on Linux, any data) may go unacknowledged before the connection is closed
+ * @param keepAliveTimeout how long a ping (on Linux, any data) may go unacknowledged before the connection is closed.
+ *     A ping may get up to 10 s instead, so that a slow peer keeps its connections
  * @param protocolVersion the highest protocol version to announce, up to 32,767; 0 disables Pre-Vote. An application may
  *     number the versions of its own commands above {@link RaftConfig#NEWEST_VERSION}
  */

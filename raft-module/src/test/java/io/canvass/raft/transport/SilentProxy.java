@@ -5,6 +5,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -12,6 +13,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** A proxy that can silently discard all data while its connections stay open. */
 public final class SilentProxy implements AutoCloseable {
@@ -25,6 +27,7 @@ public final class SilentProxy implements AutoCloseable {
     private final AtomicLong bytesToTarget = new AtomicLong();
     private final AtomicLong bytesFromTarget = new AtomicLong();
     private volatile boolean silent;
+    private volatile Duration delay = Duration.ZERO;
 
     public SilentProxy(int targetPort) throws IOException {
         this.targetPort = targetPort;
@@ -38,6 +41,11 @@ public final class SilentProxy implements AutoCloseable {
 
     void goSilent() {
         silent = true;
+    }
+
+    /** Holds back each piece of data for the target, so that both ends see a slow peer. */
+    public void delay(Duration time) {
+        delay = time;
     }
 
     /** One more new connection is closed at once. */
@@ -88,26 +96,27 @@ public final class SilentProxy implements AutoCloseable {
                 }
                 Socket far = new Socket(TestNode.LOOPBACK, targetPort);
                 sockets.add(far);
-                Thread.ofVirtual().start(() -> pump(near, far, bytesToTarget));
-                Thread.ofVirtual().start(() -> pump(far, near, bytesFromTarget));
+                Thread.ofVirtual().start(() -> pump(near, far, bytesToTarget, () -> delay));
+                Thread.ofVirtual().start(() -> pump(far, near, bytesFromTarget, () -> Duration.ZERO));
             } catch (IOException e) {
                 // The proxy or its target is closed.
             }
         }
     }
 
-    private void pump(Socket from, Socket to, AtomicLong passed) {
+    private void pump(Socket from, Socket to, AtomicLong passed, Supplier<Duration> wait) {
         byte[] buffer = new byte[BUFFER_BYTES];
         try (from;
                 to) {
             for (int count = from.getInputStream().read(buffer); count >= 0; ) {
+                Thread.sleep(wait.get());
                 if (!silent) {
                     passed.addAndGet(count);
                     to.getOutputStream().write(buffer, 0, count);
                 }
                 count = from.getInputStream().read(buffer);
             }
-        } catch (IOException e) {
+        } catch (IOException | InterruptedException e) {
             // One end was closed, so close the other too.
         }
     }

@@ -80,6 +80,10 @@ final class TestNode implements Transport.Listener, AutoCloseable {
         return new TestNode(config(nodeId, 0), List.of(), resolver, true);
     }
 
+    static TestNode start(TransportConfig config, HostResolver resolver) {
+        return new TestNode(config, List.of(), resolver, true);
+    }
+
     static TestNode start(TransportConfig config, List<BindableService> services) {
         return new TestNode(config, services, HostResolver.SYSTEM, true);
     }
@@ -94,7 +98,10 @@ final class TestNode implements Transport.Listener, AutoCloseable {
     }
 
     static TestNode start(String nodeId, PeerSecurity security, BindableService... services) {
-        TransportConfig config = config(nodeId, 0);
+        return start(config(nodeId, 0), security, services);
+    }
+
+    static TestNode start(TransportConfig config, PeerSecurity security, BindableService... services) {
         return new TestNode(config, GrpcTransport.open(config, List.of(services), security), true);
     }
 
@@ -119,6 +126,13 @@ final class TestNode implements Transport.Listener, AutoCloseable {
 
     static TransportConfig config(String nodeId, int port) {
         return TransportConfig.of(CLUSTER, key(nodeId), HOST, port);
+    }
+
+    static TransportConfig config(String nodeId, Duration connectTimeout, Duration keepAliveTimeout) {
+        TransportConfig usual = config(nodeId, 0);
+        return new TransportConfig(
+                CLUSTER, usual.self(), HOST, 0, usual.maxMessageBytes(), connectTimeout, usual.keepAliveInterval(), keepAliveTimeout,
+                usual.protocolVersion());
     }
 
     /** Derives the key from the name, so that a restarted node keeps its identity. */
