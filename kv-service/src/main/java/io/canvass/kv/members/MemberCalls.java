@@ -149,6 +149,7 @@ final class MemberCalls implements AutoCloseable {
                     drop(address, dialled);
                 }
                 RuntimeException cause = failed.status().asRuntimeException();
+                security.failed(cause);
                 throw new IllegalStateException(reason(cause), cause);
             }
         });

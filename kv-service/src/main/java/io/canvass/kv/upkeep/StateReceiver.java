@@ -82,6 +82,7 @@ final class StateReceiver {
             if (e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
                 answerLimit.ranOut(answerNanos);
             }
+            security.failed(e);
             throw e;
         } finally {
             channel.shutdownNow();

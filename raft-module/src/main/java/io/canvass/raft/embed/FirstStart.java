@@ -71,6 +71,7 @@ record FirstStart(String nodeId, Configuration voters, PeerAddress listen, PeerS
             if (Status.fromThrowable(e).getCode() == Status.Code.DEADLINE_EXCEEDED) {
                 limit.ranOut(limitNanos);
             }
+            security.failed(e);
             Throwable cause = e.getCause();
             return new NodeReport.Silent(String.valueOf((cause == null ? e : cause).getMessage()));
         } finally {

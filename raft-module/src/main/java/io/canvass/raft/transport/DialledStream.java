@@ -340,6 +340,7 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
             context.refusals().count(RefusalReason.OVERSIZED_MESSAGE, to.nodeId(), describe(status));
         }
         TlsFailures.of(status).ifPresent(failure -> context.refusals().count(RefusalReason.TLS_HANDSHAKE, to.nodeId(), failure));
+        Optional.ofNullable(status.getCause()).ifPresent(context.channels().security()::failed);
         portClosed = isConnectionRefused(status.getCause());
         channel.shutdownNow();
         owner.ended(this, reason);

@@ -40,7 +40,7 @@ final class InboundTls {
     /** Creates the handler for a TLS connection. Call it on the connection's event loop. */
     SslHandler handler(Channel channel) {
         PeerTls on = tls.orElseThrow();
-        SslHandler handler = new SslHandler(on.serverEngine(() -> {
+        SslHandler handler = new SslHandler(on.serverEngine(channel.alloc(), () -> {
             // From the head of the pipeline, because gRPC's handler would wait for the open calls.
             ChannelHandlerContext first = channel.pipeline().firstContext();
             if (first != null) {
@@ -58,6 +58,7 @@ final class InboundTls {
             if (done.isSuccess()) {
                 on.certificate(handler.engine().getSession()).ifPresent(shown -> certificates.put(connection, shown));
             } else {
+                on.failed(done.cause());
                 refusals.count(
                         RefusalReason.TLS_HANDSHAKE, String.valueOf(connection.there()), TlsFailures.describe(done.cause()));
             }

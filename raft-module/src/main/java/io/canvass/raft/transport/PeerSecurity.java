@@ -20,6 +20,9 @@ public sealed interface PeerSecurity permits PeerSecurity.Plain, PeerTls {
     /** @param call the attributes of an answered call on a channel that uses these credentials */
     boolean speaksFor(Attributes call, String nodeId);
 
+    /** Reports why a call with these credentials failed, so that later connections can offer more algorithms. */
+    default void failed(Throwable failure) {}
+
     /** Without TLS. */
     record Plain() implements PeerSecurity {
         @Override

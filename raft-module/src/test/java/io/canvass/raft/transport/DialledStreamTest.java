@@ -21,7 +21,7 @@ class DialledStreamTest {
     private static final ReplicaKey PEER = TestNode.key("n2");
     private static final Message ANSWER = Messages.voteResponse(ReplicaKey.NONE);
 
-    private final TestNode node = TestNode.start("n1");
+    private final TestNode node = TestNode.start(TestNode.config("n1", 0));
 
     @AfterEach
     void close() {

@@ -19,7 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** The node refuses valid gRPC calls that violate the peer protocol, and keeps working. */
 class PeerPortRefusalsTest {
-    private final TestNode node = TestNode.start("n1");
+    private final TestNode node = TestNode.start(TestNode.config("n1", 0));
 
     @AfterEach
     void stillServesOthers() {

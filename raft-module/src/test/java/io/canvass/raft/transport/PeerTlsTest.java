@@ -6,6 +6,7 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
+import java.security.KeyPairGenerator;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,19 +14,27 @@ import java.util.List;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 
 import io.canvass.raft.core.Lane;
 import io.canvass.raft.transport.PeerTls.Mode;
 import io.canvass.raft.transport.TestAuthority.Issued;
+import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
+import io.grpc.netty.shaded.io.netty.handler.ssl.OpenSsl;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
+import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static io.canvass.raft.transport.TestNode.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** Which peers a TLS port accepts, on real sockets, and how both sides report a refusal. */
 @Timeout(120)
@@ -56,7 +65,7 @@ class PeerTlsTest {
     }
 
     private TestNode node(String id, PeerSecurity security) {
-        TestNode node = TestNode.start(id, security);
+        TestNode node = TestNode.start(TestNode.config(id, TransportConfig.MAX_CONNECT_TIMEOUT, TransportConfig.DEFAULT_KEEP_ALIVE_TIMEOUT), security);
         open.add(node);
         return node;
     }
@@ -84,6 +93,58 @@ class PeerTlsTest {
         assertThat(n2.transport.refusals().values()).containsOnly(0L);
     }
 
+    @ParameterizedTest
+    @CsvSource({"EC,256,true", "EC,384,true", "RSA,2048,true", "EC,521,false", "Ed25519,255,false", "RSASSA-PSS,2048,false"})
+    void aNodeWithTheUsualKeyReachesAndAcceptsAPeerWithAnyKey(String type, int bits, boolean served) throws Exception {
+        KeyPairGenerator keys = KeyPairGenerator.getInstance(type);
+        keys.initialize(bits);
+        PeerTls other = tls(authority.issueFor(keys.generateKeyPair(), "n2"));
+        TestNode n1 = sound("n1");
+        TestNode n2 = node("n2", other);
+        TestNode n3 = sound("n3");
+        n1.dial(n2.member());
+        n2.dial(n3.member());
+        n1.awaitConnectedTo(n2);
+        n2.awaitConnectedTo(n3);
+        assertThat(other.isNative()).isEqualTo(served && OpenSsl.isAvailable());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"TLSv1.3,TLS_CHACHA20_POLY1305_SHA256", "TLSv1.2,TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA256"})
+    void reloadedProtocolsAndCiphersApply(String protocol, String cipher) throws Exception {
+        PeerTls.Material usual = TestAuthority.material(authority.issue("n1"), authority);
+        PeerTls tls = new PeerTls(Mode.REQUIRE, IDENTITY, usual);
+        TestNode n1 = node("n1", tls);
+        tls.update(new PeerTls.Material(usual.keys(), usual.trust(), List.of(protocol), List.of(cipher)));
+        try (SSLSocket socket = (SSLSocket) authenticated("n2").getSocketFactory().createSocket(TestNode.LOOPBACK, n1.port())) {
+            assertThat(socket.getSession().getCipherSuite()).isEqualTo(cipher);
+        }
+    }
+
+    @Test
+    void aPeerWithTheJdksTlsConnectsWithoutAFailedHandshake() {
+        PeerTls.Material usual = TestAuthority.material(authority.issue("n2"), authority);
+        PeerTls first = tls(authority.issue("n1"));
+        TestNode n1 = node("n1", first);
+        TestNode n2 = node("n2", new PeerTls(
+                Mode.REQUIRE, IDENTITY, new PeerTls.Material(usual.keys(), usual.trust(), List.of("TLSv1.3", "TLSv1.2"), List.of())));
+        meet(n1, n2);
+        n1.awaitConnectedTo(n2);
+        n2.awaitConnectedTo(n1);
+        assertThat(first.isNative()).isEqualTo(OpenSsl.isAvailable());
+    }
+
+    @Test
+    void theNativeMemoryOfAConnectionIsFreedWithIt() {
+        assumeTrue(OpenSsl.isAvailable());
+        EmbeddedChannel channel = new EmbeddedChannel();
+        SslHandler handler = new InboundTls(tls(authority.issue("n1")), new Refusals()).handler(channel);
+        channel.pipeline().addLast(handler);
+        assertThat(ReferenceCountUtil.refCnt(handler.engine())).isOne();
+        channel.finishAndReleaseAll();
+        assertThat(ReferenceCountUtil.refCnt(handler.engine())).isZero();
+    }
+
     /** Asserts that connections are refused in both directions. */
     private void assertStrangers(TestNode sound, TestNode stranger, RefusalReason atSound, String toldStranger, String toldSound) {
         stranger.dial(sound.member());
@@ -101,7 +162,7 @@ class PeerTlsTest {
     void aCertificateOfAForeignAuthorityIsRefused() {
         assertStrangers(
                 sound("n1"), node("n2", tls(foreign.issue("n2"))),
-                RefusalReason.TLS_HANDSHAKE, "Received fatal alert", "unable to find valid certification path");
+                RefusalReason.TLS_HANDSHAKE, "Received fatal alert: certificate_unknown", "unable to find valid certification path");
     }
 
     @Test
@@ -272,7 +333,8 @@ class PeerTlsTest {
 
     @Test
     void silentClientIsRefused() throws Exception {
-        TestNode n1 = sound("n1");
+        TestNode n1 = TestNode.start("n1", tls(authority.issue("n1")));
+        open.add(n1);
         try (Socket socket = new Socket(TestNode.LOOPBACK, n1.port())) {
             awaitEnd(socket);
         }

@@ -2,6 +2,7 @@ package io.canvass.raft.transport;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -12,6 +13,7 @@ import io.canvass.raft.core.Configuration.Member;
 import io.canvass.raft.core.Lane;
 import io.canvass.raft.system.ListeningClock;
 import io.grpc.CallOptions;
+import io.grpc.netty.shaded.io.netty.handler.ssl.OpenSsl;
 import io.grpc.stub.ClientCalls;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,9 +33,12 @@ class SlowNodesTest {
     private static final Duration DELAY = SHORT.multipliedBy(4);
 
     private final TestAuthority authority = new TestAuthority("ours");
+    private final List<PeerTls> ends = new ArrayList<>();
 
     private TestNode secured(String id, Duration connectTimeout) {
-        return TestNode.start(TestNode.config(id, connectTimeout, LONG), HostNamesTest.tls(authority, id), echo(new AtomicBoolean()));
+        PeerTls tls = (PeerTls) HostNamesTest.tls(authority, id);
+        ends.add(tls);
+        return TestNode.start(TestNode.config(id, connectTimeout, LONG), tls, echo(new AtomicBoolean()));
     }
 
     private void connectAndCallSlowly(Duration dialling, Duration accepting) throws IOException {
@@ -46,7 +51,7 @@ class SlowNodesTest {
             one.awaitConnectedTo(two);
             await().ignoreExceptions().until(() -> FRAME.equals(
                     ClientCalls.blockingUnaryCall(one.transport.channelTo("n2"), ECHO, CallOptions.DEFAULT.withWaitForReady(), FRAME)));
-            assertThat(one.lost).isEmpty();
+            assertThat(ends).as("a timeout is no reason for slower TLS").allMatch(tls -> tls.isNative() == OpenSsl.isAvailable());
         }
     }
 

@@ -116,7 +116,14 @@ public final class TestAuthority {
     }
 
     private Issued issue(X500Name subject, Duration life, GeneralName... names) {
-        KeyPair own = newKeys();
+        return issue(newKeys(), subject, life, names);
+    }
+
+    Issued issueFor(KeyPair own, String dnsName) {
+        return issue(own, new X500Name("CN=node"), LONG, names(GeneralName.dNSName, dnsName));
+    }
+
+    private Issued issue(KeyPair own, X500Name subject, Duration life, GeneralName... names) {
         X509Certificate issued = issue(subject, own, life, builder -> {
             builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
             builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(

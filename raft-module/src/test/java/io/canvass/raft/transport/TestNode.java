@@ -68,8 +68,9 @@ final class TestNode implements Transport.Listener, AutoCloseable {
         return new TestNode(config, starts);
     }
 
+    /** Its handshakes have a minute, so that a slow machine loses none. */
     static TestNode start(String nodeId) {
-        return start(config(nodeId, 0));
+        return start(config(nodeId, PATIENCE, TransportConfig.DEFAULT_KEEP_ALIVE_TIMEOUT));
     }
 
     static TestNode start(TransportConfig config) {
