@@ -43,6 +43,7 @@ public final class NodeHealth implements NodeAlarms, Outages, AutoCloseable {
     private final List<Alarms> others;
     private final VoterHealth voters;
     private final LastingFault lasting;
+    private final LeaderSilence silence = new LeaderSilence();
     private final GuardedScheduler thread;
     /** The number of rejected messages that an operator has acknowledged. */
     private final AtomicLong seenMessages = new AtomicLong();
@@ -71,7 +72,13 @@ public final class NodeHealth implements NodeAlarms, Outages, AutoCloseable {
     }
 
     public void start() {
-        var _ = thread.scheduleWithFixedDelay(() -> observe(raft.listeningNanos()), OBSERVE_MILLIS, OBSERVE_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = thread.scheduleWithFixedDelay(this::tick, OBSERVE_MILLIS, OBSERVE_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void tick() {
+        long listenedNanos = raft.listeningNanos();
+        silence.observe(raft.status().leaderContactAgeMillis(), listenedNanos);
+        observe(listenedNanos);
     }
 
     void observe(long nowNanos) {
@@ -122,7 +129,9 @@ public final class NodeHealth implements NodeAlarms, Outages, AutoCloseable {
     }
 
     NodeStatus nodeStatus() {
-        return new NodeStatus(raft.status(), gate.state(), members.state(), properties, lasting.outage());
+        RaftStatus status = raft.status();
+        long silenceMillis = silence.millis(status.leaderContactAgeMillis(), status.loopAgeMillis(), raft.listeningNanos());
+        return new NodeStatus(status, gate.state(), members.state(), properties, lasting.outage(), silenceMillis);
     }
 
     List<Election> elections() {

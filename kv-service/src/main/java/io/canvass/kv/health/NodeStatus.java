@@ -19,8 +19,11 @@ import io.canvass.raft.runtime.RaftStatus;
  * Interprets the replica's status for the health probes. See the probe table in docs/reference/health.md.
  *
  * @param lasting see {@link LastingFault}
+ * @param silenceMillis see {@link LeaderSilence}
  */
-record NodeStatus(RaftStatus status, NodeGate.State gate, MemberState membership, KvProperties properties, Optional<Outage> lasting) {
+record NodeStatus(
+        RaftStatus status, NodeGate.State gate, MemberState membership, KvProperties properties, Optional<Outage> lasting,
+        long silenceMillis) {
     /** Election timeouts without a leader before readiness fails, so that a normal election does not affect it. */
     private static final int GRACE_TIMEOUTS = 3;
 
@@ -49,7 +52,7 @@ record NodeStatus(RaftStatus status, NodeGate.State gate, MemberState membership
 
     /** Whether the leader was lost so recently that an election may still be in progress. */
     boolean isElecting() {
-        return !hasFreshLeader() && contactKnown() && contactMillis() < graceMillis();
+        return !hasFreshLeader() && contactKnown() && silenceMillis < graceMillis();
     }
 
     /** Describes the data damage that halted the replica, if any. A restart does not repair it. */
@@ -106,7 +109,7 @@ record NodeStatus(RaftStatus status, NodeGate.State gate, MemberState membership
                 .filter(peer -> peer.voter() && peer.connected())
                 .filter(peer -> !status.voter() || (peer.contactAgeMillis() >= 0 && peer.contactAgeMillis() < graceMillis()))
                 .count();
-        return !status.leads() && contactKnown() && contactMillis() < MAJORITY_GRACE_TIMEOUTS * electionTimeoutMillis()
+        return !status.leads() && contactKnown() && silenceMillis < MAJORITY_GRACE_TIMEOUTS * electionTimeoutMillis()
                 && answering + (status.voter() ? 1 : 0) >= status.quorum().needed();
     }
 
@@ -124,7 +127,7 @@ record NodeStatus(RaftStatus status, NodeGate.State gate, MemberState membership
 
     /** Present if this node has lost a leader that another voter still hears. */
     Optional<Outage> cutOff() {
-        boolean lost = isLeaderOverdue() && contactMillis() >= CUT_OFF_TIMEOUTS * electionTimeoutMillis();
+        boolean lost = isLeaderOverdue() && silenceMillis >= CUT_OFF_TIMEOUTS * electionTimeoutMillis();
         return as(Outage.Kind.CUT_OFF, Optional.of("The node is cut off from a leader that other voters still hear")
                 .filter(_ -> lost && knowsOfALeader()));
     }

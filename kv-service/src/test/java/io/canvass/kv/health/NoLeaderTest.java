@@ -71,7 +71,8 @@ class NoLeaderTest {
     }
 
     private static String explain(Statuses status) {
-        return NoLeader.explain(new NodeStatus(status.get(), Gates.open().state(), new MemberState.Member(), HealthSettings.DEFAULTS, Optional.empty()));
+        return NoLeader.explain(new NodeStatus(status.get(), Gates.open().state(), new MemberState.Member(), HealthSettings.DEFAULTS, Optional.empty(),
+                status.get().leaderContactAgeMillis()));
     }
 
     private static RaftStatus.PreVote round(Phase phase, Ending ending, long ageMillis, Map<String, VoteRefusal> refusedBy) {

@@ -181,7 +181,8 @@ class ProbeTableTest {
     void aHaltExplainedByAnotherAlarmIsNotReportedAsCorrupt() {
         String why = "Another process runs on a copy of this node's data directory";
         RaftStatus halted = Statuses.follower().damaged(why).get();
-        NodeStatus nodeStatus = new NodeStatus(halted, Gates.open().state(), new MemberState.Member(), DEFAULTS, Optional.empty());
+        NodeStatus nodeStatus = new NodeStatus(halted, Gates.open().state(), new MemberState.Member(), DEFAULTS, Optional.empty(),
+                halted.leaderContactAgeMillis());
         assertThat(AlarmList.of(nodeStatus, 0, List.of(Alarms.of("DUPLICATE_NODE", why))))
                 .map(Alarm::getCode)
                 .containsExactly("DUPLICATE_NODE");
