@@ -6,9 +6,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.assembly.Node;
+import io.canvass.kv.security.Caller;
 import io.canvass.kv.security.Tokens;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.PrincipalPut;
@@ -34,6 +37,16 @@ final class AccessTokens {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    static Caller identify(Node node, String token) {
+        return node.security.identify(Optional.of("Bearer " + token), List.of());
+    }
+
+    /** Creates another principal with the clients' role. */
+    static Command issue(String name, String token) {
+        ByteString hash = ByteString.copyFrom(Tokens.declared(name, token).array());
+        return Command.newBuilder().setPrincipalPut(PrincipalPut.newBuilder().setName(name).setTokenHash(hash).addRole(PRINCIPAL)).build();
     }
 
     String current() {

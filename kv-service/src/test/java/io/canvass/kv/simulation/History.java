@@ -1,5 +1,7 @@
 package io.canvass.kv.simulation;
 
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -57,7 +59,7 @@ final class History {
                 versionsOf(entry.key()).put(number, Optional.of(entry));
                 Long earlier = entry.value().size() == 0 ? null : written.put(entry.value(), number);
                 Checks.require(earlier == null && !refused.contains(entry.value()), "AtMostOnce",
-                        () -> "revision " + number + " has a write that was refused, or applied at " + earlier);
+                        () -> "revision " + number + " has a write that was " + (earlier == null ? "refused" : "applied at " + earlier));
             } else if (change instanceof KvQueries.Change.Delete(Bytes key, var _, var _)) {
                 versionsOf(key).put(number, Optional.empty());
                 Optional.ofNullable(onDeletion.remove(key)).ifPresent(Runnable::run);
@@ -75,6 +77,14 @@ final class History {
 
     Optional<StoredValue> valueAt(Bytes key, long revision) {
         return Objects.requireNonNull(versionsOf(key).floorEntry(revision)).getValue();
+    }
+
+    /** All keys that exist at this revision, in order. */
+    List<StoredValue> valuesAt(long revision) {
+        return keys.keySet().stream()
+                .sorted(Comparator.comparing(Bytes::array, Arrays::compareUnsigned))
+                .flatMap(key -> valueAt(key, revision).stream())
+                .toList();
     }
 
     /** The first revision from this one on that changes a key. */

@@ -3,6 +3,8 @@ package io.canvass.kv.simulation;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -11,6 +13,7 @@ import io.canvass.kv.assembly.Node;
 import io.canvass.kv.service.Consistency;
 import io.canvass.kv.service.Idempotent;
 import io.canvass.kv.service.Pending;
+import io.canvass.kv.service.ReadBarrier;
 import io.canvass.kv.service.Refusal;
 import io.canvass.kv.service.Repeat;
 import io.canvass.kv.store.KvReader;
@@ -28,6 +31,7 @@ import io.canvass.proto.kv.v1.Txn;
 final class KeyClient extends SimulatedClient {
     private static final int KEYS = 4;
     private static final int BURST = 12;
+    private static final int EARLIER_GROUPS = 4;
 
     KeyClient(NodeRun world, int home) {
         super(world, "keys", home);
@@ -37,7 +41,8 @@ final class KeyClient extends SimulatedClient {
     void act() {
         ByteString key = text("k/" + random.nextInt(KEYS));
         switch (random.nextInt(16)) {
-            case 0, 1, 2, 3, 4 -> put(key);
+            case 0, 1, 2, 3 -> put(key);
+            case 4 -> readBehindOthers(key);
             case 5, 6 -> compareAndSet(key);
             case 7 -> putOnce(key);
             case 8 -> burst(key);
@@ -47,9 +52,10 @@ final class KeyClient extends SimulatedClient {
         succeeded();
     }
 
-    /** One value in six is larger than a packet. */
+    /** One value in six is larger than a packet. A result needs memory only if it has the previous value. */
     private Put.Builder newPut(ByteString key) {
-        return Put.newBuilder().setKey(key).setValue(text(random.nextLong() + " ".repeat(random.nextInt(6) == 0 ? 2000 : 0)));
+        return Put.newBuilder().setKey(key).setReturnPrevious(world.hasLittleMemory() && random.nextBoolean())
+                .setValue(text(random.nextLong() + " ".repeat(random.nextInt(6) == 0 ? 2000 : 0)));
     }
 
     private void put(ByteString key) {
@@ -94,11 +100,44 @@ final class KeyClient extends SimulatedClient {
     }
 
     private Optional<StoredValue> read(ByteString key) {
-        long floor = history.acknowledged();
+        if (random.nextInt(3) == 0) {
+            return readInGroup(key);
+        }
         boolean byLease = random.nextBoolean();
-        KvReader.Lookup found = call("read", (node, _) -> {
-            node.services.reads.awaitFreshness(
-                    byLease && node.replication.offersLeaseReads() ? Consistency.LEASE : Consistency.LINEARIZABLE);
+        return read("read", key, node -> node.services.reads.awaitFreshness(
+                byLease && node.replication.offersLeaseReads() ? Consistency.LEASE : Consistency.LINEARIZABLE));
+    }
+
+    private Optional<StoredValue> readInGroup(ByteString key) {
+        return read("read in a group", key, _ -> awaitGroup(server));
+    }
+
+    /** Begins on the node's event loop, as the etcd port and the fast path do. */
+    private void awaitGroup(int reader) {
+        NodeProcess process = cluster.process(reader).orElseThrow();
+        ReadBarrier reads = process.node.services.reads;
+        reads.await(CompletableFuture.completedFuture(process.clientLoop).thenComposeAsync(reads::beginInGroup, process.clientLoop));
+    }
+
+    /** Reads its own write on a node where an older group of reads may still wait for its confirmation. */
+    private void readBehindOthers(ByteString key) {
+        int writer = server;
+        int reader = random.nextInt(run.voters());
+        server = reader;
+        CompletableFuture<?> _ = send((_, _) -> {
+            IntStream.range(0, EARLIER_GROUPS).forEach(_ -> awaitGroup(reader));
+            return true;
+        });
+        server = writer;
+        put(key);
+        server = reader;
+        readInGroup(key);
+    }
+
+    private Optional<StoredValue> read(String what, ByteString key, Consumer<Node> barrier) {
+        long floor = history.acknowledged();
+        KvReader.Lookup found = call(what, (node, _) -> {
+            barrier.accept(node);
             return node.services.queries.get(bytes(key));
         });
         Checks.require(found.revision() >= floor && found.value().equals(history.valueAt(bytes(key), found.revision())),

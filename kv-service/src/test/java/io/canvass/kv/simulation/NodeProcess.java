@@ -48,6 +48,9 @@ final class NodeProcess {
     final KvProperties settings;
     /** Stands for the peer port's thread. */
     final Executor loop;
+    /** Stands for an event loop of the etcd port or the fast path. */
+    final Executor clientLoop;
+    final Capacity capacity;
     final Map<Integer, SimulatedChannel> channels = new TreeMap<>();
     /** The clients' requests that are in progress. */
     final Map<Long, CompletableFuture<?>> requests = new TreeMap<>();
@@ -63,6 +66,8 @@ final class NodeProcess {
         this.settings = settings;
         Host host = server.host();
         loop = new GuardedScheduler(host, "peer-io");
+        clientLoop = new GuardedScheduler(host, "client-io");
+        capacity = Capacity.of(settings, Capacity.Port.DEFAULT, RESOURCES);
         state = new NodeState(cluster, server, settings.stateDirectory());
         String id = settings.node().id();
         ClusterPlan plan = new ClusterPlan(id, server.config().clusterId(), true, server.log().bootstrap(),
@@ -76,7 +81,7 @@ final class NodeProcess {
                 () -> OptionalLong.of(cluster.run.now() / 10));
         node = new Node(
                 platform,
-                new Node.Settings(settings, plan, Capacity.of(settings, Capacity.Port.DEFAULT, RESOURCES), history),
+                new Node.Settings(settings, plan, capacity, history),
                 new Node.Observers(Spans.OFF, ExpiryListener.NONE, List.of(), new AlarmService(host)));
         node.gate.start();
     }

@@ -36,6 +36,7 @@ final class NodeRun {
     /** The servers that a leader's configuration has lacked at some time. */
     private final BitSet leftOut = new BitSet();
     private Duration pause = Duration.ofSeconds(1);
+    private boolean littleMemory;
     private int stalls;
     private int harmed;
     private long firstHarmNanos;
@@ -62,7 +63,7 @@ final class NodeRun {
 
     static Report of(long seed, boolean traced) {
         NodeRun one = new NodeRun(seed, Plan.of(seed), traced);
-        return one.report(one.plan.kind() == Kind.STORM ? one::storm : one::minority);
+        return one.report(one.plan.kind() == Kind.STORM ? one::storm : one.plan.kind() == Kind.PAUSES ? one::pauses : one::minority);
     }
 
     static Report ofDays(long seed, int days, boolean traced) {
@@ -110,11 +111,25 @@ final class NodeRun {
     private void minority() {
         drawLimits();
         drawVersions(RELEASED_VERSION);
-        form(random.nextInt(4) == 0);
+        boolean authentication = random.nextInt(4) == 0;
+        form(authentication);
         pause = plan.isLong() ? pause.multipliedBy(4) : pause;
         startClients(TTLS);
+        if (authentication) {
+            add(new TokenOperator(this));
+        }
         IntStream.range(0, run.voters() / 2).forEach(number -> add(new Operator(this, number)));
         pass((plan.isLong() ? 125 : run.voters() == 3 ? 8 : 26) * SECOND, () -> false);
+    }
+
+    private void pauses() {
+        drawLimits();
+        // A client's deadline is in real time, so it must outlast the longest pause.
+        cluster.set("request.timeout", "15s");
+        form(false);
+        startClients(TTLS);
+        pass(2 * SECOND, () -> false);
+        new Pauses(cluster, random.split(), () -> clients.forEach(SimulatedClient::checkTimes)).play();
     }
 
     private void year(int days) {
@@ -138,6 +153,7 @@ final class NodeRun {
             cluster.set("history.max-revisions", 100 + random.nextInt(100));
             cluster.set("history.interval", "1s");
         }
+        littleMemory = plan.mix().keys > 0 && random.nextBoolean();
     }
 
     private void drawVersions(int oldest) {
@@ -179,9 +195,15 @@ final class NodeRun {
             IntStream.range(0, mix.leases).forEach(_ -> add(new LeaseClient(this, home, ttls)));
             IntStream.range(0, mix.locks).forEach(_ -> add(new LockClient(this, home, ticket)));
             IntStream.range(0, mix.etcdLocks).forEach(_ -> add(new LockClient(this, home, key)));
-            add(new WatchClient(this, home, false));
+            add(new WatchClient(this, home, WatchClient.Kind.HTTP));
         }
-        add(new WatchClient(this, 0, true));
+        add(new WatchClient(this, 0, WatchClient.Kind.ETCD));
+        if (mix != Mix.LOCKS) {
+            add(new WatchClient(this, 0, WatchClient.Kind.FRESH));
+        }
+        if (littleMemory) {
+            add(new SlowReader(this));
+        }
     }
 
     private void add(SimulatedClient client) {
@@ -240,6 +262,11 @@ final class NodeRun {
 
     boolean hasBursts() {
         return bursts;
+    }
+
+    /** Whether the leader often lacks the memory for the result of a forwarded write. */
+    boolean hasLittleMemory() {
+        return littleMemory;
     }
 
     boolean isRecovering() {

@@ -19,13 +19,19 @@ class NodeRunsTest {
                 .filter(one -> Plan.of(one).mix() == Plan.Mix.EVERYTHING).findFirst().orElseThrow();
 
         assertThat(NodeRuns.requirePassing(seed, 0).counts())
-                .containsKeys("write", "read", "renewal", "lock held", "event");
+                .containsKeys("write", "read", "read in a group", "renewal", "lock held", "event");
     }
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
     void theyHoldInTheFirstSeeds(long seed) {
         assertThat(NodeRuns.requirePassing(seed, 0).counts()).containsKey("node started");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {11, 27})
+    void nodesThatPauseKeepTheirLeaderAndTheirLeases(long seed) {
+        assertThat(NodeRuns.requirePassing(seed, 0).counts()).containsKeys("pause of FOLLOWERS_THEN_LEADER", "pause of ALL_TOGETHER");
     }
 
     /** The node allows fewer pending reads than it has waiters for a lock, and they all retry together. */

@@ -22,6 +22,8 @@ record Plan(Kind kind, int voters, Mix mix, List<Enum<?>> actions, boolean isLon
         STORM,
         /** Lasting faults of a minority, and an operator's routines. Also judges progress at all times. */
         MINORITY,
+        /** Nodes only pause, in turn or all together. Nothing may change, and no request may fail. */
+        PAUSES,
         YEAR
     }
 
@@ -51,6 +53,9 @@ record Plan(Kind kind, int voters, Mix mix, List<Enum<?>> actions, boolean isLon
         Mix mix = Mix.values()[random.nextInt(7) / 2];
         if (seed % 2 == 0) {
             return new Plan(Kind.STORM, 0, mix, List.of(), false, false);
+        }
+        if (seed % 16 == 11) {
+            return new Plan(Kind.PAUSES, random.nextInt(4) == 0 ? 5 : 3, mix, List.of(), false, false);
         }
         List<Enum<?>> actions = new ArrayList<>();
         for (int kinds = 1 + random.nextInt(3); kinds > 0; kinds--) {

@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
@@ -115,9 +116,13 @@ abstract class SimulatedClient {
     }
 
     <T> CompletableFuture<T> send(Client connection, Request<T> request) {
+        return send(this::caller, connection, request);
+    }
+
+    <T> CompletableFuture<T> send(Function<Node, Caller> caller, Client connection, Request<T> request) {
         return cluster.process(server).map(process -> process.run(() -> {
             Node node = process.node;
-            Call call = new Call(caller(node), "CALL", name, name, "");
+            Call call = new Call(caller.apply(node), "CALL", name, name, "");
             node.services.admission.authorize(call, List::of);
             try (Admitted admitted = node.services.admission.admit(call, connection)) {
                 admitted.holdThread();
@@ -127,7 +132,7 @@ abstract class SimulatedClient {
     }
 
     Caller caller(Node node) {
-        return node.security.identify(Optional.of("Bearer " + world.tokens.current()), List.of());
+        return AccessTokens.identify(node, world.tokens.current());
     }
 
     /** Runs a request's steps as an API does: it holds no thread between them. */

@@ -2,6 +2,8 @@ package io.canvass.kv.simulation;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -28,29 +30,50 @@ import io.canvass.raft.core.Bytes;
  */
 final class WatchClient extends SimulatedClient {
     static final Duration PROGRESS = Duration.ofSeconds(1);
+    static final KeySpan KEYS = KeySpan.prefix(Bytes.ofUtf8("k/"));
 
     private static final Duration SILENCE = PROGRESS.multipliedBy(3);
     /** A node that cannot serve sheds its clients within about 12 s. With five voters, the next node can be faulty too. */
     private static final Duration LATEST = Duration.ofSeconds(25);
-    private static final KeySpan KEYS = KeySpan.prefix(Bytes.ofUtf8("k/"));
+    /** Between two steps of a watch's start, so that writes race with it. */
+    private static final Duration START_DELAY = Duration.ofMillis(200);
 
-    private final boolean multiplexed;
+    private final Kind kind;
     private long next = 1;
     private long lastWhenRecovering = -1;
 
-    /** @param multiplexed whether it uses the streams of the etcd API */
-    WatchClient(NodeRun world, int home, boolean multiplexed) {
-        super(world, multiplexed ? "etcd-watch" : "watch", home);
-        this.multiplexed = multiplexed;
+    enum Kind {
+        HTTP("watch", 120),
+        ETCD("etcd-watch", 8),
+        /** Never resumes. It starts each watch on another node, from now or with the existing keys. */
+        FRESH("fresh-watch", 2);
+
+        final String thread;
+        final long maxStreamNanos;
+
+        Kind(String thread, int maxStreamSeconds) {
+            this.thread = thread;
+            this.maxStreamNanos = Duration.ofSeconds(maxStreamSeconds).toNanos();
+        }
+    }
+
+    WatchClient(NodeRun world, int home, Kind kind) {
+        super(world, kind.thread, home);
+        this.kind = kind;
     }
 
     @Override
     void act() {
         long begun = run.now();
-        long leaveNanos = begun + random.nextLong(Duration.ofSeconds(multiplexed ? 8 : 120).toNanos());
+        long leaveNanos = begun + random.nextLong(kind.maxStreamNanos);
         Feed feed = new Feed();
-        CompletableFuture<?> stream = send(feed, multiplexed ? feed::ofEtcd : feed::ofHttp);
-        while (!stream.isDone() && run.now() < leaveNanos && run.now() - feed.heardNanos < SILENCE.toNanos()) {
+        Request<Boolean> watch = switch (kind) {
+            case HTTP -> feed::ofHttp;
+            case ETCD -> feed::ofEtcd;
+            case FRESH -> random.nextInt(3) == 0 ? feed::ofEtcd : feed::ofFreshHttp;
+        };
+        CompletableFuture<?> stream = send(feed, watch);
+        while (!stream.isDone() && (run.now() < leaveNanos || !feed.started) && run.now() - feed.heardNanos < SILENCE.toNanos()) {
             pause(PROGRESS.dividedBy(2));
         }
         feed.left = true;
@@ -61,12 +84,14 @@ final class WatchClient extends SimulatedClient {
             Checks.require(!stream.isDone() || !cluster.isSoundSince(server, begun), "WatchesStay", () -> "n" + server + " ended a watch: "
                     + (stream.isCompletedExceptionally() ? stream.exceptionNow().getMessage() : feed.end));
             server = (server + 1) % run.servers();
+        } else if (kind == Kind.FRESH) {
+            server = random.nextInt(run.voters());
         }
     }
 
     @Override
     void checkTimes() {
-        history.from(next).filter(_ -> world.hasSoundMajority()).ifPresent(oldest -> Checks.require(
+        history.from(next).filter(_ -> world.hasSoundMajority() && kind != Kind.FRESH).ifPresent(oldest -> Checks.require(
                 run.now() - oldest.atNanos() < LATEST.toNanos(), "WatchesKeepUp",
                 () -> "a watcher on n" + server + " has waited " + LATEST + " for revision " + oldest.number()));
     }
@@ -85,6 +110,10 @@ final class WatchClient extends SimulatedClient {
         long heardNanos = run.now();
         String end = "silence";
         boolean left;
+        /** Whether the client knows the stream's first revision. */
+        boolean started = kind != Kind.FRESH;
+        private final long floor = history.acknowledged();
+        private final List<StoredValue> existing = new ArrayList<>();
 
         boolean ofHttp(Node node, Admitted request) throws IOException {
             node.services.watches.requireInService();
@@ -102,11 +131,51 @@ final class WatchClient extends SimulatedClient {
             return true;
         }
 
+        boolean ofFreshHttp(Node node, Admitted request) throws IOException {
+            boolean initial = random.nextBoolean();
+            node.services.watches.requireInService();
+            node.services.reads.awaitFreshness(Consistency.LINEARIZABLE);
+            long reached = Math.max(floor, node.store.revision());
+            Watches.Opened<StreamEvents.OfKeys> opened = node.services.watches.open(new Watches.KeyWatch(KEYS, OptionalLong.empty(),
+                    initial, KvQueries.Previous.WITHOUT, Watcher.Kind.ALL, new Watches.StreamOptions(PROGRESS, true)));
+            if (!initial) {
+                startsAfter("watch from now", opened.from() - 1, reached, node.store.revision());
+            }
+            delay();
+            follow(opened.start().apply(this), request);
+            return true;
+        }
+
+        private void delay() {
+            CompletableFuture<Boolean> over = new CompletableFuture<>();
+            run.in(random.nextLong(START_DELAY.toNanos()), () -> over.complete(true));
+            over.join();
+        }
+
+        private void startsAfter(String what, long revision, long least, long most) {
+            Checks.require(least <= revision && revision <= most, "WatchesStartNow",
+                    () -> what + " starts after revision " + revision + ", not after one from " + least + " to " + most);
+            if (!left) {
+                cluster.count(what);
+                started = true;
+                next = revision + 1;
+            }
+        }
+
         boolean ofEtcd(Node node, Admitted request) {
             Wait wait = node.services.waits.begin();
             WatcherStream stream = node.services.watcherStreams.open(wait::wake);
-            stream.add(1, new Watcher.Options(KEYS, OptionalLong.of(next), Watcher.Kind.ALL, KvQueries.Previous.WITHOUT,
-                    Watcher.Large.IN_PARTS, Watcher.Idle.PROGRESS), 0);
+            Watcher.Options options = new Watcher.Options(KEYS, started ? OptionalLong.of(next) : OptionalLong.empty(),
+                    Watcher.Kind.ALL, KvQueries.Previous.WITHOUT, Watcher.Large.IN_PARTS, Watcher.Idle.PROGRESS);
+            if (started) {
+                stream.add(1, options, 0);
+            } else {
+                long askedAt = node.store.revision();
+                delay();
+                long revision = stream.add(1, options, askedAt).revision();
+                boolean hasHistory = askedAt + 1 >= node.store.compactRevision();
+                startsAfter("etcd watch from now", revision, askedAt, hasHistory ? askedAt : node.store.revision());
+            }
             while (wait.end().isEmpty()) {
                 switch (stream.poll()) {
                     case Delivery.Events events -> events.revisions().forEach(this::change);
@@ -159,6 +228,7 @@ final class WatchClient extends SimulatedClient {
         }
 
         private void passed(long revision) {
+            Checks.require(started, "ExistingKeys", () -> "a watcher reached revision " + revision + " without the existing keys");
             next = Math.max(next, revision + 1);
             heardNanos = run.now();
         }
@@ -175,11 +245,16 @@ final class WatchClient extends SimulatedClient {
 
         @Override
         public void item(StoredValue entry) {
-            throw new IllegalStateException("The watcher did not ask for the existing keys");
+            Checks.require(!started, "ExistingKeys", () -> "a watcher that waits for changes got the existing key " + entry);
+            existing.add(entry);
         }
 
         @Override
-        public void synced(long revision) {}
+        public void synced(long revision) {
+            Checks.require(!started && existing.equals(history.valuesAt(revision)), "ExistingKeys",
+                    () -> "a watcher got " + existing + " for revision " + revision + ", which has " + history.valuesAt(revision));
+            startsAfter("watch with the existing keys", revision, floor, history.last());
+        }
 
         @Override
         public void flush() {}
