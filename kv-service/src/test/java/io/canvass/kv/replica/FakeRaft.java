@@ -11,6 +11,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.raft.core.Bytes;
@@ -40,6 +41,7 @@ public final class FakeRaft implements RaftAccess {
     private volatile Map<String, Impairment> impairments = Map.of();
     private volatile CompletableFuture<Void> handedOver = CompletableFuture.completedFuture(null);
     private final Map<RoundOutcome, Long> rounds = new ConcurrentHashMap<>();
+    private final AtomicLong skippedNanos = new AtomicLong();
     private volatile RaftStatus status;
     private volatile CompletableFuture<Void> resigned = CompletableFuture.completedFuture(null);
     private final AtomicInteger resignations = new AtomicInteger();
@@ -106,6 +108,8 @@ public final class FakeRaft implements RaftAccess {
 
     public void status(Statuses next) {
         status = next.get();
+        // The replica has listened for as long as its leader has been silent.
+        skippedNanos.addAndGet(Math.max(0, status.leaderContactAgeMillis()) * 1_000_000);
     }
 
     public void round(RoundOutcome round, long count) {
@@ -169,7 +173,7 @@ public final class FakeRaft implements RaftAccess {
 
     @Override
     public long listeningNanos() {
-        return System.nanoTime();
+        return System.nanoTime() + skippedNanos.get();
     }
 
     @Override
