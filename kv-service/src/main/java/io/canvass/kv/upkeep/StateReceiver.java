@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.replica.Uuids;
@@ -41,9 +42,11 @@ final class StateReceiver {
     private final int maxMessageBytes;
     private final StateHealing.Trace trace;
     private final PeerSecurity security;
-    private final GrowingLimit answerLimit = new GrowingLimit(ANSWER, System::nanoTime);
+    private final GrowingLimit answerLimit;
 
-    StateReceiver(StoreInspection log, int maxMessageBytes, StateHealing.Trace trace, PeerSecurity security) {
+    StateReceiver(
+            StoreInspection log, int maxMessageBytes, StateHealing.Trace trace, PeerSecurity security, LongSupplier nanoTime) {
+        this.answerLimit = new GrowingLimit(ANSWER, nanoTime);
         this.security = security;
         this.clusterId = Uuids.bytes(log.identity().clusterId());
         this.leastIndex = log.begin().index();
