@@ -69,11 +69,12 @@ class SlowNodesTest {
     @Tag("long")
     void aPeerThatAnswersPingsSlowlyKeepsItsLaterConnections() throws IOException {
         Duration ping = Duration.ofSeconds(1);
-        try (TestNode two = TestNode.start(TestNode.config("n2", LONG, LONG));
-                SilentProxy proxy = new SilentProxy(two.port());
+        // This peer sends no pings of its own, which would count as answers.
+        try (FakePeer two = FakePeer.sound("n2");
+                SilentProxy proxy = new SilentProxy(PeerAddress.parse(two.member().address()).port());
                 TestNode one = TestNode.start(TestNode.config("n1", LONG, ping))) {
             proxy.delay(ping.plus(DELAY));
-            one.dial(new Member(two.key, TestNode.HOST + ":" + proxy.port()));
+            one.dial(new Member(two.member().key(), TestNode.HOST + ":" + proxy.port()));
             await().during(TransportConfig.MIN_KEEP_ALIVE_INTERVAL.plusSeconds(5)).until(() -> one.isConnectedTo("n2"));
         }
     }
