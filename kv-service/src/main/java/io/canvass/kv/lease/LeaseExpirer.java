@@ -1,6 +1,5 @@
 package io.canvass.kv.lease;
 
-import io.canvass.raft.system.ListeningClock;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +23,7 @@ import io.canvass.proto.kv.v1.Result;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.runtime.Applied;
 import io.canvass.raft.runtime.Leadership;
+import io.canvass.raft.system.ListeningClock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

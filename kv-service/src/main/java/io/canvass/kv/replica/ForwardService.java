@@ -1,8 +1,8 @@
 package io.canvass.kv.replica;
 
-import java.util.function.LongSupplier;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
 import io.canvass.kv.tracing.Spans;

@@ -1,8 +1,8 @@
 package io.canvass.raft.runtime;
 
-import java.util.function.LongSupplier;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 import io.canvass.raft.core.Effect;
 import io.canvass.raft.core.LogBase;
