@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 public final class PeerVitals {
     private static final long NEVER = Long.MIN_VALUE / 2;
 
+    /** A large probe may need a new TLS connection, whose steps and work each wait for the CPU as a small probe does. */
+    private static final int WAITS_PER_LARGE_PROBE = 20;
+
     private final Timing timing;
     private final Map<String, Peer> peers = new LinkedHashMap<>();
 
@@ -149,8 +152,13 @@ public final class PeerVitals {
                 .toList();
     }
 
+    /** Leaves out the time that a slow node at either end explains. */
     private long onlySmallNanos(Peer peer, long now) {
-        return peer.awaitsLargeNanos != NEVER && isRecent(peer.answeredNanos, now) ? now - peer.awaitsLargeNanos : 0;
+        if (peer.awaitsLargeNanos == NEVER || !isRecent(peer.answeredNanos, now)) {
+            return 0;
+        }
+        Latency small = peer.roundTrips.latency(now);
+        return Math.max(0, now - peer.awaitsLargeNanos - WAITS_PER_LARGE_PROBE * (small.medianNanos() - small.floorNanos()));
     }
 
     private boolean isRecent(long atNanos, long now) {
