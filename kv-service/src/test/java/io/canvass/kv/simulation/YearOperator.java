@@ -38,8 +38,8 @@ final class YearOperator extends Operator {
         backUp();
         sleep(AWAKE);
         outside(() -> world.skip(Duration.ofMinutes(random.nextLong(60, 47 * 60))));
-        // The leader holds expiries back for an election timeout after its clock has jumped.
-        sleep(Duration.ofMillis(1500));
+        // The leader holds expiries back for three seconds after its clock has jumped.
+        sleep(Duration.ofMillis(3500));
         world.countSkippedTime();
         while (day < Math.min(days, Duration.ofNanos(run.skippedNanos()).toDays())) {
             day++;

@@ -46,10 +46,17 @@ class ExplorationTest {
     @Test
     void aLeaderLosesItsQuorumWhileClocksRunOn() {
         assertSeen(
-                explore("--led 1 --timeouts 2 --in-flight 3 --heartbeats 2 --pauses 1"),
+                explore("--led 1 --timeouts 1 --in-flight 3 --heartbeats 2 --pauses 1"),
+                10_000,
+                EnumSet.of(CoverageGoal.RESIGNED_LEADER, CoverageGoal.TWO_LEADERS_AT_ONCE));
+    }
+
+    @Test
+    void grantsGrowOldWhileClocksRunOn() {
+        assertSeen(
+                explore("--led 1 --timeouts 2 --in-flight 3 --heartbeats 1 --pauses 1"),
                 150_000,
                 EnumSet.of(
-                        CoverageGoal.RESIGNED_LEADER,
                         CoverageGoal.LEADER_OF_THE_SECOND_EPOCH,
                         CoverageGoal.STALE_GRANT_AFTER_CONTACT,
                         CoverageGoal.GRANT_AFTER_THE_TIMER,
