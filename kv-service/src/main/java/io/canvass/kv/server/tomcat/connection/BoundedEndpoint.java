@@ -139,9 +139,9 @@ public class BoundedEndpoint extends NioEndpoint {
         return connections.size();
     }
 
-    /** The clock of the port on which the request arrived. */
+    /** The clock of the port on which the request arrived. A connector of another kind has real time. */
     public static ClientClock clockOf(Request request) {
-        return ((Owner) request.getConnector().getProtocolHandler()).clock();
+        return request.getConnector().getProtocolHandler() instanceof Owner port ? port.clock() : new ClientClock();
     }
 
     public ClientClock clock() {
