@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -148,11 +147,11 @@ public class BoundedEndpoint extends NioEndpoint {
         return clock;
     }
 
-    /** Virtual threads read the requests, so the port does not listen while they wait for a processor. */
+    /** The clock does not wait for virtual threads. They queue in every overload, just when stalled clients must give way. */
     @Override
     public void startInternal() throws Exception {
         ticker = new GuardedScheduler("kv-http-clock");
-        clock.follow(ticker, List.<Executor>of(Thread::startVirtualThread));
+        clock.follow(ticker, List.of());
         super.startInternal();
     }
 
