@@ -38,7 +38,7 @@ class TimedColdStart {
 
     @RegisterExtension
     private final LocalCluster cluster =
-            LocalCluster.ofRelease(EtcdAtChartSize::asInTheChart, new Secured(), 3).withEtcdPorts();
+            LocalCluster.ofRelease(TimedEtcdAtChartSize::asInTheChart, new Secured(), 3).withEtcdPorts();
 
     private final List<EtcdConnection> connections = new ArrayList<>();
     private final AtomicLong acknowledged = new AtomicLong();
