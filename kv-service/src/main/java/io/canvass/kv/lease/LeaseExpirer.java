@@ -56,6 +56,9 @@ final class LeaseExpirer implements AutoCloseable {
     /** The margin in recorded deadlines covers a delay this short, so it does not hold back the lease time. */
     private static final long COVERED_DELAY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** A checkpoint during such a delay would record an old time, and put off the one that records the present. */
+    private static final long LONG_DELAY_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     private static final Command CHECKPOINT = command(LeaseCheckpoint.getDefaultInstance());
     private static final Logger LOG = LoggerFactory.getLogger(LeaseExpirer.class);
 
@@ -128,7 +131,9 @@ final class LeaseExpirer implements AutoCloseable {
             follow(now);
             long delayNanos = times.stalls().delayNanos(Math.max(takePause(now), stalledNanos(now)), now);
             end(now - delayNanos);
-            checkpoint(now, Math.max(0, delayNanos - COVERED_DELAY_NANOS));
+            if (delayNanos < LONG_DELAY_NANOS) {
+                checkpoint(now, Math.max(0, delayNanos - COVERED_DELAY_NANOS));
+            }
         } catch (RuntimeException e) {
             LOG.warn("Lease expiry failed: {}", e.toString());
         }
