@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -147,11 +148,11 @@ public class BoundedEndpoint extends NioEndpoint {
         return clock;
     }
 
-    /** The clock does not wait for virtual threads. They queue in every overload, just when stalled clients must give way. */
+    /** Virtual threads read the requests, so the port does not listen while they wait for a processor. */
     @Override
     public void startInternal() throws Exception {
         ticker = new GuardedScheduler("kv-http-clock");
-        clock.follow(ticker, List.of());
+        clock.follow(ticker, List.<Executor>of(Thread::startVirtualThread));
         super.startInternal();
     }
 
