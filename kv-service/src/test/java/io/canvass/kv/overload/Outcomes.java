@@ -26,6 +26,10 @@ public final class Outcomes {
         return served;
     }
 
+    boolean wasServedOnEachProtocol(Kind kind) {
+        return served.containsKey(kind + "/HTTP2") && (kind.isEtcd() || served.containsKey(kind + "/HTTP1"));
+    }
+
     /** The number of refusals, by the kind of request and the name of the limit. */
     public Map<String, Integer> refused() {
         return refused;

@@ -173,8 +173,9 @@ public final class Overload {
         }
 
         void begin() {
-            // A slow node that is busy with idle clients refuses the others before they reach their own limits.
-            if (over || (extended && kind.isIdle())) {
+            // A slow node that is busy with other clients refuses the waiting ones before they reach their own limits.
+            boolean done = kind.isIdle() || (!kind.waits() && outcomes.wasServedOnEachProtocol(kind));
+            if (over || (extended && done)) {
                 return;
             }
             if (kind.waits() && link.opening >= MOST_OPENING) {

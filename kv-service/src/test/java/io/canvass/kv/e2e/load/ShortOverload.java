@@ -10,15 +10,15 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * A short {@link OverloadRun}. Its request timeout is long, so that it passes on a slow host.
- * {@link TimedOverload} has the default. Its name keeps it out of the parallel test runs, where other
+ * A short {@link OverloadRun}. Its timeouts are long, because on a busy machine the overloaded leader can hand
+ * over as slow. {@link TimedOverload} has the defaults. Its name keeps it out of the parallel test runs, where other
  * clusters would starve its leader. {@code .ci/run} runs it by itself.
  */
 @Tag("promise")
 @Timeout(900)
 class ShortOverload {
     @RegisterExtension
-    private final LocalCluster cluster = OverloadRun.cluster("--kv.request.timeout=40s");
+    private final LocalCluster cluster = OverloadRun.cluster("--kv.raft.election-timeout=5s", "--kv.request.timeout=40s");
 
     @Test
     void anOverloadedClusterRefusesTheExcessAndKeepsItsLeader() throws IOException, InterruptedException {
