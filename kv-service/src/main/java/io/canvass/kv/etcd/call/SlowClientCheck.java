@@ -47,8 +47,10 @@ final class SlowClientCheck {
     void cutIfStalled(Duration silence) {
         long now = clock.getAsLong();
         if (Math.max(outbox.waitedNanos(now), inbox.awaitedNanos(now)) > stallNanos(silence, now) || ignoresPing()) {
-            // A loop that turns can still be behind on this socket, which only its next read shows.
-            call.onLoop(() -> call.onLoopAfter(SECOND_LOOK_NANOS, () -> cutIfStillStalled(silence, now)));
+            // A loop that turns can still be behind on this socket, which only its next read shows. A loop that lags
+            // gets more time for that, because the clock waits only three seconds for it.
+            long queuedNanos = System.nanoTime();
+            call.onLoop(() -> call.onLoopAfter(SECOND_LOOK_NANOS + System.nanoTime() - queuedNanos, () -> cutIfStillStalled(silence, now)));
         }
     }
 
