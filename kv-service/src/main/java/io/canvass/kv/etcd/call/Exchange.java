@@ -85,7 +85,7 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
         this.span = span;
         inbox = new Inbox(node, this, transport);
         outbox = new Outbox(transport, node.backlog, node.clock, () -> onLoop(this::tellReady));
-        slowClient = new SlowClientCheck(this, inbox, outbox, node.bodyNanos, node.clock::nanos);
+        slowClient = new SlowClientCheck(this, inbox, outbox, node.bodyNanos, node.clock::nanos, System::nanoTime);
     }
 
     /** The call whose handler the event loop is running. */

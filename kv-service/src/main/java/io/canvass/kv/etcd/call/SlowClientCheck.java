@@ -10,7 +10,7 @@ import io.grpc.Status;
 /**
  * The rule for slow clients. While memory is short, a call ends if its client keeps the node waiting: for a request,
  * for taking output, or for the answer to a ping. A call that waits for a budget pings its client, because each call of
- * a frozen client would otherwise get the memory in turn, and hold it until it counts as stalled. All times are
+ * a frozen client would otherwise get the memory in turn, and hold it until it counts as stalled. The client's times are
  * those of the port's {@link io.canvass.kv.tasks.ClientClock}. Thread-safe.
  */
 final class SlowClientCheck {
@@ -28,14 +28,16 @@ final class SlowClientCheck {
     private final Outbox outbox;
     private final long bodyNanos;
     private final LongSupplier clock;
+    private final LongSupplier realTime;
     private volatile long movedNanos;
 
-    SlowClientCheck(Exchange<?, ?> call, Inbox inbox, Outbox outbox, long bodyNanos, LongSupplier clock) {
+    SlowClientCheck(Exchange<?, ?> call, Inbox inbox, Outbox outbox, long bodyNanos, LongSupplier clock, LongSupplier realTime) {
         this.call = call;
         this.inbox = inbox;
         this.outbox = outbox;
         this.bodyNanos = bodyNanos;
         this.clock = clock;
+        this.realTime = realTime;
         movedNanos = clock.getAsLong();
     }
 
@@ -49,8 +51,8 @@ final class SlowClientCheck {
         if (Math.max(outbox.waitedNanos(now), inbox.awaitedNanos(now)) > stallNanos(silence, now) || ignoresPing()) {
             // A loop that turns can still be behind on this socket, which only its next read shows. A loop that lags
             // gets more time for that, because the clock waits only three seconds for it.
-            long queuedNanos = System.nanoTime();
-            call.onLoop(() -> call.onLoopAfter(SECOND_LOOK_NANOS + System.nanoTime() - queuedNanos, () -> cutIfStillStalled(silence, now)));
+            long queuedNanos = realTime.getAsLong();
+            call.onLoop(() -> call.onLoopAfter(SECOND_LOOK_NANOS + realTime.getAsLong() - queuedNanos, () -> cutIfStillStalled(silence, now)));
         }
     }
 

@@ -8,6 +8,8 @@ import java.util.Queue;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.ArgumentMatchers.any;
@@ -37,16 +39,18 @@ class SlowClientCheckTest {
         doAnswer(invocation -> delays.add(Duration.ofNanos(invocation.getArgument(0))) && loop.add(invocation.getArgument(1)))
                 .when(call).onLoopAfter(anyLong(), any());
         doReturn(link).when(call).link();
-        SlowClientCheck check = new SlowClientCheck(call, inbox, outbox, BODY_TIMEOUT.toNanos(), () -> now.toNanos());
+        SlowClientCheck check = new SlowClientCheck(call, inbox, outbox, BODY_TIMEOUT.toNanos(), () -> now.toNanos(), () -> now.toNanos());
         now = SILENCE.plusNanos(1);
         doReturn(now.toNanos()).when(outbox).waitedNanos(anyLong());
         check.cutIfStalled(SILENCE);
     }
 
-    @Test
-    void aCallEndsOnlyAtTheSecondLook() {
+    @ParameterizedTest
+    @CsvSource({"0, 100", "3000, 3100"})
+    void theSecondLookWaitsLongerByTheLagOfTheLoop(long lagMillis, long delayMillis) {
+        now = now.plusMillis(lagMillis);
         loop.remove().run();
-        assertThat(delays).containsExactly(Duration.ofMillis(100));
+        assertThat(delays).containsExactly(Duration.ofMillis(delayMillis));
         verify(call, never()).abort(any());
 
         loop.remove().run();
