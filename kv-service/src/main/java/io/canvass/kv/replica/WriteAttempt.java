@@ -193,7 +193,7 @@ final class WriteAttempt {
         leadersSeen = context.leaders().count();
         Leadership leadership = context.raft().leadership();
         Optional<VersionGate.Refusal> tooNew = VersionGate.refusal(requiredVersion, context.raft().configuration());
-        // Never send newer fields to a leader of release 0.1. It would propose them and then halt.
+        // Never send newer fields to a leader of protocol 4. It would propose them and then halt.
         if (tooNew.isPresent() && (leadership.here() || requiredVersion > RaftConfig.SECURITY_VERSION)) {
             tooNew(waiting, tooNew.get());
             return;

@@ -26,8 +26,8 @@ final class DamageMark {
     static final String FILE = "DAMAGED";
 
     /**
-     * Release 0.1 writes this text when it fails on a transaction that replaces the last key of an anonymous lease. The
-     * state is intact in that case, and this release can apply the entry.
+     * A node of protocol 4 writes this text when it fails on a transaction that replaces the last key of an anonymous
+     * lease. The state is intact in that case, and this release can apply the entry.
      */
     private static final String FAILED_ENTRY = "something is attached to a lease that does not exist";
 

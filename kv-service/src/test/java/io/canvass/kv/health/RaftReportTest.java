@@ -1,9 +1,14 @@
 package io.canvass.kv.health;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 import io.canvass.kv.admin.VoterHealth;
 import io.canvass.kv.members.MemberState;
@@ -98,6 +103,32 @@ class RaftReportTest {
                     "makesProgress" : "ok"
                   }
                 }""");
+    }
+
+    @Test
+    void theManualExplainsEachFieldAndValue() throws IOException {
+        RoundSummary round = new RoundSummary(
+                new RoundId(3, 2), RoundSummary.Phase.PRE_VOTE, 6, RoundSummary.Ending.WON, 2, 2, new TreeMap<>());
+        RaftStatus.Peer peer = new RaftStatus.Peer(
+                Statuses.replica(2), "kv-2:9080", true, 5100, 15, false, 20, "Refused", Statuses.replica(2), 0, 2);
+        Statuses full = Statuses.follower().peers(peer)
+                .preVote(new RaftStatus.PreVote(true, false, 2, Optional.of(new RaftStatus.LastRound(round, 1))));
+        String reports = json(full, Gates.open()) + json(Statuses.follower().noLeader(-1), Gates.open());
+        String page = Files.readString(Path.of("../docs/reference/health.md"));
+
+        assertThat(groups("`(\\w+)`", page))
+                .containsAll(groups("\"(\\w+)\" :", reports))
+                .containsAll(names(EnumSet.allOf(RoleName.class)))
+                .containsAll(names(EnumSet.allOf(RoundSummary.Ending.class)))
+                .containsAll(names(EnumSet.complementOf(EnumSet.of(VoteRefusal.NONE))));
+    }
+
+    private static List<String> groups(String pattern, String text) {
+        return Pattern.compile(pattern).matcher(text).results().map(found -> found.group(1)).toList();
+    }
+
+    private static List<String> names(EnumSet<?> values) {
+        return values.stream().map(Enum::name).toList();
     }
 
     @Test
