@@ -5,13 +5,16 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 import io.canvass.kv.etcd.EtcdNode;
 import io.canvass.kv.fuzz.Http2;
+import io.canvass.proto.etcd.KVGrpc;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The node remembers the headers that it has sent in an HPACK table, and sends a repeated one as a short index. */
+@Tag("promise")
 class HeaderTableTest {
     private static final short HEADER_TABLE_SIZE = 1;
     private static final int NAME_BYTES = 400;
@@ -27,6 +31,11 @@ class HeaderTableTest {
     private int stream = -1;
 
     HeaderTableTest() throws IOException {
+        // A node closes new connections until it has caught up.
+        var _ = KVGrpc.newBlockingStub(EtcdNode.shared().channel())
+                .withWaitForReady()
+                .withDeadlineAfter(Duration.ofMinutes(2))
+                .put(Clients.put("header-table", 1));
         socket = new Socket(InetAddress.getLoopbackAddress(), EtcdNode.shared().etcdPort());
         socket.setSoTimeout(120_000);
     }
