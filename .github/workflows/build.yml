@@ -8,6 +8,9 @@ on:
     inputs:
       long:
         type: boolean
+      timed:
+        description: Also run the tests whose result depends on idle cores
+        type: boolean
 permissions:
   contents: read
 env:
@@ -21,7 +24,13 @@ jobs:
       - uses: actions/checkout@v5
       - id: list
         shell: bash
-        run: .ci/run --list ${LONG:+"$LONG"} | jq -Rnr '"parts=\([inputs])"' >>"$GITHUB_OUTPUT"
+        run: |
+          {
+            .ci/run --list ${LONG:+"$LONG"}
+            [ "$TIMED" != true ] || .ci/run --list timed
+          } | jq -Rnr '"parts=\([inputs])"' >>"$GITHUB_OUTPUT"
+        env:
+          TIMED: ${{ inputs.timed }}
 
   test:
     name: ${{ matrix.part }}

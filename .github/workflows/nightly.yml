@@ -10,6 +10,7 @@ jobs:
     uses: ./.github/workflows/build.yml
     with:
       long: true
+      timed: true
 
   model-checker:
     runs-on: ubuntu-24.04
@@ -43,10 +44,29 @@ jobs:
         with:
           programs: syft grype
       - run: bin/test-release
+      - uses: actions/upload-artifact@v6
+        with:
+          name: jar-${{ runner.arch }}
+          path: target/release/trial/*.jar
+          compression-level: 0
+          retention-days: 3
+          if-no-files-found: error
       - name: Look for advisories
         run: |
           status=0
           for sbom in target/release/trial/*.cdx.json; do
-            grype "sbom:$sbom" --only-fixed --fail-on high || status=1
+            grype "sbom:$sbom" --config .github/grype.yaml || status=1
           done
           exit "$status"
+
+  # Publishing requires this. An advisory that fails the trial must not hide a difference.
+  same-jars:
+    needs: trial-release
+    if: ${{ !cancelled() }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    steps:
+      - uses: actions/download-artifact@v8
+        with:
+          pattern: jar-*
+      - run: cmp jar-X64/*.jar jar-ARM64/*.jar

@@ -2,6 +2,7 @@
 # Builds the artifacts of bin/release from SOURCE into STAGE.
 
 readonly JAR=kv-service/target/canvass-kv-service.jar
+readonly JAR_SBOM=kv-service/target/classes/META-INF/sbom/application.cdx.json
 
 build_artifacts() {
     ARCHIVE=canvass-$VERSION-linux-$(uname -m).tar.gz CHART=canvass-$VERSION.tgz
@@ -9,6 +10,7 @@ build_artifacts() {
     build_jars
     build_archive
     [ -z "$WITH_IMAGE" ] || build_image
+    complete_sboms
     cp -R "$SOURCE/helm/canvass" "$WORK/chart"
     describe_chart "$WORK/chart"
     pack "$WORK/chart" --prefix=canvass/ | gzip -n >"$STAGE/$CHART"
@@ -21,7 +23,7 @@ build_jars() {
         "-DaltDeploymentRepository=release::file://$repository" \
         -pl bom,kv-service,test-support,spring-boot-starter -am deploy)
     cp "$SOURCE/$JAR" "$STAGE/canvass-kv-service-$VERSION.jar"
-    cp "$SOURCE/kv-service/target/classes/META-INF/sbom/application.cdx.json" "$STAGE/canvass-kv-service-$VERSION.cdx.json"
+    cp "$SOURCE/$JAR_SBOM" "$STAGE/canvass-kv-service-$VERSION.cdx.json"
     # The metadata has the time of the build, and a fixed version resolves without it. The jar of tests is empty.
     find "$repository" \( -name 'maven-metadata.xml*' -o -name '*-tests.jar*' \) -delete
     find "$repository" -name '*.jar' -o -name '*.pom' | while IFS= read -r file; do sign "$file"; done
@@ -53,6 +55,25 @@ build_image() {
 write_sbom() {
     SYFT_CHECK_FOR_APP_UPDATE=false SYFT_FILE_METADATA_SELECTION=none syft scan --quiet "$1" \
         --source-name canvass --source-version "$VERSION" --output "cyclonedx-json=$STAGE/$2.cdx.json"
+}
+
+# Prints the version of the Netty in gRPC's jar.
+netty_version() (
+    local jar=$JAVA_HOME/bin/jar grpc versions=META-INF/io.grpc.netty.shaded.io.netty.versions.properties
+    cd "$WORK" &&
+        grpc=$("$jar" --list --file "$SOURCE/$JAR" | grep /grpc-netty-shaded-) &&
+        "$jar" --extract --file "$SOURCE/$JAR" "$grpc" &&
+        "$jar" --extract --file "$grpc" "$versions" &&
+        sed -n 's/^netty-common\.version=//p' "$versions" | grep .
+)
+
+complete_sboms() {
+    local file netty
+    netty=$(netty_version) || fail "gRPC's jar does not name its version of Netty, which the SBOMs need"
+    for file in "$STAGE"/*.cdx.json; do
+        edit "$file" jq --slurpfile jar "$SOURCE/$JAR_SBOM" --arg netty "$netty" \
+            --from-file "$SOURCE/bin/lib/release/embedded-libraries.jq"
+    done
 }
 
 # pack FOLDER [OPTION OF GIT ARCHIVE]...: prints an archive with a fixed order and the commit's date.
