@@ -20,6 +20,7 @@ jobs:
           MAVEN_TOKEN: ${{ secrets.MAVEN_TOKEN != '' || '' }}
           SIGNING_KEY: ${{ secrets.SIGNING_KEY != '' || '' }}
 
+  # All parts but `timed`, which can fail on a busy runner.
   tests:
     needs: settings
     uses: ./.github/workflows/build.yml
@@ -65,13 +66,13 @@ jobs:
   publish:
     needs: [tests, build]
     runs-on: ubuntu-24.04
-    timeout-minutes: 30
+    timeout-minutes: 150
     permissions:
       contents: write
       packages: write
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/download-artifact@v6
+      - uses: actions/download-artifact@v8
         with:
           pattern: release-*
           path: target
