@@ -5,8 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-import javax.net.ssl.SSLContext;
-
 import io.canvass.kv.config.Capacity;
 import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.config.KvProperties;
@@ -14,12 +12,15 @@ import io.canvass.kv.config.MemoryPlan;
 import io.canvass.kv.store.KvStore;
 import io.canvass.kv.store.model.StoreLimits;
 import io.canvass.kv.tasks.CarrierThreads;
+import io.canvass.kv.tls.HttpBundles;
+import io.canvass.kv.tls.TlsLimits;
 import io.canvass.raft.runtime.ElectionWarmUp;
 import io.canvass.raft.runtime.Host;
 import io.canvass.raft.runtime.RaftListener;
 import io.canvass.raft.storage.RocksRaftStore;
 import io.canvass.raft.transport.PeerSecurity;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
@@ -41,12 +42,13 @@ public class ReplicaConfiguration {
             ObjectProvider<StartupHook> hooks,
             Environment environment,
             SslBundles bundles,
+            TlsLimits tlsLimits,
             PortHandover port,
             ObjectProvider<RaftListener> observers) {
         HttpPorts.requireFree(environment);
         List<RaftListener> listeners = observers.orderedStream().toList();
         List<StartupHook> steps = hooks.orderedStream().toList();
-        Bootstrapper answering = answering(begin, plan, properties, environment, bundles, port);
+        Bootstrapper answering = answering(begin, plan, properties, environment, bundles, tlsLimits, port);
         return (services, listener, beforeApply) -> {
             RaftListener all = RaftListener.ofAll(Stream.concat(Stream.of(listener), listeners.stream()).toList());
             Replica replica = Replica.open(
@@ -65,14 +67,13 @@ public class ReplicaConfiguration {
     /** Answers health probes during a first start that waits for other nodes, because the real HTTP server opens last. */
     private static Bootstrapper answering(
             Bootstrapper begin, ClusterPlan plan, KvProperties properties, Environment environment, SslBundles bundles,
-            PortHandover port) {
+            TlsLimits limits, PortHandover port) {
         InetSocketAddress address = HttpPorts.api(environment);
         if (address.getPort() == 0 || plan.others().isEmpty() || RocksRaftStore.isFormatted(properties.raftDirectory())) {
             return begin;
         }
-        Optional<SSLContext> tls = Optional.of(environment.getProperty("server.ssl.bundle", ""))
-                .filter(name -> !name.isEmpty())
-                .map(name -> bundles.getBundle(name).createSslContext());
+        Optional<SslBundle> tls = Optional.ofNullable(HttpBundles.settings(environment).get("server.ssl"))
+                .map(ssl -> limits.open("server.ssl", ssl, bundles));
         return () -> {
             port.hold(new StartingHttp(address, tls));
             return begin.formation();

@@ -7,16 +7,17 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-import javax.net.ssl.SSLContext;
-
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
 import io.canvass.kv.config.FileShares;
 import io.canvass.kv.config.Resources;
+import io.canvass.kv.tls.TlsLimits;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.boot.ssl.SslBundle;
 
 /**
  * A temporary HTTP server that reports "alive but not ready" while a new node waits for its peers and then starts.
@@ -39,7 +40,7 @@ final class StartingHttp implements AutoCloseable {
      *
      * @param tls empty for plain HTTP
      */
-    StartingHttp(InetSocketAddress address, Optional<SSLContext> tls) {
+    StartingHttp(InetSocketAddress address, Optional<SslBundle> tls) {
         // The JDK's server has no other way to limit its connections, and the search for peers needs descriptors too.
         System.setProperty("jdk.httpserver.maxConnections", Integer.toString(FileShares.of(Resources.ofThisProcess().openFiles()).clients()));
         Optional<HttpServer> opened;
@@ -57,12 +58,17 @@ final class StartingHttp implements AutoCloseable {
         });
     }
 
-    private static HttpServer open(InetSocketAddress address, Optional<SSLContext> tls) throws IOException {
+    private static HttpServer open(InetSocketAddress address, Optional<SslBundle> tls) throws IOException {
         if (tls.isEmpty()) {
             return HttpServer.create(address, 0);
         }
         HttpsServer secured = HttpsServer.create(address, 0);
-        secured.setHttpsConfigurator(new HttpsConfigurator(tls.get()));
+        secured.setHttpsConfigurator(new HttpsConfigurator(tls.get().createSslContext()) {
+            @Override
+            public void configure(HttpsParameters connection) {
+                connection.setSSLParameters(TlsLimits.parameters(tls.get().getOptions()));
+            }
+        });
         return secured;
     }
 

@@ -1,10 +1,12 @@
 package io.canvass.kv.tls;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import io.canvass.kv.config.InvalidSettingException;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -15,6 +17,7 @@ import org.springframework.boot.web.server.Ssl;
 import org.springframework.boot.web.server.WebServerSslBundle;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.env.Environment;
+import org.springframework.util.StringUtils;
 
 /** Opens the certificates of the HTTP ports before Tomcat does, whose errors do not name the setting. */
 public final class HttpBundles {
@@ -30,6 +33,29 @@ public final class HttpBundles {
         }
         settings.values().removeIf(ssl -> !ssl.isEnabled());
         return settings;
+    }
+
+    /** A sentence for each TLS setting that has no effect. Earlier releases started with these, so none is fatal. */
+    public static List<String> warnings(Environment environment) {
+        Binder binder = Binder.get(environment);
+        Map<String, Ssl> ports = settings(environment);
+        List<String> warnings = new ArrayList<>();
+        ports.forEach((prefix, ssl) -> {
+            Stream.of("certificate", "key-store", "key-alias", "trust-certificate", "trust-store")
+                    .map(name -> prefix + "." + name)
+                    .filter(name -> StringUtils.hasText(ssl.getBundle())
+                            && StringUtils.hasText(binder.bind(name, String.class).orElse("")))
+                    .forEach(name -> warnings.add(name + " is ignored, because " + prefix + ".bundle is set. Move it"
+                            + " into that bundle, under spring.ssl.bundle."));
+            if (!"TLS".equals(ssl.getProtocol()) && ssl.getEnabledProtocols() == null) {
+                warnings.add(prefix + ".protocol does not limit TLS versions. Set " + prefix + ".enabled-protocols.");
+            }
+        });
+        String management = "management.server.ssl";
+        if (!ports.containsKey(management) && Ssl.isEnabled(binder.bind(management, Ssl.class).orElse(null))) {
+            warnings.add(management + " is ignored, because management.server.port names no port of its own.");
+        }
+        return warnings;
     }
 
     /** @throws InvalidSettingException if no client could connect to a port with these settings */

@@ -2,6 +2,8 @@ package io.canvass.kv.tls;
 
 import java.util.Optional;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.ssl.SslBundleRegistrar;
@@ -14,6 +16,8 @@ import org.springframework.core.env.Environment;
 /** Replaces Spring Boot's bundle registry, which reloads files without validating them. */
 @Configuration(proxyBeanMethods = false)
 public class HttpTlsConfiguration {
+    private static final Logger LOG = LoggerFactory.getLogger(HttpTlsConfiguration.class);
+
     /**
      * @param ofClients the name of the HTTP port's bundle, or empty
      * @param ofPeers the name of the peer port's bundle, or empty
@@ -27,6 +31,7 @@ public class HttpTlsConfiguration {
         CheckedBundles bundles = new CheckedBundles(ofClients, ofPeers);
         registrars.orderedStream().forEach(registrar -> register(registrar, bundles));
         HttpBundles.settings(environment).forEach((prefix, ssl) -> HttpBundles.open(prefix, ssl, bundles));
+        HttpBundles.warnings(environment).forEach(LOG::warn);
         return bundles;
     }
 

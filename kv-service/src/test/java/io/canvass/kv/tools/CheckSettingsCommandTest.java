@@ -79,6 +79,10 @@ class CheckSettingsCommandTest {
             {spring.ssl.bundle.pem.good.reload-on-update: true, certificate: DIR/no}   | spring.ssl.bundle
             {server.ssl.bundle: good, spring.ssl.bundle.pem.good.options.ciphers: X}   | none of its ciphers
             {server.ssl.bundle: good, spring.ssl.bundle.pem.good.options.enabled-protocols: X} | none of its protocols
+            server.ssl: {bundle: good, ciphers: X}                                     | none of its ciphers
+            server.ssl: {bundle: good, enabled-protocols: TLS1.3}                      | none of its protocols
+            server.ssl: {bundle: good, enabled-protocols: TLSv1.3, ciphers: AESGCM+ECDSA} | ciphers with [TLSv1.3]
+            server.ssl: {bundle: good, ciphers: ECDHE-RSA-AES128-GCM-SHA256}           | EC key
             server.ssl.key-store: DIR/no.p12                                           | no.p12
             management.server: {port: 0, address: 127.0.0.1, ssl.bundle: no-such}      | management.server.ssl.bundle
             management.endpoint.health.show-details: sometimes                         | show-details

@@ -5,6 +5,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.actuate.autoconfigure.web.ManagementContextConfiguration;
 import org.springframework.boot.actuate.autoconfigure.web.ManagementContextType;
 import org.springframework.boot.tomcat.ConfigurableTomcatWebServerFactory;
+import org.springframework.boot.web.server.AbstractConfigurableWebServerFactory;
 import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Condition;
@@ -22,6 +23,11 @@ class ManagementTomcat {
     @Bean
     WebServerFactoryCustomizer<ConfigurableTomcatWebServerFactory> managementTomcatSettings(ObjectProvider<TomcatSettings> ofApi) {
         return factory -> ofApi.ifAvailable(settings -> settings.customizeManagement(factory));
+    }
+
+    @Bean
+    WebServerFactoryCustomizer<AbstractConfigurableWebServerFactory> managementTlsLimits() {
+        return factory -> TomcatTls.limit("management.server.ssl", factory);
     }
 
     /** Keeps the main context's component scan from loading this configuration. */

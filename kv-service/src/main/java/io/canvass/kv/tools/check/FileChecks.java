@@ -6,10 +6,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
-
-import javax.net.ssl.SSLParameters;
 
 import io.canvass.kv.backup.schedule.BackupPlan;
 import io.canvass.kv.config.InvalidSettingException;
@@ -24,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.ssl.SslBundleRegistrar;
 import org.springframework.boot.autoconfigure.ssl.SslProperties;
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
-import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.SslBundles;
 
 /** Opens the files that settings name, with the code of a starting node. */
 final class FileChecks {
@@ -42,6 +38,7 @@ final class FileChecks {
     /** @throws InvalidSettingException for the first file that would stop the start */
     void run() {
         checkTls();
+        HttpBundles.warnings(settings.environment()).forEach(warning -> notes.accept("Warning: " + warning));
         if (!lacks(settings.properties().security().adminTokenFile())) {
             var _ = AdminFile.of(settings.properties().security());
         }
@@ -65,7 +62,10 @@ final class FileChecks {
             if (!skipped.contains(ssl.getBundle())
                     && ssl.getServerNameBundles().stream().noneMatch(named -> skipped.contains(named.bundle()))
                     && !lacks(ssl.getCertificate(), ssl.getCertificatePrivateKey(), ssl.getTrustCertificate(), ssl.getKeyStore(), ssl.getTrustStore())) {
-                requireSupportedOptions(prefix, HttpBundles.open(prefix, ssl, bundles));
+                var _ = HttpBundles.open(prefix, ssl, bundles);
+                var _ = CipherNames.LIMITS.open(prefix, ssl, bundles);
+                SslBundles limited = CipherNames.LIMITS.view(prefix, ssl, bundles);
+                ssl.getServerNameBundles().forEach(named -> limited.getBundle(named.bundle()));
             }
         });
     }
@@ -86,20 +86,6 @@ final class FileChecks {
         bundles.getPem().keySet().removeAll(absent);
         bundles.getJks().keySet().removeAll(absent);
         return absent;
-    }
-
-    /** A port ignores unknown protocols and ciphers, unless none is left. */
-    private static void requireSupportedOptions(String prefix, SslBundle bundle) {
-        SSLParameters supported = bundle.createSslContext().getSupportedSSLParameters();
-        String[] protocols = bundle.getOptions().getEnabledProtocols();
-        if (protocols != null && Stream.of(protocols).flatMap(Pattern.compile("[-+, ]")::splitAsStream)
-                .noneMatch(name -> name.equalsIgnoreCase("all") || List.of(supported.getProtocols()).contains(name))) {
-            throw new InvalidSettingException(prefix, "on", "Java supports none of its protocols " + List.of(protocols), "name TLSv1.3 or TLSv1.2");
-        }
-        String[] ciphers = bundle.getOptions().getCiphers();
-        if (ciphers != null && CipherNames.withJavaNames(ciphers).noneMatch(List.of(supported.getCipherSuites())::contains)) {
-            throw new InvalidSettingException(prefix, "on", "Java supports none of its ciphers " + List.of(ciphers), "correct or remove them");
-        }
     }
 
     /** Whether one of these files is expected to be missing here, and is. A setting may also hold a key itself, which is never printed. */

@@ -56,8 +56,8 @@ final class AskedNodes implements RunningNodes {
     private Stream<Bundle> bundles(Node node, ClusterClient client) throws IOException {
         ClusterClient.Answer answer = client.getAnyStatus("/v1/certificates");
         if (answer.status() == UNAUTHENTICATED) {
-            throw refused(node.id() + " does not accept the token of " + context + ". An added node lacks the first"
-                    + " token, so name the file of another admin token there.");
+            throw refused(node.id() + " does not accept the token of " + context + ". The first token works only on"
+                    + " nodes that have its admin-token.sha256, so name the file of another admin token there.");
         }
         if (answer.json().path("type").asString("").equals("/problems/not-found")) {
             throw refused(node.id() + " runs an earlier release, which cannot be checked. Upgrade it first.");
