@@ -61,7 +61,7 @@ final class AlarmsCommand implements Callable<Integer> {
         }
     }
 
-    private static String line(JsonNode alarm) {
+    static String line(JsonNode alarm) {
         return MemberTable.text(alarm, "node") + " " + MemberTable.text(alarm, "code") + ": " + MemberTable.text(alarm, "detail");
     }
 }

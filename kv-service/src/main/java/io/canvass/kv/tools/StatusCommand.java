@@ -2,9 +2,14 @@ package io.canvass.kv.tools;
 
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 
+import io.canvass.kv.store.model.Commands;
 import io.canvass.kv.tools.cli.ClusterClient;
 import io.canvass.kv.tools.cli.ClusterOptions;
 import io.canvass.kv.tools.cli.ExitStatus;
@@ -23,8 +28,8 @@ import tools.jackson.databind.JsonNode;
 
 @Command(
         name = "status",
-        description = "Show the leader, the members, and how many failures the cluster tolerates. Exit status 3 if no"
-                + " leader is known.")
+        description = "Show the leader, the members, their alarms, how many failures the cluster tolerates, and whether"
+                + " an upgrade is final. Exit status 3 if no leader is known.")
 final class StatusCommand implements Callable<Integer> {
     @Spec
     private @Nullable CommandSpec spec;
@@ -89,6 +94,8 @@ final class StatusCommand implements Callable<Integer> {
             out.flush();
         } else {
             print(out, answer.json());
+            printUpgrade(out, answer.json().path("members"));
+            printAlarms(out);
         }
         if (answer.json().path("leader").isNull()) {
             return ExitStatus.UNAVAILABLE;
@@ -97,6 +104,35 @@ final class StatusCommand implements Callable<Integer> {
             requireComplete(answer.json());
         }
         return ExitStatus.DONE;
+    }
+
+    /** The cluster refuses a node below the lowest protocol version of its members. */
+    private static void printUpgrade(PrintWriter out, JsonNode members) {
+        NavigableMap<Integer, List<String>> ids = new TreeMap<>();
+        for (JsonNode member : members) {
+            ids.computeIfAbsent(member.path("peerProtocol").path("max").asInt(0), _ -> new ArrayList<>())
+                    .add(MemberTable.text(member, "id"));
+        }
+        if (ids.isEmpty() || ids.firstKey() == 0) {
+            return;
+        }
+        int agreed = ids.firstKey();
+        int newest = Math.max(ids.lastKey(), Commands.NEWEST_VERSION);
+        out.println(agreed == newest
+                ? "Protocol " + agreed + " is final: only releases that support it can run in this cluster."
+                : "The upgrade to protocol " + newest + " is not final: an earlier release or kv.raft.protocol-version"
+                        + " keeps " + String.join(", ", ids.firstEntry().getValue()) + " at " + agreed + ".");
+    }
+
+    /** Alarms do not change the exit status, on which scripts rely. */
+    private void printAlarms(PrintWriter out) {
+        try (ClusterClient client = cluster.client()) {
+            for (JsonNode alarm : client.get("/v1/alarms").json().path("alarms")) {
+                out.println("Alarm: " + AlarmsCommand.line(alarm));
+            }
+        } catch (ToolException e) {
+            out.println("The alarms are unknown. " + e.getMessage());
+        }
     }
 
     private boolean isComplete(JsonNode json) {

@@ -248,7 +248,21 @@ final class Preflight {
                     + ". The cluster's upgrade is final, so roll out a newer release, and check with its kvctl");
         } else {
             add(Verdict.OK, "protocol", "the cluster uses version " + version + "; " + supported);
+            rollback(version);
         }
+    }
+
+    private void rollback(int version) {
+        if (version == Commands.NEWEST_VERSION) {
+            add(Verdict.OK, "rollback", "stays possible, because this release adds no protocol version");
+            return;
+        }
+        String setting = "kv.raft.protocol-version=" + version;
+        add(Verdict.WARNING, "rollback", "the upgrade becomes final, and cannot be rolled back, seconds after the last"
+                + " member leaves protocol " + version + ". To keep a rollback possible, " + (limits.pods().isEmpty()
+                        ? "set " + setting + " on one node before you upgrade it"
+                        : "upgrade with --set config." + setting)
+                + ". Removing that setting makes the upgrade final");
     }
 
     /** 0 if the member has not reported its version. */

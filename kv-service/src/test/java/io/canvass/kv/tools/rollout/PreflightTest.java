@@ -169,6 +169,18 @@ class PreflightTest {
     }
 
     @Test
+    void anUpgradeThatWillBecomeFinalCausesAWarningWithTheSettingThatKeepsARollback() {
+        int newest = Commands.NEWEST_VERSION;
+        protocols(newest, newest, newest);
+        assertThat(preflight()).isEqualTo(ExitStatus.DONE);
+        assertThat(out.toString()).contains("OK        rollback").doesNotContain("final");
+        protocols(newest, 11, newest);
+        assertThat(preflight()).isEqualTo(ExitStatus.DONE);
+        assertThat(out.toString())
+                .contains("WARNING   rollback   the upgrade becomes final", "set kv.raft.protocol-version=11 on one");
+    }
+
+    @Test
     void aMemberBelowTheOldestSupportedProtocolFails() {
         protocols(4, 3, 4);
         assertThat(preflight()).isEqualTo(ExitStatus.REFUSED);
