@@ -3,9 +3,12 @@ package io.canvass.kv;
 import java.security.Security;
 
 import io.canvass.kv.config.ConfigurationFiles;
+import io.canvass.kv.health.LivenessExit;
+import io.canvass.kv.health.NodeHealth;
 import io.canvass.kv.logging.LogQueues;
 import io.canvass.kv.tasks.LowPriority;
 import io.canvass.kv.tasks.OutOfMemoryExit;
+import io.canvass.kv.tasks.Systemd;
 import io.canvass.kv.tools.Kvctl;
 import org.springframework.boot.Banner;
 import org.springframework.boot.SpringApplication;
@@ -19,6 +22,7 @@ import org.springframework.boot.context.event.ApplicationStartedEvent;
 import org.springframework.boot.web.server.context.WebServerPortFileWriter;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.ComponentScan;
 import org.springframework.context.annotation.ComponentScan.Filter;
 import org.springframework.context.annotation.FilterType;
@@ -37,6 +41,9 @@ public class CanvassApplication {
 
     /** Environment variable with the file to write the HTTP port to. The image's health check reads that file. */
     private static final String PORT_FILE = "PORTFILE";
+
+    /** EX_DATAERR of sysexits.h. The unit does not restart a node that exits with it. */
+    private static final int DAMAGED_STATUS = 65;
 
     public static void main(String[] args) {
         if (Kvctl.isCommand(args)) {
@@ -66,7 +73,25 @@ public class CanvassApplication {
                 LowPriority.COMPACTIONS.lower();
             }
         });
-        application.run(args);
+        if (Systemd.supervises()) {
+            runUnderSystemd(application, args);
+        } else {
+            application.run(args);
+        }
+    }
+
+    private static void runUnderSystemd(SpringApplication application, String[] args) {
+        try {
+            ConfigurableApplicationContext context = application.run(args);
+            LivenessExit.install(context.getBean(NodeHealth.class), () -> !context.isClosed());
+        } catch (RuntimeException e) {
+            StartFailureAnalyzer.damage(e).ifPresent(what -> {
+                Systemd.reportStatus("CORRUPT: " + what);
+                LogQueues.close();
+                System.exit(DAMAGED_STATUS);
+            });
+            throw e;
+        }
     }
 
     /** A peer that moves keeps its name but gets a new address, which the next reconnect must find. */

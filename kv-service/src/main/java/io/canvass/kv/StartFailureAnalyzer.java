@@ -8,6 +8,7 @@ import java.util.TreeSet;
 import io.canvass.kv.config.InvalidSettingException;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.store.model.StoreException;
+import io.canvass.raft.storage.Damage;
 import io.canvass.raft.storage.StorageException;
 import io.canvass.raft.transport.TransportException;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,14 @@ final class StartFailureAnalyzer implements FailureAnalyzer {
     @Override
     public @Nullable FailureAnalysis analyze(Throwable failure) {
         return sentence(failure).map(text -> new FailureAnalysis(text, null, failure)).orElse(null);
+    }
+
+    /** Describes the failure if the data is damaged or incomplete, which no further start can change. */
+    static Optional<String> damage(Throwable failure) {
+        return find(failure, StorageException.class).map(Throwable.class::cast)
+                .or(() -> find(failure, StoreException.class))
+                .filter(cause -> cause instanceof Damage || String.valueOf(cause.getMessage()).contains("kvctl heal"))
+                .map(Throwable::getMessage);
     }
 
     private static Optional<String> sentence(Throwable failure) {

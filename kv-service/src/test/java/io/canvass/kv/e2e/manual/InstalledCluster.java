@@ -44,6 +44,23 @@ class InstalledCluster {
         follow("runbooks.md");
     }
 
+    /** The earlier release gets its own launchers and unit. {@code -Dcanvass.old-archive} names one that is built. */
+    @Test
+    void aClusterOutlivesUpgradesFullDisksAndItsFirstToken() throws IOException {
+        String script = """
+                commit=$(tail -n 1 tests/releases.txt)
+                if [ -z "$2" ]; then
+                    git archive --prefix=old/ "$commit" | tar -x -C "$1"
+                    set -- "$1" "$(CANVASS_JAR=$(bin/lib/released-jar "$commit") "$1/old/bin/archive" --quick)"
+                fi
+                cp "$2" "$1/old.tar.gz"
+                """;
+        Shell.Result old = Shell.run(Repository.root(), LIMIT,
+                List.of("bash", "-ec", script, "-", folder.toString(), System.getProperty("canvass.old-archive", "")));
+        assertThat(old.exitValue()).as("%s", old).isZero();
+        follow("lifecycle.md");
+    }
+
     private void follow(String... scenarios) throws IOException {
         StringBuilder document = new StringBuilder(read(SecuredClusterIT.HOSTS.resolve("functions.md")));
         for (String scenario : scenarios) {
