@@ -398,6 +398,50 @@ tests:
       - expr: count(ALERTS{alertname="CanvassSnapshotFailing", alertstate="firing"})
         eval_time: 100m
         exp_samples: []
+  - name: CanvassDiskTooSmall fires
+    interval: 1m
+    input_series:
+      - series: "kv_storage_needed_bytes{job=\"canvass\", instance=\"a:8080\"}"
+        values: 5000+0x120
+      - series: "kv_storage_total_bytes{job=\"canvass\", instance=\"a:8080\"}"
+        values: 4999+0x120
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="CanvassDiskTooSmall", alertstate="firing"})
+        eval_time: 100m
+        exp_samples:
+          - labels: "{}"
+            value: 1
+  - name: CanvassDiskTooSmall does not fire
+    interval: 1m
+    input_series:
+      - series: "kv_storage_needed_bytes{job=\"canvass\", instance=\"a:8080\"}"
+        values: 5000+0x120
+      - series: "kv_storage_total_bytes{job=\"canvass\", instance=\"a:8080\"}"
+        values: 5000+0x120
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="CanvassDiskTooSmall", alertstate="firing"})
+        eval_time: 100m
+        exp_samples: []
+  - name: CanvassHistoryShortened fires
+    interval: 1m
+    input_series:
+      - series: "kv_store_history_shortened_total{job=\"canvass\", instance=\"a:8080\"}"
+        values: 0+0x80 7+0x40
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="CanvassHistoryShortened", alertstate="firing"})
+        eval_time: 100m
+        exp_samples:
+          - labels: "{}"
+            value: 1
+  - name: CanvassHistoryShortened does not fire
+    interval: 1m
+    input_series:
+      - series: "kv_store_history_shortened_total{job=\"canvass\", instance=\"a:8080\"}"
+        values: 7+0x120
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="CanvassHistoryShortened", alertstate="firing"})
+        eval_time: 100m
+        exp_samples: []
   - name: CanvassDiskLow fires
     interval: 1m
     input_series:

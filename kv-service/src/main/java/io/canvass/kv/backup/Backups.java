@@ -1,5 +1,7 @@
 package io.canvass.kv.backup;
 
+import java.io.File;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -16,6 +18,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import io.canvass.kv.store.StateCopies;
 import io.canvass.kv.store.model.StoreException;
@@ -142,13 +145,46 @@ public final class Backups {
             cancelIf(stopped);
         } while (!making.tryAcquire(STOP_CHECK_MILLIS, TimeUnit.MILLISECONDS));
         Turn turn = new Turn();
+        Sorting sorted = new Sorting();
         try (StateCopy copy = source.copy(stopped)) {
             EtcdSnapshot.write(copy.directory(), sorting, bytes -> {
                 cancelIf(stopped);
                 turn.await(bytes);
+                sorted.count(bytes);
             }, sink);
         } finally {
             making.release();
+        }
+    }
+
+    /** Keeps the temporary database that sorts the keys out of the reserve. Few keys are sorted in memory. */
+    private final class Sorting {
+        private long uncheckedBytes;
+
+        void count(int bytes) throws NoSpaceException {
+            uncheckedBytes += bytes;
+            if (uncheckedBytes >= CHUNK_BYTES) {
+                uncheckedBytes = 0;
+                long usedBytes = size(sorting.toFile());
+                // That database's compactions need a second copy.
+                if (usedBytes > CHUNK_BYTES && usedBytes > source.spareBytes()) {
+                    throw new NoSpaceException("sort the keys");
+                }
+            }
+        }
+
+        private static long size(File file) {
+            File[] inside = file.listFiles();
+            return inside == null ? file.length() : Stream.of(inside).mapToLong(Sorting::size).sum();
+        }
+    }
+
+    /** The work would take space that the node needs to keep running. */
+    public static final class NoSpaceException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        NoSpaceException(String work) {
+            super("This node's disk has too little free space to " + work + ". Free some, or use another node");
         }
     }
 
@@ -272,10 +308,27 @@ public final class Backups {
             throw new BackupRunningException("This node is already verifying a snapshot.");
         }
         try {
-            return check.run(snapshot, limits.maxCheckedBytes());
+            return check.run(whileSpaceLasts(snapshot), Math.clamp(source.spareBytes(), 0, limits.maxCheckedBytes()));
+        } catch (SnapshotTooLargeException e) {
+            if (e.actualBytes() > limits.maxCheckedBytes()) {
+                throw new SnapshotTooLargeException(e.actualBytes(), limits.maxCheckedBytes());
+            }
+            throw new NoSpaceException("unpack " + e.actualBytes() + " bytes");
         } finally {
             checking.release();
         }
+    }
+
+    private InputStream whileSpaceLasts(InputStream snapshot) {
+        return new FilterInputStream(snapshot) {
+            @Override
+            public int read(byte[] bytes, int offset, int length) throws IOException {
+                if (source.spareBytes() < length) {
+                    throw new NoSpaceException("unpack the snapshot");
+                }
+                return in.read(bytes, offset, length);
+            }
+        };
     }
 
     /** The time limit for one snapshot. */
@@ -299,5 +352,10 @@ public final class Backups {
          * @throws java.util.concurrent.CancellationException if the copy was cancelled
          */
         StateCopy copy(BooleanSupplier stopped) throws IOException, InterruptedException;
+
+        /** The disk space that temporary files may still take; negative if they must give some back. */
+        default long spareBytes() {
+            return Long.MAX_VALUE;
+        }
     }
 }

@@ -7,12 +7,14 @@ import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 
 import io.canvass.kv.backup.schedule.BackupPlan;
 import io.canvass.kv.backup.schedule.ScheduledBackups;
 import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.node.Replica;
+import io.canvass.raft.runtime.StateCopy;
 
 /**
  * What backs up this node's replica. Close it before the replica, so that a running backup does not delay shutdown.
@@ -42,7 +44,7 @@ public record NodeBackups(Backups requested, ScheduledBackups scheduled) impleme
     private static Backups create(Replica replica, ClusterPlan plan, KvProperties properties, String scratch) throws IOException {
         KvProperties.Backup bounds = properties.backup();
         return new Backups(
-                replica::copyState,
+                new ThisNode(replica),
                 () -> replica.status().clusterId(),
                 plan.nodeId(),
                 new Backups.Limits(bounds.bytesPerSecond(), bounds.maxDuration(), bounds.maxVerifySize().toBytes()),
@@ -50,8 +52,21 @@ public record NodeBackups(Backups requested, ScheduledBackups scheduled) impleme
                 Clock.systemUTC());
     }
 
-    private record ThisNode(Replica replica) implements ScheduledBackups.Node {
+    private record ThisNode(Replica replica) implements ScheduledBackups.Node, Backups.Source {
         private static final long CATCH_UP_SECONDS = 30;
+
+        @Override
+        public StateCopy copy(BooleanSupplier stopped) throws IOException, InterruptedException {
+            if (!replica.store().canFlush()) {
+                throw new Backups.NoSpaceException("copy the state");
+            }
+            return replica.copyState(stopped);
+        }
+
+        @Override
+        public long spareBytes() {
+            return replica.store().spareBytes();
+        }
 
         @Override
         public UUID clusterId() {

@@ -497,7 +497,7 @@ public record KvProperties(
      *     while all history fits in 128 MiB
      * @param maxRevisions Maximum number of revisions to keep. It can be exceeded by 1%
      * @param maxSize Maximum size of the replaced and deleted values that are kept, before compression. A nearly full
-     *     disk lowers it. Defaults to a fifth of the smallest member's disk, or to no limit if kv.history.max-age or
+     *     disk lowers it. Without it, only the free space limits the size, and not even that if kv.history.max-age or
      *     kv.history.max-revisions is set
      * @param interval Time between checks for history to compact. The size is checked at least once a second
      */

@@ -66,9 +66,10 @@ public final class FreeSpace implements AutoCloseable {
             this(directory, freeBytes, totalBytes, reserveBytes, Inodes.UNKNOWN, low);
         }
 
-        /** The free space above the reserve; 0 while the disk is low and has too few bytes to recover. */
+        /** The free space above the reserve. A negative value is what a low disk lacks to recover. */
         public long spareBytes() {
-            return low && freeBytes < toRecover(reserveBytes) ? 0 : freeBytes - reserveBytes;
+            boolean lacksBytes = low && freeBytes < toRecover(reserveBytes);
+            return freeBytes - (lacksBytes ? toRecover(reserveBytes) : reserveBytes);
         }
     }
 

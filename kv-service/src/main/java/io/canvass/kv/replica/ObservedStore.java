@@ -1,5 +1,6 @@
 package io.canvass.kv.replica;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.LongPredicate;
@@ -67,6 +68,11 @@ public record ObservedStore(KvStore store, WriteFates<Result> fates) implements 
     @Override
     public void verify(Path copy) {
         store.verify(copy);
+    }
+
+    @Override
+    public void admitSnapshot(long bytes) throws IOException {
+        store.admitSnapshot(bytes);
     }
 
     @Override

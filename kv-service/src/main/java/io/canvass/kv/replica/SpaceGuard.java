@@ -41,7 +41,7 @@ public final class SpaceGuard {
     }
 
     /** Why this node, as leader, would reject writes that need space; empty if it would not. */
-    Optional<Shortage> shortage() {
+    public Optional<Shortage> shortage() {
         return own.shortage()
                 .map(why -> new Shortage(why, false))
                 .or(() -> voters.map(why -> new Shortage(why, true)));

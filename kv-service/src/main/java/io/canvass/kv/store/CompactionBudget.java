@@ -1,7 +1,10 @@
 package io.canvass.kv.store;
 
 import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
@@ -14,7 +17,10 @@ import org.rocksdb.SstFileManager;
 /**
  * The disk space that one database's compactions may use. A compaction writes its output before it deletes its input,
  * and a write of the log that meets a full disk in that moment halts the node. So RocksDB's compactions may take at
- * most half of the free space as input, and they get smaller as the disk fills. Thread-safe.
+ * most half of the free space as input, and they get smaller as the disk fills.
+ *
+ * <p>An input that is linked into a checkpoint keeps its space. Such a compaction gives nothing back, so it gets no
+ * part of the reserve. Thread-safe.
  */
 final class CompactionBudget implements AutoCloseable {
     /** The free space of a file system that reports no size. */
@@ -42,7 +48,12 @@ final class CompactionBudget implements AutoCloseable {
     private volatile long reserveBytes;
     private volatile long freeBytes;
     private volatile long sliceBytes = RocksDbOptions.MAX_SLICE_BYTES;
+    /** The size of the files that checkpoints share. It is measured only while it is positive. */
+    private volatile long sharedBytes;
+
     private boolean enforced = true;
+    /** Whether running compactions may have begun with a budget that does not fit into the reserve. */
+    private boolean hadRoom;
 
     /** Call this before the database opens, because compactions begin at once. */
     CompactionBudget(Path directory, ToLongFunction<Path> meter) throws RocksDBException {
@@ -51,7 +62,7 @@ final class CompactionBudget implements AutoCloseable {
         files = new SstFileManager(Env.getDefault());
         files.setMaxAllowedSpaceUsage(LIMIT_BYTES);
         freeBytes = meter.applyAsLong(directory);
-        files.setCompactionBufferSize(LIMIT_BYTES - tableBytes(directory) - budgetBytes());
+        files.setCompactionBufferSize(LIMIT_BYTES - tableBytes(_ -> true) - budgetBytes());
     }
 
     /** The space that this process can use on the directory's disk. */
@@ -61,13 +72,31 @@ final class CompactionBudget implements AutoCloseable {
         return usable == 0 && file.getTotalSpace() == 0 ? UNKNOWN_BYTES : Math.min(usable, UNKNOWN_BYTES);
     }
 
-    private static long tableBytes(Path directory) {
+    private long tableBytes(Predicate<Path> which) {
         File[] tables = directory.toFile().listFiles((_, name) -> name.endsWith(StateDirectories.TABLE_SUFFIX));
         long bytes = 0;
         for (File table : tables == null ? new File[0] : tables) {
-            bytes += table.length();
+            bytes += which.test(table.toPath()) ? table.length() : 0;
         }
         return bytes;
+    }
+
+    static boolean isShared(Path file) {
+        try {
+            return Files.getAttribute(file, "unix:nlink") instanceof Integer links && links > 1;
+        } catch (IOException | UnsupportedOperationException e) {
+            return false;
+        }
+    }
+
+    /** Call this after a checkpoint. */
+    synchronized void filesShared() {
+        sharedBytes = files.getTotalSize();
+    }
+
+    /** Whether a second copy of the files that checkpoints share would make the disk low. */
+    boolean isCrowded() {
+        return sharedBytes > Math.max(0, freeBytes - lowBytes());
     }
 
     DBOptions applyTo(DBOptions options) {
@@ -85,11 +114,22 @@ final class CompactionBudget implements AutoCloseable {
         DiskReserve disk = reserve.get();
         reserveBytes = disk.bytes();
         freeBytes = disk.freeInodes() < MIN_FREE_INODES ? 0 : meter.applyAsLong(directory);
+        sharedBytes = sharedBytes > 0 ? tableBytes(CompactionBudget::isShared) : 0;
         // With a buffer of 0, RocksDB would choose its own.
         files.setCompactionBufferSize(enforced ? LIMIT_BYTES - tableBytes - budgetBytes() : 1);
-        long most = Math.min(budgetBytes() / SLICES_PER_BUDGET, (tableBytes + freeBytes) / SLICES_PER_DISK);
+        long most = Math.min(unsharedBudgetBytes() / SLICES_PER_BUDGET, (tableBytes + freeBytes) / SLICES_PER_DISK);
         // Grow only with some space in hand, because each compaction lowers the free space for a moment.
         sliceBytes = Math.clamp(sliceBytes, sliceUpTo(most / 3 * 2), sliceUpTo(most));
+    }
+
+    /**
+     * Returns true once, when the free space has fallen from well above the reserve into it. No compaction does that
+     * within its budget, so something else has taken the space on which the running ones counted.
+     */
+    synchronized boolean hasLostItsRoom() {
+        boolean lost = hadRoom && enforced && spareBytes() < 0;
+        hadRoom = spareBytes() > reserveBytes / 2 || (hadRoom && spareBytes() >= 0);
+        return lost;
     }
 
     private static long sliceUpTo(long bytes) {
@@ -112,6 +152,10 @@ final class CompactionBudget implements AutoCloseable {
      * so one that is too large for the reserve gets only a third of that space.
      */
     long budgetBytes() {
+        return isCrowded() ? Math.clamp((freeBytes - lowBytes()) / 3, 0, unsharedBudgetBytes()) : unsharedBudgetBytes();
+    }
+
+    private long unsharedBudgetBytes() {
         long free = freeBytes;
         long share = Math.min(free / 2, Math.max(reserveBytes / 2, spareBytes() / 3));
         return Math.max(0, Math.min(share, free - MARGIN_BYTES));
@@ -123,6 +167,11 @@ final class CompactionBudget implements AutoCloseable {
      */
     long floorBytes() {
         return Math.max(MARGIN_BYTES, Math.min(freeBytes, reserveBytes) / 2);
+    }
+
+    /** Like {@link #floorBytes}, if the disk {@link #isCrowded}. Writes keep half of the space that they have now. */
+    long crowdedFloorBytes() {
+        return Math.max(lowBytes(), (freeBytes + lowBytes()) / 2);
     }
 
     /** The size at which RocksDB should split its work. See {@link RocksDbOptions#scaled}. */
@@ -141,7 +190,11 @@ final class CompactionBudget implements AutoCloseable {
 
     /** Whether writes may be refused. They resume a quarter above the reserve. */
     boolean isLow() {
-        return spareBytes() < reserveBytes / 4;
+        return freeBytes < lowBytes();
+    }
+
+    private long lowBytes() {
+        return reserveBytes + reserveBytes / 4;
     }
 
     @Override

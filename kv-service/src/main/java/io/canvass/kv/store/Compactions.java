@@ -1,7 +1,5 @@
 package io.canvass.kv.store;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -35,9 +33,12 @@ final class Compactions implements AutoCloseable {
     private final CompactRangeOptions options =
             new CompactRangeOptions().setExclusiveManualCompaction(false).setAllowWriteStall(true).setCanceled(false);
 
+    private final Object aborting = new Object();
     private volatile boolean cancelled;
-    /** The free space at which work that runs {@link #alone} is cancelled; 0 if there is none. */
+    /** The free space at which the running work is cancelled; 0 if there is none. */
     private volatile long floorBytes;
+    /** Replaces {@link #floorBytes} if a checkpoint crowds the disk. Guarded by this. */
+    private long crowdedFloorBytes;
 
     private interface Work {
         void run() throws RocksDBException;
@@ -124,9 +125,10 @@ final class Compactions implements AutoCloseable {
         return split;
     }
 
-    /** @return false if nothing was done, because RocksDB has taken one of the files or the work is cancelled */
+    /** @return false if nothing was done, because RocksDB or a checkpoint has taken the files, or after a cancel */
     private boolean compact(ColumnFamilyHandle family, Levels.Pick pick) throws RocksDBException {
-        if (cancelled) {
+        budget.measure();
+        if (cancelled || (budget.isCrowded() && Levels.bytes(pick.files()) > budget.budgetBytes())) {
             return false;
         }
         List<String> names = pick.files().stream().map(SstFileMetaData::fileName).toList();
@@ -157,12 +159,12 @@ final class Compactions implements AutoCloseable {
         requireUnshared(family);
         options.setBottommostLevelCompaction(lastLevel);
         Work compactAll = () -> rocks.compactRange(family, null, null, options);
-        orElse(compactAll, () -> alone(family, () -> {
+        orElse(() -> aboveFloor(compactAll), () -> alone(family, () -> {
             requireUnshared(family);
             shrinkLevel0(family);
             boolean _ = splitWideFiles(family, budget.budgetBytes() / 2);
             orElse(compactAll, () -> {
-                budget.measure();
+                requireUnshared(family);
                 setFloor(floorBytes);
                 boolean _ = splitWideFiles(family, Long.MAX_VALUE);
                 compactAll.run();
@@ -185,12 +187,7 @@ final class Compactions implements AutoCloseable {
     }
 
     private static boolean isShared(SstFileMetaData file) {
-        try {
-            return Files.getAttribute(Path.of(file.path(), file.fileName()), "unix:nlink") instanceof Integer links
-                    && links > 1;
-        } catch (IOException | UnsupportedOperationException e) {
-            return false;
-        }
+        return CompactionBudget.isShared(Path.of(file.path(), file.fileName()));
     }
 
     /** Runs the fallback if the work fails, which it does for lack of space. */
@@ -213,23 +210,45 @@ final class Compactions implements AutoCloseable {
     private void alone(ColumnFamilyHandle family, Work work) throws RocksDBException {
         try {
             setOptions(MutableColumnFamilyOptions.builder().setDisableAutoCompactions(true).build());
-            rocks.abortAllCompactions();
-            rocks.resumeAllCompactions();
+            abortRunning();
             // One compaction must take all deletions for a file that is larger than a slice.
             long largest = new Levels(rocks, family).all().stream().mapToLong(SstFileMetaData::size).max().orElse(0);
             rocks.setOptions(family, MutableColumnFamilyOptions.builder()
                     .setMaxCompactionBytes(Math.max(largest, budget.sliceBytes()))
                     .build());
             budget.suspend();
-            setFloor(budget.floorBytes());
-            work.run();
+            aboveFloor(work);
         } finally {
-            setFloor(0);
             budget.enforce();
             setOptions(MutableColumnFamilyOptions.builder()
                     .setDisableAutoCompactions(false)
                     .setMaxCompactionBytes(budget.sliceBytes())
                     .build());
+        }
+    }
+
+    /** RocksDB deletes their output, and later begins again within the budget of that time. */
+    private void abortRunning() {
+        synchronized (aborting) {
+            rocks.abortAllCompactions();
+            rocks.resumeAllCompactions();
+        }
+    }
+
+    private void aboveFloor(Work work) throws RocksDBException {
+        try {
+            setFloor(budget.floorBytes());
+            work.run();
+        } finally {
+            setFloor(0);
+        }
+    }
+
+    /** Call this after a checkpoint, which can begin in the middle of any compaction. */
+    void filesShared() {
+        budget.filesShared();
+        synchronized (this) {
+            notifyAll();
         }
     }
 
@@ -251,28 +270,36 @@ final class Compactions implements AutoCloseable {
     /** Also withdraws a cancellation by the previous floor. */
     private synchronized void setFloor(long bytes) {
         floorBytes = bytes;
+        crowdedFloorBytes = bytes > 0 ? budget.crowdedFloorBytes() : 0;
         options.setCanceled(cancelled);
         notifyAll();
     }
 
+    private synchronized long currentFloorBytes() {
+        return budget.isCrowded() ? Math.max(floorBytes, crowdedFloorBytes) : floorBytes;
+    }
+
     /**
      * Waits for less time than a compaction needs to use up its space, or until {@link #cancel}. Then measures the
-     * disk, and cancels a compaction that has reached its floor.
+     * disk, and cancels a compaction that has reached its floor or lost its space.
      */
     @SuppressWarnings("WaitNotInLoop") // An early measurement does no harm.
     void watch() throws InterruptedException {
         synchronized (this) {
             if (!cancelled) {
                 // Assumes that a compaction writes less than 2 MiB in a millisecond.
-                long leftBytes = floorBytes > 0 ? budget.freeBytes() - floorBytes : budget.budgetBytes();
-                wait(Math.clamp(leftBytes >> 21, floorBytes > 0 ? 1 : 100, 1000));
+                long leftBytes = floorBytes > 0 ? budget.freeBytes() - currentFloorBytes() : budget.budgetBytes();
+                wait(Math.clamp(leftBytes >> 21, floorBytes > 0 ? 1 : 20, 1000));
             }
         }
         budget.measure();
         synchronized (this) {
-            if (budget.freeBytes() < floorBytes) {
+            if (budget.freeBytes() < currentFloorBytes()) {
                 options.setCanceled(true);
             }
+        }
+        if (budget.hasLostItsRoom()) {
+            abortRunning();
         }
     }
 

@@ -569,6 +569,7 @@ final class Database implements AutoCloseable {
         try (Checkpoint checkpoint = Checkpoint.create(rocks)) {
             checkpoint.createCheckpoint(directory.toString());
         }
+        compactions.filesShared();
     }
 
     /** The current SST files. They do not include unflushed writes. */

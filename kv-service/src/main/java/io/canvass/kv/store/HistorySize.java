@@ -1,11 +1,14 @@
 package io.canvass.kv.store;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 
 import io.canvass.kv.store.model.KeySpan;
+import io.canvass.raft.core.Bytes;
 import org.rocksdb.ReadOptions;
 
 /**
@@ -32,14 +35,30 @@ public final class HistorySize {
     /** Neighbouring parts are merged while they are less than the history divided by this. */
     private static final int RESOLUTION = 1024;
 
+    /** Less history is taken to be incompressible. */
+    private static final long MIN_SAMPLED_BYTES = 1 << 20;
+    /** The compression is estimated from this many blocks, whenever 1/TURNOVER of the history has changed. */
+    private static final int SAMPLES = 64;
+
+    private static final int TURNOVER = 4;
+    private static final int BLOCK_BYTES = 4096;
+    private static final int MAX_ROW_KEY_BYTES = 256;
+
     private final KvStore store;
     /** Oldest first. */
     private final Deque<Part> parts = new ArrayDeque<>();
     private long totalBytes;
+    private long changedBytes;
+    private volatile double diskShare = 1;
+    private volatile boolean complete;
     private long measuredRevision;
 
-    /** A compaction to {@code revision} deletes these bytes, and those of all earlier parts. */
-    private record Part(long revision, long bytes) {}
+    /**
+     * A compaction to {@code revision} deletes these bytes, and those of all earlier parts.
+     *
+     * @param row the key of a typical row among them, or its beginning
+     */
+    private record Part(long revision, long bytes, Bytes row) {}
 
     private record Change(long revision, KeyLayout.Changed changed) {}
 
@@ -53,12 +72,72 @@ public final class HistorySize {
         for (int i = 0; i < MAX_STEPS && measuredRevision < revision && store.damage().isEmpty(); i++) {
             measuredRevision = store.readEvenIfMigrating(this::step);
         }
+        complete = measuredRevision >= revision;
+        List<Bytes> rows = rowsToSample();
+        if (!rows.isEmpty() && store.damage().isEmpty()) {
+            diskShare = store.readEvenIfMigrating((database, view) -> diskShare(database, view, rows));
+        }
+    }
+
+    /** Whether the last measurement reached the store's revision. */
+    public boolean isComplete() {
+        return complete;
+    }
+
+    /** The estimated share of {@link #bytes} that is left after compression: above 0, and at most 1. */
+    public double diskShare() {
+        return diskShare;
+    }
+
+    /** The estimated disk space of the history. Does no I/O. */
+    public long diskBytes() {
+        return (long) (bytes() * diskShare);
+    }
+
+    /** Rows that are spread evenly over the history's bytes; none while the last estimate holds. */
+    private synchronized List<Bytes> rowsToSample() {
+        List<Bytes> rows = new ArrayList<>();
+        if (bytes() < MIN_SAMPLED_BYTES) {
+            diskShare = 1;
+        } else if (changedBytes >= totalBytes / TURNOVER) {
+            changedBytes = 0;
+            long passed = 0;
+            for (Part part : parts) {
+                passed += part.bytes();
+                while (rows.size() < SAMPLES && passed >= (rows.size() + chance(rows.size())) * totalBytes / SAMPLES) {
+                    rows.add(part.row());
+                }
+            }
+        }
+        return rows;
+    }
+
+    /** RocksDB compresses small rows together with their neighbours. Of a large row, one slice is enough. */
+    private static double diskShare(Database database, ReadView view, List<Bytes> rows) {
+        ByteBuffer block = ByteBuffer.allocate(Compressibility.MAX_BYTES);
+        double sum = 0;
+        try (ReadOptions options = new ReadOptions(view.options()).setFillCache(false);
+                Cursor versions = database.cursor(database.versions(), options, KeySpan.ALL)) {
+            for (int i = 0; i < rows.size(); i++) {
+                block.clear();
+                versions.seek(rows.get(i).array());
+                for (; versions.isValid() && block.position() < BLOCK_BYTES; versions.next()) {
+                    for (byte[] bytes : List.of(versions.key(), versions.value())) {
+                        int length = Math.min(bytes.length, block.remaining());
+                        block.put(bytes, scattered(i, bytes.length - length + 1), length);
+                    }
+                }
+                sum += Compressibility.of(block);
+            }
+        }
+        return sum / rows.size();
     }
 
     /** The size of the history that is measured and not compacted. Does no I/O. */
     public synchronized long bytes() {
         long compacted = store.compactRevision();
         while (!parts.isEmpty() && parts.getFirst().revision() <= compacted) {
+            changedBytes += parts.getFirst().bytes();
             totalBytes -= parts.removeFirst().bytes();
         }
         return totalBytes;
@@ -88,7 +167,8 @@ public final class HistorySize {
             for (int from = 0; from < changes.size(); from += stride) {
                 List<Change> group = changes.subList(from, Math.min(from + stride, changes.size()));
                 Change sample = group.get(scattered(first + from, group.size()));
-                found.add(new Part(group.getLast().revision(), group.size() * freedBy(database, options, sample)));
+                Part freed = freedBy(database, options, sample);
+                found.add(new Part(group.getLast().revision(), group.size() * freed.bytes(), freed.row()));
             }
             // Only now, because a step that fails is repeated.
             found.stream().filter(part -> part.bytes() > 0).forEach(this::add);
@@ -119,23 +199,40 @@ public final class HistorySize {
         return (int) ((mixed >>> 32) % bound);
     }
 
+    /** Like {@link #scattered}, from 0 to below 1. */
+    private static double chance(long seed) {
+        return (double) scattered(seed, Integer.MAX_VALUE) / Integer.MAX_VALUE;
+    }
+
     /** The row that the change replaced, and the change's own copy of the key. */
-    private static long freedBy(Database database, ReadOptions options, Change change) {
+    private static Part freedBy(Database database, ReadOptions options, Change change) {
         byte kind = change.changed().kind();
         byte[] key = change.changed().key();
         if (kind != KeyLayout.PUT && kind != KeyLayout.DELETE) {
-            return key.length;
+            return new Part(change.revision(), key.length, Bytes.EMPTY);
         }
         KeySpan before = KeyLayout.versionsUpTo(key, change.revision() - 1);
         try (Cursor older = database.cursor(database.versions(), options, before)) {
             older.first();
-            return older.isValid() ? (long) key.length + older.key().length + older.value(new byte[1]) : 0;
+            if (!older.isValid()) {
+                return new Part(change.revision(), 0, Bytes.EMPTY);
+            }
+            byte[] row = older.key();
+            return new Part(change.revision(), (long) key.length + row.length + older.value(new byte[1]),
+                    Bytes.wrap(Arrays.copyOf(row, Math.min(row.length, MAX_ROW_KEY_BYTES))));
         }
     }
 
     private synchronized void add(Part part) {
         boolean merges = bytes() > 0 && parts.getLast().bytes() + part.bytes() <= totalBytes / RESOLUTION;
-        parts.addLast(merges ? new Part(part.revision(), parts.removeLast().bytes() + part.bytes()) : part);
+        parts.addLast(merges ? merged(parts.removeLast(), part) : part);
         totalBytes += part.bytes();
+        changedBytes += part.bytes();
+    }
+
+    private static Part merged(Part older, Part newer) {
+        long bytes = older.bytes() + newer.bytes();
+        boolean newerIsTypical = chance(newer.revision() + bytes) * bytes < newer.bytes();
+        return new Part(newer.revision(), bytes, newerIsTypical ? newer.row() : older.row());
     }
 }

@@ -1,5 +1,6 @@
 package io.canvass.kv.store;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
@@ -73,6 +75,8 @@ public final class KvStore implements StateMachine<Result>, KvReader {
     private volatile Supplier<DiskReserve> reserve = () -> DiskReserve.NONE;
     private volatile LongSupplier upkeepClock = () -> 0;
 
+    private volatile long refusedSnapshotBytes;
+    private final AtomicLong appliedBytes = new AtomicLong();
     private long unflushedBytes;
 
     private final List<StoreObserver> observers = new CopyOnWriteArrayList<>();
@@ -355,9 +359,13 @@ public final class KvStore implements StateMachine<Result>, KvReader {
             if (state.get().compactRevision() > compacted) {
                 reclamation.begin();
             }
+            long bytes = 0;
             for (Entry entry : entries) {
-                unflushedBytes += entry.sizeBytes();
+                bytes += entry.sizeBytes();
             }
+            unflushedBytes += bytes;
+            appliedBytes.addAndGet(bytes);
+            refusedSnapshotBytes = 0;
             if (unflushedBytes >= limits.replayBytes() && database.tryBeginFlush()) {
                 unflushedBytes = 0;
             }
@@ -384,6 +392,43 @@ public final class KvStore implements StateMachine<Result>, KvReader {
      */
     public void keepFree(Supplier<DiskReserve> latest) {
         reserve = latest;
+    }
+
+    /** The free space above the reserve; negative if there is none. Asks the operating system. */
+    public long spareBytes() {
+        return rocksOptions.freeBytes().applyAsLong(directories.root()) - reserve.get().bytes();
+    }
+
+    /** Whether the disk has space for a flush, whose failure would be fatal. Asks the operating system. */
+    public boolean canFlush() {
+        return active.use(database -> {
+            try {
+                database.budget().measure();
+                return database.canFlush();
+            } catch (RocksDBException e) {
+                throw Database.cannotRead(e);
+            }
+        });
+    }
+
+    @Override
+    public void admitSnapshot(long bytes) throws IOException {
+        long lacking = bytes - spareBytes();
+        refusedSnapshotBytes = lacking > 0 ? bytes : 0;
+        if (lacking > 0) {
+            throw new IOException("It needs " + bytes + " bytes besides the reserve (kv.disk.min-free). Free " + lacking
+                    + " bytes on the disk that holds " + directories.root() + ", or grow it");
+        }
+    }
+
+    /** The size of the snapshot that this store needs but had no space for, or 0. */
+    public long refusedSnapshotBytes() {
+        return refusedSnapshotBytes;
+    }
+
+    /** The size of all entries that were applied since the store was opened. May be called from any thread. */
+    public long appliedBytes() {
+        return appliedBytes.get();
     }
 
     /** Lets the work on files pause in proportion to its duration. The store itself reads no clock. */

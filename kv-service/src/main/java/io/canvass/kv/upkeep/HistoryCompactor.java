@@ -1,12 +1,14 @@
 package io.canvass.kv.upkeep;
 
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -19,7 +21,9 @@ import io.canvass.kv.store.KvStore;
 import io.canvass.proto.kv.v1.Authorship;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Compact;
+import io.canvass.proto.kv.v1.DiskSpace;
 import io.canvass.proto.kv.v1.Result;
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -44,7 +48,10 @@ final class HistoryCompactor implements MeterBinder, AutoCloseable {
     private final KvStore store;
     private final CompactionPolicy policy;
     private final HistorySize size;
-    private final Supplier<Optional<HistoryLimit.Limit>> limit;
+    private final HistoryLimit limit;
+    private final Disks disks;
+    private final DiskShortage shortage;
+    private final AtomicLong shortenedRevisions = new AtomicLong();
     private final LongSupplier nanoTime;
     private final BooleanSupplier leads;
     private final Predicate<Command> supported;
@@ -56,6 +63,11 @@ final class HistoryCompactor implements MeterBinder, AutoCloseable {
     private long seenNanos;
     /** The revision at the previous check of the size. */
     private long checkedRevision;
+    private long checkedBytes;
+    /** The files are rewritten once the history up to this revision is deleted; 0 if that is not needed. */
+    private long rewriteRevision;
+
+    private long nextWarningNanos;
     private long nextLogNanos;
     private final AgedRevision old;
     private final AgedRevision recent;
@@ -63,7 +75,14 @@ final class HistoryCompactor implements MeterBinder, AutoCloseable {
     private volatile CompletableFuture<?> inFlight = CompletableFuture.completedFuture(null);
 
     /**
-     * @param limit the current limit in bytes, if there is one; must not block
+     * Neither part may block.
+     *
+     * @param members by node ID
+     * @param refuseWrites whether this node, as leader, refuses writes for lack of space
+     */
+    record Disks(Supplier<Map<String, DiskSpace>> members, BooleanSupplier refuseWrites) {}
+
+    /**
      * @param nanoTime like {@link System#nanoTime}
      * @param leads whether this node believes that it is the leader
      * @param supported whether all members can apply a command
@@ -72,21 +91,24 @@ final class HistoryCompactor implements MeterBinder, AutoCloseable {
      */
     HistoryCompactor(
             KvStore store,
-            CompactionPolicy policy,
-            Supplier<Optional<HistoryLimit.Limit>> limit,
+            HistoryLimit limit,
+            Disks disks,
             LongSupplier nanoTime,
             BooleanSupplier leads,
             Predicate<Command> supported,
             Function<Command, CompletableFuture<Result>> propose,
             ScheduledExecutorService executor) {
         this.store = store;
-        this.policy = policy;
+        this.policy = limit.policy();
         this.old = new AgedRevision(policy.maxAgeMillis());
         this.recent = new AgedRevision(policy.recentMillis());
         this.size = new HistorySize(store);
         this.limit = limit;
+        this.disks = limit.yieldsToDisks() ? disks : new Disks(Map::of, () -> false);
+        this.shortage = new DiskShortage(limit.timesSpare());
         this.nanoTime = nanoTime;
         this.nextLogNanos = nanoTime.getAsLong();
+        this.nextWarningNanos = nextLogNanos;
         this.leads = leads;
         this.supported = supported;
         this.propose = propose;
@@ -110,23 +132,77 @@ final class HistoryCompactor implements MeterBinder, AutoCloseable {
         long settled = checkedRevision;
         checkedRevision = store.revision();
         size.measure();
+        long written = store.appliedBytes() - checkedBytes;
+        checkedBytes += written;
+        Optional<DiskShortage.Relief> relief = shortage.judge(new DiskShortage.Reading(
+                nanoTime.getAsLong(), size.diskBytes(), (long) (written * size.diskShare()),
+                size.isComplete() && disks.refuseWrites().getAsBoolean(), disks.members().get()));
         if (leads.getAsBoolean() && inFlight.isDone() && !store.state().migrating()) {
-            limit.get().filter(most -> size.bytes() > most.bytes()).ifPresent(most -> shrink(most, settled));
+            long bySize = size.bytes() > limit.maxBytes()
+                    ? Math.min(settled, size.revisionThatKeeps(limit.maxBytes() - limit.maxBytes() / SIZE_STEPS))
+                    : 0;
+            long byDisk = relief.map(wanted -> revisionThatFrees(wanted.bytes(), settled)).orElse(0L);
+            if (byDisk > Math.max(bySize, store.compactRevision())) {
+                shorten(byDisk, relief.orElseThrow());
+            } else if (bySize > store.compactRevision()) {
+                shrink(bySize);
+            }
+        }
+        if (rewriteRevision > 0 && store.reclaimedRevision() >= rewriteRevision) {
+            rewriteRevision = 0;
+            // The store logs a failure.
+            var _ = store.rewriteFiles();
         }
     }
 
-    private void shrink(HistoryLimit.Limit most, long settled) {
-        long revision = Math.min(settled, size.revisionThatKeeps(most.bytes() - most.bytes() / SIZE_STEPS));
-        if (revision <= store.compactRevision()) {
-            return;
-        }
+    /** 0 if none of the history has settled yet. */
+    private long revisionThatFrees(long diskBytes, long settled) {
+        long revision = size.revisionThatKeeps(size.bytes() - (long) (diskBytes / size.diskShare()));
+        return size.revisionThatKeeps(size.bytes() - 1) > settled ? 0 : Math.min(settled, revision);
+    }
+
+    private void shrink(long revision) {
         long now = nanoTime.getAsLong();
         if (now - nextLogNanos >= 0) {
             nextLogNanos = now + LOG_INTERVAL_NANOS;
-            LOG.info("Compacting history up to revision {}, because its {} bytes exceed the limit of {} bytes ({})."
-                    + " This is logged at most once a minute", revision, size.bytes(), most.bytes(), most.why());
+            LOG.info("Compacting history up to revision {}, because its {} bytes exceed the limit of {} bytes"
+                    + " (kv.history.max-size). This is logged at most once a minute",
+                    revision, size.bytes(), limit.maxBytes());
         }
         compact(revision);
+    }
+
+    private void shorten(long revision, DiskShortage.Relief relief) {
+        long now = nanoTime.getAsLong();
+        long spare = relief.spareBytes();
+        if (now - nextWarningNanos >= 0) {
+            nextWarningNanos = now + LOG_INTERVAL_NANOS;
+            LOG.warn("Compacting history up to revision {} before its time, because it takes {} bytes, and the disk of"
+                    + " {} {}. Earlier changes can no longer be undone. Free space on that disk, or grow it. This is"
+                    + " logged at most once a minute", revision, size.diskBytes(), relief.node(),
+                    spare < 0 ? "lacks " + -spare + " bytes" : "has only " + spare + " bytes free above its reserve");
+        }
+        long revisions = revision - store.compactRevision();
+        compact(revision);
+        inFlight = inFlight.thenRun(() -> shortenedRevisions.addAndGet(revisions));
+        if (shortage.relieved(now) && !disks.refuseWrites().getAsBoolean()) {
+            // The member may wait for a snapshot, which has the size of this node's files.
+            rewriteRevision = revision;
+        }
+    }
+
+    /** The size of the state without the history that would yield to a shortage; empty until that is measured. */
+    OptionalLong lastingBytes() {
+        return size.isComplete()
+                ? OptionalLong.of(Math.max(0, store.sizeBytes() - (limit.yieldsToDisks() ? size.diskBytes() : 0)))
+                : OptionalLong.empty();
+    }
+
+    /** Before compression. */
+    private double limitBytes() {
+        return disks.members().get().values().stream()
+                .mapToDouble(disk -> shortage.limitBytes(disk) / size.diskShare())
+                .reduce(limit.maxBytes() == Long.MAX_VALUE ? Double.POSITIVE_INFINITY : limit.maxBytes(), Math::min);
     }
 
     /** At most one proposal is in flight. */
@@ -217,10 +293,16 @@ final class HistoryCompactor implements MeterBinder, AutoCloseable {
                 .baseUnit("bytes")
                 .description("Estimated size of the replaced and deleted values that are kept, before compression")
                 .register(registry);
-        Gauge.builder("kv.store.history.limit",
-                        () -> limit.get().map(most -> (double) most.bytes()).orElse(Double.POSITIVE_INFINITY))
+        Gauge.builder("kv.store.history.disk", size::diskBytes)
                 .baseUnit("bytes")
-                .description("Size above which history is compacted, or +Inf. The leader's value applies")
+                .description("Estimated disk space of the history, after compression")
+                .register(registry);
+        FunctionCounter.builder("kv.store.history.shortened", shortenedRevisions, AtomicLong::doubleValue)
+                .description("Revisions that this node, as leader, compacted early because a disk was short")
+                .register(registry);
+        Gauge.builder("kv.store.history.limit", this::limitBytes)
+                .baseUnit("bytes")
+                .description("Size above which further writes displace history, or +Inf. The leader's value applies")
                 .register(registry);
     }
 

@@ -35,7 +35,7 @@ final class LocalState {
     Optional<DiskSpace> disk() {
         return stateDisk.get().filter(disk -> disk.totalBytes() > 0).map(disk -> DiskSpace.newBuilder()
                 .setTotalBytes(disk.totalBytes())
-                .setSpareBytes(disk.spareBytes())
+                .setSpareBytes(disk.spareBytes() - store.refusedSnapshotBytes())
                 .build());
     }
 

@@ -133,17 +133,14 @@ final class ReplicaChecks implements AutoCloseable {
         return disks;
     }
 
-    /** A silent member's disk keeps its size, because it will have to hold the history. Its free space is forgotten. */
-    private Map<String, DiskSpace> peerDisks(RaftStatus status, Map<String, LookResponse> answers) {
+    /** A silent member does not count, because a compaction would free nothing there. */
+    private static Map<String, DiskSpace> peerDisks(RaftStatus status, Map<String, LookResponse> answers) {
         Map<String, DiskSpace> disks = new HashMap<>();
         for (RaftStatus.Peer peer : status.peers()) {
             String node = peer.key().nodeId();
             LookResponse answer = answers.get(node);
-            DiskSpace known = peerDisks.get(node);
             if (answer != null && answer.hasStateDisk()) {
                 disks.put(node, answer.getStateDisk());
-            } else if (known != null) {
-                disks.put(node, known.toBuilder().setSpareBytes(known.getTotalBytes()).build());
             }
         }
         return disks;

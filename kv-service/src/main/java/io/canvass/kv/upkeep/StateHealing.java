@@ -171,7 +171,8 @@ final class StateHealing {
 
     private LogBase fetch(StoreInspection log, Path work) throws IOException, InterruptedException {
         int maxMessageBytes = Math.toIntExact(properties.peer().maxMessageSize().toBytes());
-        StateReceiver receiver = new StateReceiver(log, maxMessageBytes, trace, security, System::nanoTime);
+        StateReceiver receiver = new StateReceiver(
+                log, maxMessageBytes, properties.disk().minFree().toBytes(), trace, security, System::nanoTime);
         List<Peer> peers = peers(log);
         long until = System.nanoTime() + limit.toNanos();
         while (true) {

@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.disk.FreeSpace;
 import io.canvass.kv.replica.Uuids;
 import io.canvass.proto.kv.v1.CheckGrpc;
 import io.canvass.proto.kv.v1.FetchBase;
@@ -40,12 +41,15 @@ final class StateReceiver {
     private final ByteString clusterId;
     private final long leastIndex;
     private final int maxMessageBytes;
+    private final long minFreeBytes;
     private final StateHealing.Trace trace;
     private final PeerSecurity security;
     private final GrowingLimit answerLimit;
 
     StateReceiver(
-            StoreInspection log, int maxMessageBytes, StateHealing.Trace trace, PeerSecurity security, LongSupplier nanoTime) {
+            StoreInspection log, int maxMessageBytes, long minFreeBytes, StateHealing.Trace trace,
+            PeerSecurity security, LongSupplier nanoTime) {
+        this.minFreeBytes = minFreeBytes;
         this.answerLimit = new GrowingLimit(ANSWER, nanoTime);
         this.security = security;
         this.clusterId = Uuids.bytes(log.identity().clusterId());
@@ -100,6 +104,7 @@ final class StateReceiver {
                 if (part.hasBase()) {
                     base = Optional.of(base(part.getBase()));
                 } else {
+                    requireSpace(copy, part.getData().size());
                     files.take(Bytes.wrap(part.getData().toByteArray()));
                 }
                 trace.reached(StateHealing.Trace.Step.PART_RECEIVED);
@@ -113,6 +118,14 @@ final class StateReceiver {
             throw new IOException("its copy ends at index " + index + ", but this node's log begins after index " + leastIndex);
         }
         return base.get();
+    }
+
+    private void requireSpace(Path copy, long bytes) throws IOException {
+        FreeSpace.Capacity disk = FreeSpace.measureDisk(copy);
+        if (disk.totalBytes() > 0 && disk.usableBytes() - bytes < FreeSpace.reserve(minFreeBytes, disk.totalBytes())) {
+            throw new IOException("this node's disk has no space for the copy besides its reserve. Delete"
+                    + " state.damaged-* in the data directory, or grow the disk");
+        }
     }
 
     private static LogBase base(FetchBase base) {

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.disk.FreeSpace;
@@ -24,6 +25,8 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 public final class Upkeep implements AutoCloseable {
     /** The longest pause between a gRPC client's attempts to connect, by default. */
     private static final Duration GRPC_RECONNECT_TIME = Duration.ofMinutes(2);
+
+    private static final long ADVICE_SECONDS = 10;
 
     private final Host host;
     private final KvProperties settings;
@@ -60,24 +63,27 @@ public final class Upkeep implements AutoCloseable {
                 .orElse(DiskReserve.NONE));
     }
 
-    /** Starts the tasks, and returns the metrics of the history. */
+    /** Starts the tasks, and returns their metrics. */
     public MeterBinder start(
             Replica replica, WatchHub hub, VersionGate versions, BackgroundWrites writes, HistoryLimit limit) {
         KvStore store = replica.store();
         ReplicaChecks checks = startChecks(replica);
 
         KvProperties.History bounds = settings.history();
+        GuardedScheduler thread = new GuardedScheduler(host, "kv-history");
         HistoryCompactor compactor = new HistoryCompactor(
                 store,
-                limit.policy(),
-                () -> limit.on(checks.disks()),
+                limit,
+                new HistoryCompactor.Disks(checks::disks, () -> space.shortage().isPresent()),
                 host::nanoTime,
                 () -> replica.leadership().here(),
                 command -> versions.admits(command, replica.configuration()),
                 writes::write,
-                new GuardedScheduler(host, "kv-history"));
+                thread);
         stops.add(compactor::close);
         compactor.start(bounds.interval(), settings.etcd().isOn() ? GRPC_RECONNECT_TIME : Duration.ZERO);
+        DiskAdvice advice = new DiskAdvice(compactor::lastingBytes, () -> free.disk(settings.stateDirectory()));
+        var _ = thread.scheduleWithFixedDelay(advice::check, 0, ADVICE_SECONDS, TimeUnit.SECONDS);
         // Watchers of the HTTP API need none of this, because they are told the current revision.
         if (settings.etcd().isOn()) {
             stops.add(watchedService.start(
@@ -88,7 +94,7 @@ public final class Upkeep implements AutoCloseable {
         Scrubber scrubber = new Scrubber(host, store, check.scrubInterval(), check.scrubBytesPerSecond().toBytes());
         stops.add(scrubber::close);
         scrubber.start();
-        return compactor;
+        return registry -> List.of(compactor, advice).forEach(meters -> meters.bindTo(registry));
     }
 
     private ReplicaChecks startChecks(Replica replica) {

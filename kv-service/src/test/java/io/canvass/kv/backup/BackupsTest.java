@@ -9,9 +9,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 
 import io.canvass.kv.store.KvStore;
 import io.canvass.raft.core.Bytes;
+import io.canvass.raft.runtime.StateCopy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +39,27 @@ class BackupsTest {
                 limits,
                 temporary.resolve("verifying"),
                 Copies.CLOCK);
+    }
+
+    @Test
+    void aSnapshotIsUnpackedOnlyOutsideTheReserve() throws Exception {
+        byte[] snapshot = Copies.snapshot(temporary, KEYS);
+        Backups.Source tight = new Backups.Source() {
+            @Override
+            public StateCopy copy(BooleanSupplier stopped) {
+                throw new UnsupportedOperationException();
+            }
+
+            @Override
+            public long spareBytes() {
+                return snapshot.length - 1;
+            }
+        };
+        Path scratch = temporary.resolve("unpacked");
+        Backups backups = new Backups(tight, () -> Copies.CLUSTER, "kv-1", Copies.LIMITS, scratch, Copies.CLOCK);
+        assertThatThrownBy(() -> backups.verify(new ByteArrayInputStream(snapshot)))
+                .isInstanceOf(Backups.NoSpaceException.class);
+        assertThat(scratch).doesNotExist();
     }
 
     @Test

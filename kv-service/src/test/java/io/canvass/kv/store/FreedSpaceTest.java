@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -183,6 +184,28 @@ class FreedSpaceTest {
         }
         store.rewriteFiles().join();
         assertThat(fileBytes()).isLessThan(21 * MIB);
+    }
+
+    @Test
+    void aCopyThatBeginsDuringARewriteStopsIt(@TempDir Path copy) {
+        diskBytes.set(120 * MIB);
+        close();
+        open();
+        writeValues();
+        store.rewriteFiles().join();
+        leaveFree(56 * MIB);
+        List<File> before = files(directory.resolve("state-1")).stream().filter(f -> f.length() > MIB / 2).toList();
+        CompletableFuture<Void> rewrite = store.rewriteFiles();
+        while (before.stream().allMatch(File::exists) && !rewrite.isDone()) {
+            Thread.onSpinWait();
+        }
+        long totalBytes = diskBytes.get();
+        otherWrites = () -> diskBytes.set(totalBytes - files(copy).stream()
+                .filter(file -> !CompactionBudget.isShared(file.toPath())).mapToLong(File::length).sum());
+        store.checkpoint(copy);
+        rewrite.handle((_, _) -> true).join();
+        assertThat(freeBytes()).isGreaterThan(30 * MIB);
+        assertValues(_ -> true);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.canvass.kv.store;
 
 import java.util.List;
+import java.util.Random;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
@@ -9,6 +10,8 @@ import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.MigratedKey;
 import io.canvass.proto.kv.v1.MigrationStep;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
@@ -94,6 +97,27 @@ class HistorySizeTest extends StoreTest {
         }
 
         assertThat(measured(size)).isCloseTo(LARGE, withinPercentage(1));
+    }
+
+    /** The live values are zeros, so the files hold little else than the history. */
+    @ParameterizedTest
+    @CsvSource({"100000, 100", "100000, 10", "1000, 100", "1000, 30"})
+    void theSizeOnDiskIsCloseToThatOfTheFiles(int valueBytes, int percentRandom) {
+        Random random = new Random(1);
+        int keys = 8_000_000 / valueBytes;
+        write(keys, i -> {
+            byte[] value = new byte[valueBytes];
+            for (int at = 0; at < valueBytes; at++) {
+                value[at] = (byte) (at % 1000 < 10 * percentRandom ? random.nextInt() : 0);
+            }
+            return TestLog.put(string("old/" + i), ByteString.copyFrom(value));
+        });
+        apply(TestLog.deleteRange(TestLog.prefix("old/")));
+        write(10, i -> put("live/" + i, 1_000_000));
+        store.flush();
+        HistorySize size = new HistorySize(store);
+        size.measure();
+        assertThat(size.diskBytes()).isCloseTo(store.sizeBytes(), withinPercentage(25));
     }
 
     private static long measured(HistorySize size) {

@@ -4,7 +4,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -16,16 +18,23 @@ import io.canvass.kv.store.CompactionPolicy;
 import io.canvass.kv.store.KvStore;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Compact;
+import io.canvass.proto.kv.v1.DiskSpace;
 import io.canvass.proto.kv.v1.Put;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Entry;
 import io.canvass.raft.core.EntryKind;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.util.unit.DataSize;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -44,7 +53,8 @@ class HistoryCompactorTest {
     private boolean leads = true;
     private boolean broken;
     private boolean upgraded;
-    private Optional<HistoryLimit.Limit> limit = Optional.empty();
+    private Optional<DataSize> maxSize = Optional.empty();
+    private Map<String, DiskSpace> disks = Map.of();
     private final List<Command> proposed = new ArrayList<>();
     private CompletableFuture<Result> answer = new CompletableFuture<>();
 
@@ -63,6 +73,12 @@ class HistoryCompactorTest {
         answer.complete(Result.getDefaultInstance());
     }
 
+    private void restartWithSize(long bytes) {
+        compactor.close();
+        maxSize = Optional.of(DataSize.ofBytes(bytes));
+        start(new CompactionPolicy(MAX_AGE_MILLIS, MAX_REVISIONS, STEP));
+    }
+
     /** Lets the compactor work for this long, and applies what it proposes. */
     private void runFor(Duration time) {
         for (long left = time.toMinutes(); left > 0; left -= 10) {
@@ -74,7 +90,7 @@ class HistoryCompactorTest {
 
     private void start(CompactionPolicy policy) {
         compactor = new HistoryCompactor(
-                store, policy, () -> limit,
+                store, new HistoryLimit(policy, maxSize, true), new HistoryCompactor.Disks(() -> disks, () -> false),
                 () -> TimeUnit.MILLISECONDS.toNanos(nowMillis),
                 () -> leads, _ -> upgraded, command -> {
                     if (broken) {
@@ -101,7 +117,10 @@ class HistoryCompactorTest {
     }
 
     private void puts(int count, int valueBytes) {
-        ByteString value = ByteString.copyFrom(new byte[valueBytes]);
+        puts(count, ByteString.copyFrom(new byte[valueBytes]));
+    }
+
+    private void puts(int count, ByteString value) {
         Command put = Command.newBuilder()
                 .setPut(Put.newBuilder().setKey(ByteString.copyFromUtf8("a")).setValue(value))
                 .build();
@@ -130,7 +149,7 @@ class HistoryCompactorTest {
 
     @Test
     void historyOverItsSizeIsCompactedToNineTenthsOfIt() {
-        limit = Optional.of(new HistoryLimit.Limit(2_050_000, "a test"));
+        restartWithSize(2_050_000);
         upgraded = true;
         puts(21, 100_000);
         assertThat(sizeChecked()).isEmpty();
@@ -145,8 +164,30 @@ class HistoryCompactorTest {
     }
 
     @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void onlyHistoryThatTakesDiskSpaceGoesEarlyAndLeavesAWarningAndAMetric(CapturedOutput output) {
+        restartWithDefaults();
+        MeterRegistry registry = new SimpleMeterRegistry();
+        compactor.bindTo(registry);
+        disks = Map.of("kv-2", DiskSpace.newBuilder().setTotalBytes(20_000_000).setSpareBytes(-480_000).build());
+        puts(100, 100_000);
+        runFor(Duration.ofMinutes(30));
+        assertThat(store.compactRevision()).as("10 MB of zeros").isZero();
+
+        byte[] noise = new byte[100_000];
+        new Random(1).nextBytes(noise);
+        puts(1, ByteString.copyFrom(noise));
+        apply(compact(101));
+        puts(28, ByteString.copyFrom(noise));
+        runFor(Duration.ofMinutes(30));
+        assertThat(store.compactRevision()).isEqualTo(111);
+        assertThat(registry.get("kv.store.history.shortened").functionCounter().count()).isEqualTo(10);
+        assertThat(output).containsPattern("WARN.*revision 111 before its time.*kv-2 lacks 480000 bytes");
+    }
+
+    @Test
     void theNewestRevisionsOutliveOneCheckOfTheSize() {
-        limit = Optional.of(new HistoryLimit.Limit(1000, "a test"));
+        restartWithSize(1000);
         puts(3, 100_000);
         assertThat(sizeChecked()).isEmpty();
         puts(3, 100_000);
@@ -158,7 +199,7 @@ class HistoryCompactorTest {
         puts(3, 100_000);
         assertThat(sizeChecked()).isEmpty();
         assertThat(sizeChecked()).as("without a limit").isEmpty();
-        limit = Optional.of(new HistoryLimit.Limit(1000, "a test"));
+        restartWithSize(1000);
         leads = false;
         assertThat(sizeChecked()).isEmpty();
         leads = true;

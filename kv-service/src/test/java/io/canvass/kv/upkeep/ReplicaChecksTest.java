@@ -1,5 +1,6 @@
 package io.canvass.kv.upkeep;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -24,6 +25,7 @@ import io.canvass.kv.replica.SpaceGuard;
 import io.canvass.kv.replica.Statuses;
 import io.canvass.kv.replica.Uuids;
 import io.canvass.kv.store.KvStore;
+import io.canvass.kv.store.model.DiskReserve;
 import io.canvass.proto.kv.v1.CheckGrpc;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.DiskSpace;
@@ -43,6 +45,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** The leader kv-1 checks kv-0 and kv-2 over real sockets. */
@@ -272,11 +275,11 @@ class ReplicaChecksTest {
         realNode("kv-0", "value");
         serve("kv-2").says(APPLIED, own().stateHash());
         checks.round();
-        assertThat(checks.disks()).isEqualTo(Map.of("kv-1", disk(1000, 600), "kv-0", disk(500, 0)));
+        assertThat(checks.disks()).isEqualTo(Map.of("kv-1", disk(1000, 600), "kv-0", disk(500, -7)));
 
         raft.status(leader(false, true));
         checks.round();
-        assertThat(checks.disks()).as("a silent member").containsEntry("kv-0", disk(500, 500));
+        assertThat(checks.disks()).as("a silent member").containsOnlyKeys("kv-1");
 
         raft.status(Statuses.leader().peers(Statuses.peer(2, 1, true)));
         checks.round();
@@ -286,6 +289,17 @@ class ReplicaChecksTest {
     @Test
     void aDiskThatLacksOnlyInodesReportsItsSpareBytes() {
         disks.put("kv-1", new FreeSpace.Disk(folder, 700, 1000, 100, new Inodes(3, 1000), true));
+        assertThat(checks(INTERVAL).disks()).containsEntry("kv-1", disk(1000, 600));
+    }
+
+    @Test
+    void aNodeReportsWhatItLacksForASnapshot() throws IOException {
+        disks.put("kv-1", new FreeSpace.Disk(folder, 700, 1000, 100, false));
+        own().keepFree(() -> new DiskReserve(1L << 61, Long.MAX_VALUE));
+        assertThatThrownBy(() -> own().admitSnapshot(650)).hasMessageContaining("besides the reserve");
+        assertThat(checks(INTERVAL).disks()).containsEntry("kv-1", disk(1000, -50));
+        own().keepFree(() -> DiskReserve.NONE);
+        own().admitSnapshot(650);
         assertThat(checks(INTERVAL).disks()).containsEntry("kv-1", disk(1000, 600));
     }
 

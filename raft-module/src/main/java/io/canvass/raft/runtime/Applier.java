@@ -1,5 +1,6 @@
 package io.canvass.raft.runtime;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -190,6 +191,11 @@ final class Applier<R> implements Runnable {
                 },
                 () -> copied.completeExceptionally(new RaftException.Stopped("The replica is stopping"))));
         return copied;
+    }
+
+    /** See {@link StateMachine#admitSnapshot}. Runs on the caller's thread. */
+    void admitSnapshot(long bytes) throws IOException {
+        machine.admitSnapshot(bytes);
     }
 
     /** Verifies a checkpoint. Runs on the caller's thread. */

@@ -33,6 +33,7 @@ final class SnapshotReceiver implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotReceiver.class);
 
     private final Path directory;
+    private final Admission admission;
     private final Thread thread;
     private final Wakeup wakeup;
 
@@ -48,6 +49,11 @@ final class SnapshotReceiver implements AutoCloseable {
     private boolean broken;
 
     private volatile Standing standing = new Standing(0, 0, 0, 0);
+
+    /** See {@link StateMachine#admitSnapshot}. */
+    interface Admission {
+        void admit(long bytes) throws IOException;
+    }
 
     private record Waiting(SnapshotRequest request, Consumer<Verdict> told) {}
 
@@ -92,6 +98,11 @@ final class SnapshotReceiver implements AutoCloseable {
      * @throws IOException if the directory cannot be emptied or created
      */
     SnapshotReceiver(Path directory, String threadName, Host host) throws IOException {
+        this(directory, threadName, host, bytes -> {});
+    }
+
+    SnapshotReceiver(Path directory, String threadName, Host host, Admission admission) throws IOException {
+        this.admission = admission;
         this.directory = directory;
         SnapshotFiles.prepareEmpty(directory);
         wakeup = new Wakeup(host);
@@ -249,7 +260,7 @@ final class SnapshotReceiver implements AutoCloseable {
         Transfer before = transfer;
         if (before == null || !before.base.equals(request.base()) || !before.writer.manifest().equals(manifest)) {
             discard();
-            requireRoom(manifest);
+            requireRoom(manifest.totalBytes());
             transfer = new Transfer(request.base(), new SnapshotWriter(directory.resolve(UNFINISHED), manifest));
         }
         broken = false;
@@ -257,11 +268,18 @@ final class SnapshotReceiver implements AutoCloseable {
         return passed(request, false);
     }
 
-    private void requireRoom(SnapshotManifest manifest) throws IOException {
-        long room = Files.getFileStore(directory).getUsableSpace();
-        if (manifest.totalBytes() > room) {
-            throw new IOException("The snapshot needs " + manifest.totalBytes() + " bytes, but the disk that holds " + directory
-                    + " has only " + room + " bytes available. Free some disk space");
+    /** A partial snapshot that cannot be finished is deleted, because the disk needs its space. */
+    private void requireRoom(long bytes) throws BrokenSnapshotException {
+        try {
+            admission.admit(bytes);
+            long room = directory.toFile().getUsableSpace();
+            if (bytes > room) {
+                throw new IOException("The snapshot needs " + bytes + " bytes, but the disk that holds " + directory
+                        + " has only " + room + " bytes available. Free some disk space");
+            }
+        } catch (IOException e) {
+            discard();
+            throw new BrokenSnapshotException("The snapshot could not be written: " + e.getMessage());
         }
     }
 
@@ -271,6 +289,7 @@ final class SnapshotReceiver implements AutoCloseable {
         if (request.last()) {
             throw new BrokenSnapshotException("File data must not be the last chunk of a snapshot");
         }
+        requireRoom(current.writer.manifest().totalBytes() - current.writer.received());
         current.writer.take(piece);
         note(request);
         return passed(request, false);

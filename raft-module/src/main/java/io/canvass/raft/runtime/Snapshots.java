@@ -11,6 +11,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
@@ -29,6 +30,13 @@ import org.slf4j.LoggerFactory;
  * work runs on other threads.
  */
 final class Snapshots implements AutoCloseable {
+    /**
+     * A peer that refuses this often in a row probably lacks space. Each further attempt follows a pause without a
+     * checkpoint, in which this replica can free the space of old files, and the state can shrink.
+     */
+    private static final int MAX_QUICK_ATTEMPTS = 10;
+
+    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(15);
     private static final Logger LOG = LoggerFactory.getLogger(Snapshots.class);
 
     private final UUID clusterId;
@@ -45,8 +53,12 @@ final class Snapshots implements AutoCloseable {
     private final Map<String, SnapshotSender> senders = new ConcurrentHashMap<>();
 
     private final Map<String, Long> sessions = new HashMap<>();
+    private final Map<String, Refusals> refusals = new HashMap<>();
     private final AtomicLong correlation = new AtomicLong();
     private final String name;
+
+    /** The transfers in a row that a peer has refused. */
+    private record Refusals(int count, long lastNanos) {}
 
     Snapshots(LogPolicy policy, RaftNodeConfig config, Transport transport, Applier<?> applier, Inbox inbox, ReplicaClock clock,
             RaftListener listener, Host host) {
@@ -69,7 +81,8 @@ final class Snapshots implements AutoCloseable {
             this.checkpoints =
                     new Checkpoints(policy.snapshots().resolve("outgoing"), empty -> copy(applier, inbox, empty));
             this.exports = new Checkpoints(policy.snapshots().resolve("exported"), empty -> copy(applier, inbox, empty));
-            this.receiver = new SnapshotReceiver(policy.snapshots().resolve("incoming"), "raft-snapshot-receiver-" + name, host);
+            this.receiver = new SnapshotReceiver(policy.snapshots().resolve("incoming"),
+                    "raft-snapshot-receiver-" + name, host, applier::admitSnapshot);
         } catch (IOException e) {
             throw new UncheckedIOException("The directory for snapshots, " + policy.snapshots() + ", cannot be used", e);
         }
@@ -136,6 +149,12 @@ final class Snapshots implements AutoCloseable {
     void send(Effect.SendSnapshot asked, long logBase) {
         ReplicaKey peer = asked.peer();
         cancel(senders.remove(peer.nodeId()));
+        if (isPaused(peer.nodeId())) {
+            // A sender that waited would make the core retain its log.
+            sessions.put(peer.nodeId(), asked.session());
+            inbox.offer(new Event.SnapshotEnded(peer, asked.session(), SnapshotSender.Ending.UNREACHABLE));
+            return;
+        }
         SnapshotSender.Line line = new SnapshotSender.Line() {
             @Override
             public boolean isReady() {
@@ -163,6 +182,11 @@ final class Snapshots implements AutoCloseable {
         sender.start();
     }
 
+    private boolean isPaused(String peer) {
+        Refusals past = refusals.get(peer);
+        return past != null && past.count() >= MAX_QUICK_ATTEMPTS && host.nanoTime() - past.lastNanos() < PAUSE_NANOS;
+    }
+
     /** Runs on the sender's thread. */
     private void ended(ReplicaKey peer, long session, SnapshotSender.Ended ended) {
         listener.snapshotSent(
@@ -186,10 +210,18 @@ final class Snapshots implements AutoCloseable {
         if (newest == null || newest != event.session()) {
             return false;
         }
-        senders.remove(peer);
         sessions.remove(peer);
+        if (senders.remove(peer) == null) {
+            return true;
+        }
         boolean again = event.how() == SnapshotSender.Ending.LOST || event.how() == SnapshotSender.Ending.BUSY;
-        if (senders.isEmpty() && !again) {
+        if (event.how() == SnapshotSender.Ending.BUSY) {
+            refusals.merge(peer, new Refusals(1, host.nanoTime()),
+                    (past, now) -> new Refusals(past.count() + 1, now.lastNanos()));
+        } else {
+            refusals.remove(peer);
+        }
+        if ((senders.isEmpty() && !again) || isPaused(peer)) {
             beside(checkpoints::retire);
         }
         return event.how().mustBeReportedToCore();
@@ -214,6 +246,7 @@ final class Snapshots implements AutoCloseable {
         senders.values().forEach(Snapshots::cancel);
         senders.clear();
         sessions.clear();
+        refusals.clear();
         beside(checkpoints::retire);
     }
 

@@ -1,5 +1,6 @@
 package io.canvass.raft.runtime;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.LongPredicate;
@@ -77,6 +78,14 @@ public interface StateMachine<R> extends AutoCloseable {
      * @throws RuntimeException if the copy is corrupt; it is then discarded
      */
     default void verify(Path copy) {}
+
+    /**
+     * Lets the state machine keep disk space free. Called on another thread, before each part of a peer's snapshot.
+     *
+     * @param bytes the part of the snapshot that is still to be written
+     * @throws IOException to refuse the snapshot for now, with the message as the reason
+     */
+    default void admitSnapshot(long bytes) throws IOException {}
 
     /** Atomically replaces the state with a checkpoint. A crash must leave either the old or the new state. */
     void install(Path directory);

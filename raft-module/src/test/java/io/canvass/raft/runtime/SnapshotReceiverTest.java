@@ -36,10 +36,15 @@ class SnapshotReceiverTest {
 
     private final BlockingQueue<Verdict> verdicts = new LinkedBlockingQueue<>();
     private SnapshotReceiver receiver;
+    private volatile long spareBytes = Long.MAX_VALUE;
 
     @BeforeEach
     void open() throws IOException {
-        receiver = new SnapshotReceiver(directory(), "test-snapshot-receiver", Host.SYSTEM);
+        receiver = new SnapshotReceiver(directory(), "test-snapshot-receiver", Host.SYSTEM, bytes -> {
+            if (bytes > spareBytes) {
+                throw new IOException("no space for " + bytes);
+            }
+        });
         receiver.start();
     }
 
@@ -218,6 +223,20 @@ class SnapshotReceiverTest {
         assertPassed(offer(1, piece(0, 0, 0, 60)), false);
         assertPassed(offer(SnapshotPipe.request(7, 2, SnapshotTrees.base(42), MANIFEST, false)), false);
         assertThat(receiver.received(7, 2)).isZero();
+    }
+
+    @Test
+    void aSnapshotIsRefusedAndDeletedWheneverItsRestDoesNotFit() throws InterruptedException {
+        spareBytes = 99;
+        assertRefused(offer(1, MANIFEST), "no space for 100");
+        spareBytes = 100;
+        assertPassed(offer(2, MANIFEST), false);
+        assertPassed(offer(2, piece(0, 0, 0, 60)), false);
+        spareBytes = 39;
+        assertRefused(offer(2, piece(0, 60, 60, 40)), "no space for 40");
+        assertThat(directory()).isEmptyDirectory();
+        spareBytes = 100;
+        complete(3);
     }
 
     @Test

@@ -60,13 +60,7 @@ public final class FolderDestination implements Destination {
 
     @Override
     public void write(String name, long maxBytes, Content content) throws IOException {
-        FileStore disk = Files.getFileStore(folder);
-        long free = disk.getUsableSpace();
-        // Some network file systems report no sizes.
-        if (disk.getTotalSpace() > 0 && free - reserveBytes < maxBytes) {
-            throw new IOException("The disk is full: it has " + free + " bytes free, and the backup needs " + maxBytes
-                    + (reserveBytes > 0 ? ", besides " + reserveBytes + " that are kept for the node's data." : "."));
-        }
+        requireSpace(maxBytes);
         Path part = folder.resolve("." + name + UNFINISHED);
         try {
             try (FileChannel channel = PrivateFiles.open(part)) {
@@ -77,6 +71,16 @@ public final class FolderDestination implements Destination {
             Directories.sync(folder);
         } finally {
             Files.deleteIfExists(part);
+        }
+    }
+
+    private void requireSpace(long bytes) throws IOException {
+        FileStore disk = Files.getFileStore(folder);
+        long free = disk.getUsableSpace();
+        // Some network file systems report no sizes.
+        if (disk.getTotalSpace() > 0 && free - reserveBytes < bytes) {
+            throw new IOException("The disk is full: it has " + free + " bytes free, and the backup needs " + bytes
+                    + (reserveBytes > 0 ? ", besides " + reserveBytes + " that are kept for the node's data." : "."));
         }
     }
 
@@ -102,7 +106,7 @@ public final class FolderDestination implements Destination {
     @Override
     public void close() {}
 
-    private static final class Syncing extends FilterOutputStream {
+    private final class Syncing extends FilterOutputStream {
         private final FileChannel channel;
         private long unsyncedBytes;
 
@@ -118,6 +122,8 @@ public final class FolderDestination implements Destination {
             if (unsyncedBytes >= SYNC_BYTES) {
                 channel.force(false);
                 unsyncedBytes = 0;
+                // Other work may have taken the space since the start.
+                requireSpace(0);
             }
         }
     }

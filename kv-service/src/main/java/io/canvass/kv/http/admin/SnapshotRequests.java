@@ -85,6 +85,8 @@ final class SnapshotRequests implements Endpoints {
                 return backup;
             } catch (BackupRunningException e) {
                 throw running(e);
+            } catch (Backups.NoSpaceException e) {
+                throw noSpace(e);
             } catch (Backups.BrokenOffException e) {
                 throw brokenOff(response, e);
             }
@@ -142,6 +144,8 @@ final class SnapshotRequests implements Endpoints {
             throw invalid(e.what());
         } catch (SnapshotTooLargeException e) {
             throw tooLarge(e);
+        } catch (Backups.NoSpaceException e) {
+            throw noSpace(e);
         } catch (UploadStream.StalledException e) {
             throw Problem.of(ProblemType.REQUEST_TIMEOUT, "The snapshot upload did not finish: " + e.getMessage()
                     + ". Nothing was stored. Send it again.").asException();
@@ -180,6 +184,10 @@ final class SnapshotRequests implements Endpoints {
         json.writeNumberProperty("files", header.files().size());
         json.writeNumberProperty("bytes", header.totalBytes());
         json.writeStringProperty("digest", Digests.format(verified.sha256()));
+    }
+
+    private static ProblemException noSpace(Backups.NoSpaceException e) {
+        return Problem.of(ProblemType.QUOTA_EXCEEDED, e.getMessage() + ". Nothing was done.").asException();
     }
 
     private static ProblemException running(BackupRunningException e) {

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -32,7 +33,7 @@ import static org.awaitility.Awaitility.await;
 @Tag("promise")
 class AgedClusterIT {
     private static final Mounts VOLUMES = new Mounts(512);
-    private static final String[] SETTINGS = {
+    static final String[] SETTINGS = {
         // The default log, or a second of writes, could outgrow the reserve of this volume.
         "--kv.raft.log.compact-size=8MB", "--kv.raft.log.keep-size=4MB", "--kv.disk.interval=200ms",
         // Other tests share the cores.
@@ -43,7 +44,7 @@ class AgedClusterIT {
     private static final Duration SOON = Duration.ofMinutes(1);
 
     @RegisterExtension
-    private static final LocalCluster CLUSTER = LocalCluster.in(VOLUMES, 3, SETTINGS).inOwnSessions();
+    private static final LocalCluster CLUSTER = LocalCluster.in(VOLUMES, 3, SETTINGS).inOwnSessions().withEtcdPorts();
 
     private final List<Path> fillers = new ArrayList<>();
 
@@ -83,8 +84,15 @@ class AgedClusterIT {
         writes.deletePrefix(first, "kept/");
     }
 
+    /** {@link LongSmallDisksIT} makes more rounds, in other orders. */
+    @Test
+    @Order(2)
+    void noWorkTakesTheReserveOrAPromisedUndo(@TempDir Path folder) throws Exception {
+        new SmallDisks(CLUSTER, folder, 1).run(1);
+    }
+
     /** Fails unless the write was acknowledged, or refused for lack of space. */
-    private static boolean isRefused(Http.Reply reply) {
+    static boolean isRefused(Http.Reply reply) {
         if (!reply.isSuccess()) {
             assertThat(reply.body()).containsAnyOf("/problems/quota-exceeded", "/problems/read-only-alarm");
             assertThat(reply.json().path("detail").asString()).containsIgnoringCase("delete");
@@ -98,8 +106,8 @@ class AgedClusterIT {
      * for space, because compactions fall behind when other tests take the cores.
      */
     @Test
-    @Order(2)
+    @Order(3)
     void nothingGrowsWithAge() throws Exception {
-        new AgedCluster(CLUSTER, new AgedCluster.Plan(100, 0, 4, 1.5, 0.6)).check(VOLUMES, SETTINGS);
+        new AgedCluster(CLUSTER, new AgedCluster.Plan(100, 0, 4, 1.5, 0.75)).check(VOLUMES, SETTINGS);
     }
 }

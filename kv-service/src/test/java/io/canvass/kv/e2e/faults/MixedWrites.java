@@ -2,6 +2,7 @@ package io.canvass.kv.e2e.faults;
 
 import java.time.Duration;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
@@ -52,6 +53,13 @@ final class MixedWrites {
     void deletePrefix(LocalNode node, String prefix) {
         assertSuccess(node.http().delete(node.url() + "/v1/kv?prefix=" + prefix));
         acknowledged.keySet().removeIf(key -> key.startsWith(prefix));
+    }
+
+    /** Returns the action that expects the prefix's current values again, after an undo. */
+    Runnable remember(String prefix) {
+        Map<String, Value> before = new HashMap<>(acknowledged);
+        before.keySet().removeIf(key -> !key.startsWith(prefix));
+        return () -> acknowledged.putAll(before);
     }
 
     /** Rewrites the writer's own keys, and uses the queue, for at least the given time. Returns the bytes written. */

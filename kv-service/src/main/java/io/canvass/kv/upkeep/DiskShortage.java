@@ -1,0 +1,139 @@
+package io.canvass.kv.upkeep;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+import io.canvass.kv.disk.FreeSpace;
+import io.canvass.proto.kv.v1.DiskSpace;
+
+/**
+ * Decides how much history must go before its time. A member's disk is short when the history takes more of it than is
+ * free above the reserve. Then twice the needed space is freed: what writes have taken since, or what the disk has
+ * lacked for a while. So a delete, which takes no space, and a dip, which passes, cost no history.
+ *
+ * <p>Nothing goes if the history is small, or if all of it would not end the shortage. All sizes are after compression.
+ * Not thread-safe.
+ */
+final class DiskShortage {
+    /** How long a disk must lack space. It is also the time that the space of a compaction gets to return. */
+    private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
+    /** The first wait while writes are refused. A leader whose own disk is low has handed over by then. */
+    private static final long URGENT_NANOS = TimeUnit.SECONDS.toNanos(20);
+    /** Less than a small history divided by this is not worth a compaction. */
+    private static final int STEPS = 4;
+    /** A deleted key has further rows, so its compaction can free this many times its share of the history. */
+    private static final int ROWS_PER_DELETION = 4;
+
+    private final int timesSpare;
+    private final Map<String, Member> members = new HashMap<>();
+
+    /**
+     * @param writtenBytes since the previous reading
+     * @param refusing whether writes are refused for lack of space
+     */
+    record Reading(long nanos, long historyBytes, long writtenBytes, boolean refusing, Map<String, DiskSpace> disks) {}
+
+    /** @param bytes how much of the oldest history should go */
+    record Relief(long bytes, String node, long spareBytes) {}
+
+    /** @param timesSpare see {@link HistoryLimit#timesSpare} */
+    DiskShortage(int timesSpare) {
+        this.timesSpare = timesSpare;
+    }
+
+    /** The size of the history above which this disk is short. Thread-safe. */
+    long limitBytes(DiskSpace disk) {
+        // A file system without a size can report nearly the largest number.
+        return Math.max(smallBytes(disk), timesSpare * Math.min(disk.getSpareBytes(), Long.MAX_VALUE / timesSpare));
+    }
+
+    private static long smallBytes(DiskSpace disk) {
+        return FreeSpace.reserve(HistoryLimit.SMALL_BYTES, disk.getTotalBytes());
+    }
+
+    /** Call this with every reading. The relief is due until {@link #relieved} is called. */
+    Optional<Relief> judge(Reading now) {
+        members.keySet().retainAll(now.disks().keySet());
+        List<Relief> wanted = new ArrayList<>();
+        now.disks().forEach((node, disk) -> {
+            long bytes = members.computeIfAbsent(node, _ -> new Member(now.nanos())).judge(now, disk);
+            wanted.add(new Relief(bytes, node, disk.getSpareBytes()));
+        });
+        return wanted.stream().filter(relief -> relief.bytes() > 0).max(Comparator.comparingLong(Relief::bytes));
+    }
+
+    /** @return whether a disk had lacked space for a while */
+    boolean relieved(long nowNanos) {
+        for (Member member : members.values()) {
+            member.writtenBytes = 0;
+            if (member.overdue) {
+                member.sinceNanos = nowNanos;
+                member.awaitsSpace = true;
+            }
+        }
+        return members.values().stream().anyMatch(member -> member.overdue);
+    }
+
+    private final class Member {
+        /** Since the disk became short, or was last relieved. */
+        private long writtenBytes;
+        /** When the disk began to lack space, or history last went for that. */
+        private long sinceNanos;
+
+        private boolean wasShort;
+        private boolean overdue;
+        private boolean awaitsSpace;
+        /** The smallest size of the history since writes have been refused. */
+        private long leastHistoryBytes = Long.MAX_VALUE;
+
+        Member(long nowNanos) {
+            sinceNanos = nowNanos;
+        }
+
+        long judge(Reading now, DiskSpace disk) {
+            return Math.max(forWrites(now, disk), Math.max(forLastingLack(now, disk), forDeletes(now, disk)));
+        }
+
+        private long excessBytes(Reading now, DiskSpace disk) {
+            return now.historyBytes() < -disk.getSpareBytes() ? 0 : Math.max(0, now.historyBytes() - limitBytes(disk));
+        }
+
+        private long forWrites(Reading now, DiskSpace disk) {
+            long excess = excessBytes(now, disk);
+            // The writes of the first reading may have come before the delete that made the disk short.
+            writtenBytes = excess > 0 && wasShort ? writtenBytes + now.writtenBytes() : 0;
+            wasShort = excess > 0;
+            return writtenBytes < smallBytes(disk) / STEPS ? 0 : Math.min(excess, 2 * writtenBytes);
+        }
+
+        private long forLastingLack(Reading now, DiskSpace disk) {
+            if (disk.getSpareBytes() > 0) {
+                sinceNanos = now.nanos();
+                awaitsSpace = false;
+            }
+            long patience = now.refusing() && !awaitsSpace ? URGENT_NANOS : PATIENCE_NANOS;
+            overdue = now.nanos() - sinceNanos >= patience && excessBytes(now, disk) > 0;
+            return overdue ? Math.max(-2 * disk.getSpareBytes(), smallBytes(disk) / STEPS) : 0;
+        }
+
+        /**
+         * Keys that are deleted while writes are refused are meant to free space, even from a small history. Their
+         * deletions also take space from the reserve until they are compacted.
+         */
+        private long forDeletes(Reading now, DiskSpace disk) {
+            if (!now.refusing() || disk.getSpareBytes() > 0) {
+                leastHistoryBytes = Long.MAX_VALUE;
+                return 0;
+            }
+            leastHistoryBytes = Math.min(leastHistoryBytes, now.historyBytes());
+            long deleted = now.historyBytes() - leastHistoryBytes;
+            long least = Math.max(smallBytes(disk) / STEPS, -disk.getSpareBytes() / ROWS_PER_DELETION);
+            return deleted < least ? 0 : Math.min(deleted, Math.max(least, -2 * disk.getSpareBytes()));
+        }
+    }
+}
