@@ -60,10 +60,10 @@ final class StatusCommand implements Callable<Integer> {
         String reported = "";
         while (Duration.ofNanos(System.nanoTime() - startNanos).compareTo(wait) < 0) {
             String reason;
-            try {
-                ClusterClient.Answer answer = ask();
+            try (ClusterClient client = cluster.client()) {
+                ClusterClient.Answer answer = client.get("/v1/cluster");
                 if (!answer.json().path("leader").isNull() && isComplete(answer.json())) {
-                    return report(answer);
+                    return report(client, answer);
                 }
                 reason = "The cluster has no leader, or members are not ready.";
             } catch (ToolException e) {
@@ -78,24 +78,22 @@ final class StatusCommand implements Callable<Integer> {
             }
             Retries.sleep(Duration.ofMillis(500));
         }
-        return report(ask());
-    }
-
-    private ClusterClient.Answer ask() {
         try (ClusterClient client = cluster.client()) {
-            return client.get("/v1/cluster");
+            return report(client, client.get("/v1/cluster"));
         }
     }
 
-    private int report(ClusterClient.Answer answer) {
+    private int report(ClusterClient client, ClusterClient.Answer answer) {
         PrintWriter out = Output.of(spec);
         if (cluster.json()) {
             out.print(answer.text());
             out.flush();
         } else {
             print(out, answer.json());
-            printUpgrade(out, answer.json().path("members"));
-            printAlarms(out);
+            if (!answer.json().path("members").isEmpty()) {
+                printUpgrade(out, answer.json().path("members"));
+                printAlarms(out, client);
+            }
         }
         if (answer.json().path("leader").isNull()) {
             return ExitStatus.UNAVAILABLE;
@@ -113,7 +111,7 @@ final class StatusCommand implements Callable<Integer> {
             ids.computeIfAbsent(member.path("peerProtocol").path("max").asInt(0), _ -> new ArrayList<>())
                     .add(MemberTable.text(member, "id"));
         }
-        if (ids.isEmpty() || ids.firstKey() == 0) {
+        if (ids.firstKey() == 0) {
             return;
         }
         int agreed = ids.firstKey();
@@ -125,8 +123,8 @@ final class StatusCommand implements Callable<Integer> {
     }
 
     /** Alarms do not change the exit status, on which scripts rely. */
-    private void printAlarms(PrintWriter out) {
-        try (ClusterClient client = cluster.client()) {
+    private static void printAlarms(PrintWriter out, ClusterClient client) {
+        try {
             for (JsonNode alarm : client.get("/v1/alarms").json().path("alarms")) {
                 out.println("Alarm: " + AlarmsCommand.line(alarm));
             }

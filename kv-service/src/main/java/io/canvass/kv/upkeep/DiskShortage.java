@@ -12,9 +12,10 @@ import io.canvass.kv.disk.FreeSpace;
 import io.canvass.proto.kv.v1.DiskSpace;
 
 /**
- * Decides how much history must go before its time. A member's disk is short when the history takes more of it than is
- * free above the reserve. Then twice the needed space is freed: what writes have taken since, or what the disk has
- * lacked for a while. So a delete, which takes no space, and a dip, which passes, cost no history.
+ * Decides how much history must go before its time. A member's disk is short when its free space above the reserve is
+ * less than twice the history, which rewrites and snapshots need. Then twice the needed space is freed: what writes
+ * have taken since, or what the disk has lacked for a while. So a delete, which takes no space, and a dip, which
+ * passes, cost no history.
  *
  * <p>Nothing goes if the history is small, or if all of it would not end the shortage. All sizes are after compression.
  * Not thread-safe.
@@ -29,8 +30,11 @@ final class DiskShortage {
     /** A deleted key has further rows, so its compaction can free this many times its share of the history. */
     private static final int ROWS_PER_DELETION = 4;
 
-    private final int timesSpare;
+    private final double timesSpare;
     private final Map<String, Member> members = new HashMap<>();
+    private long historyBytes;
+    /** The part of the history that appeared without writes. */
+    private long deletedBytes;
 
     /**
      * @param writtenBytes since the previous reading
@@ -42,14 +46,13 @@ final class DiskShortage {
     record Relief(long bytes, String node, long spareBytes) {}
 
     /** @param timesSpare see {@link HistoryLimit#timesSpare} */
-    DiskShortage(int timesSpare) {
+    DiskShortage(double timesSpare) {
         this.timesSpare = timesSpare;
     }
 
     /** The size of the history above which this disk is short. Thread-safe. */
     long limitBytes(DiskSpace disk) {
-        // A file system without a size can report nearly the largest number.
-        return Math.max(smallBytes(disk), timesSpare * Math.min(disk.getSpareBytes(), Long.MAX_VALUE / timesSpare));
+        return Math.max(smallBytes(disk), (long) (timesSpare * disk.getSpareBytes()));
     }
 
     private static long smallBytes(DiskSpace disk) {
@@ -58,6 +61,9 @@ final class DiskShortage {
 
     /** Call this with every reading. The relief is due until {@link #relieved} is called. */
     Optional<Relief> judge(Reading now) {
+        long growth = now.historyBytes() - historyBytes;
+        historyBytes = now.historyBytes();
+        deletedBytes = Math.max(0, deletedBytes + growth - Math.clamp(growth, 0, now.writtenBytes()));
         members.keySet().retainAll(now.disks().keySet());
         List<Relief> wanted = new ArrayList<>();
         now.disks().forEach((node, disk) -> {
@@ -108,7 +114,9 @@ final class DiskShortage {
             // The writes of the first reading may have come before the delete that made the disk short.
             writtenBytes = excess > 0 && wasShort ? writtenBytes + now.writtenBytes() : 0;
             wasShort = excess > 0;
-            return writtenBytes < smallBytes(disk) / STEPS ? 0 : Math.min(excess, 2 * writtenBytes);
+            // After a large delete, writes first use the room that the disk had before it.
+            long allowed = Math.max(smallBytes(disk) / STEPS, Math.min(deletedBytes, disk.getSpareBytes() / 2));
+            return writtenBytes < allowed ? 0 : Math.min(excess, 2 * writtenBytes);
         }
 
         private long forLastingLack(Reading now, DiskSpace disk) {

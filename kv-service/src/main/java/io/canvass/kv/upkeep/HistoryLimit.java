@@ -61,7 +61,7 @@ public final class HistoryLimit {
     }
 
     /** How many times a disk's spare space the history may take. A configured size is lowered only as a last resort. */
-    int timesSpare() {
-        return maxSize.isPresent() ? 2 : 1;
+    double timesSpare() {
+        return maxSize.isPresent() ? 2 : 0.5;
     }
 }

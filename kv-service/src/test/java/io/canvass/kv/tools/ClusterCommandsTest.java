@@ -55,7 +55,7 @@ class ClusterCommandsTest {
         "member update kv-4 --address h:1 --promote manual | PATCH /v1/cluster/members/kv-4 {\"address\":\"h:1\",\"promote\":\"manual\"}",
         "member replace kv-4 | POST /v1/cluster/members/kv-4/replace",
         "member replace kv-4 --directory-id 7d1a | POST /v1/cluster/members/kv-4/replace {\"directoryId\":\"7d1a\"}",
-        "member list | GET /v1/cluster/members", "status | GET /v1/cluster",
+        "member list | GET /v1/cluster/members", "status --json | GET /v1/cluster",
         "leader transfer kv-2 | POST /v1/cluster/leader {\"to\":\"kv-2\"}", "leader transfer --dry-run | POST /v1/cluster/leader?dry-run=true",
         "alarms | GET /v1/alarms", "alarms --disarm | DELETE /v1/alarms",
         "safe-to-stop kv-2 | GET /v1/cluster/members/kv-2/safe-to-stop"

@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** One of two disks of 10 GiB gets tight. Sizes are in MiB, and the space of a compaction never returns. */
 class DiskShortageTest {
-    private final DiskShortage shortage = new DiskShortage(1);
+    private final DiskShortage shortage = new DiskShortage(0.5);
     private long seconds;
     private long history;
     private boolean refusing;
@@ -47,14 +47,17 @@ class DiskShortageTest {
     void aDeleteOfMostOfTheDiskStaysUntilWritesNeedItsSpace() {
         assertThat(lostIn(1, 1000, 100)).isZero();
         history = 8000;
-        assertThat(lostIn(1, 1000, 100) + lostIn(3600, 1000, 0) + lostIn(31, 1000, 1)).isZero();
-        assertThat(lostIn(1, 1000, 1)).isEqualTo(64);
+        assertThat(lostIn(1, 1000, 100) + lostIn(3600, 1000, 0) + lostIn(499, 1000, 1)).isZero();
+        assertThat(lostIn(1, 1000, 1)).isEqualTo(1000);
     }
 
     @Test
-    void writesDisplaceHistoryOnlyUntilItFitsIntoTheFreeSpace() {
-        history = 5000;
-        assertThat(lostIn(100, 4000, 50)).isEqualTo(1000);
+    void writesDisplaceHistoryOnlyUntilItFitsTwiceIntoTheFreeSpace() {
+        for (int i = 1; i <= 100; i++) {
+            history += 50;
+            lostIn(1, 4000, 50);
+            assertThat(history).isBetween(Math.min(50L * i, 2000), 2050L);
+        }
     }
 
     @Test

@@ -81,7 +81,7 @@ final class AgedCluster {
         assertThat(leader.health().leads()).isTrue();
         assertLevel(periods);
         assertThat(leader.log()).contains("Compacting history up to revision");
-        assertThat(metric(leader, "kv_store_history_limit_bytes")).isLessThan(volumeBytes);
+        assertThat(metric(leader, "kv_store_history_limit_bytes")).isLessThan(volumeBytes / 2);
         assertThat(metric(leader, "kv_store_history_shortened_total")).isPositive();
         assertThat(metric(leader, "kv_store_history_bytes")).as("history that fits is kept")
                 .isGreaterThan(volumeBytes / 20);

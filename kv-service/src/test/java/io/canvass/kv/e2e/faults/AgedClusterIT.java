@@ -108,6 +108,6 @@ class AgedClusterIT {
     @Test
     @Order(3)
     void nothingGrowsWithAge() throws Exception {
-        new AgedCluster(CLUSTER, new AgedCluster.Plan(100, 0, 4, 1.5, 0.75)).check(VOLUMES, SETTINGS);
+        new AgedCluster(CLUSTER, new AgedCluster.Plan(100, 0, 4, 1.5, 0.6)).check(VOLUMES, SETTINGS);
     }
 }

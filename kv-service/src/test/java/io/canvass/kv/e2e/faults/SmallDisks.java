@@ -93,6 +93,7 @@ final class SmallDisks {
         }
         List.of("live/", "small/", "bulk/").forEach(prefix -> writes.deletePrefix(leader(), prefix));
         compact();
+        await("the space of the history").atMost(SOON).until(() -> leastFree() > 8 * reserveBytes);
     }
 
     /** The member has space for the live values, but not for their history too. */
@@ -101,7 +102,7 @@ final class SmallDisks {
             LocalNode member = cluster.others(leader()).findFirst().orElseThrow();
             member.kill();
             write("live/", 20, 3 * reserveBytes);
-            fill(member, 7 * reserveBytes / 2);
+            fill(member, 3 * reserveBytes);
             member.start();
             await("the member").atMost(SOON).until(() -> {
                 assertThat(free(member)).isGreaterThan(reserveBytes);
@@ -110,7 +111,7 @@ final class SmallDisks {
             writes.verify(member);
             assertThat(member.log()).contains("besides the reserve");
             assertThat(leader().log()).contains("the disk of " + member.id() + " lacks");
-            assertThat(read("live/0", revision() - 40).status()).as("the newest history").isEqualTo(200);
+            assertThat(read("live/0", revision() - 10).status()).as("the newest history").isEqualTo(200);
         }
     }
 
