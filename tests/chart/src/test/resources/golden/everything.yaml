@@ -1571,6 +1571,26 @@ spec:
             runbook: docs/runbooks/alerts.md#canvasssnapshotfailing
     - name: canvass-disk
       rules:
+        - alert: CanvassDiskTooSmall
+          expr: >-
+            kv_storage_needed_bytes > (kv_storage_total_bytes > 0)
+          for: 1h
+          labels:
+            severity: warning
+          annotations:
+            summary: "{{ $labels.instance }} of {{ $labels.job }} needs a disk of {{ $value | humanize1024 }}B"
+            description: "The disk is too small for the state's compactions and snapshots."
+            runbook: docs/runbooks/alerts.md#canvassdisktoosmall
+        - alert: CanvassHistoryShortened
+          expr: >-
+            sum by (namespace, job) (increase(kv_store_history_shortened_total[1h])) > 0
+          for: 1m
+          labels:
+            severity: warning
+          annotations:
+            summary: "{{ $labels.job }} has compacted history early, because a disk was short of space"
+            description: "Earlier changes can be undone only from a backup."
+            runbook: docs/runbooks/alerts.md#canvasshistoryshortened
         - alert: CanvassDiskLow
           expr: >-
             kv_storage_free_bytes < 2 * kv_storage_reserve_bytes

@@ -1,6 +1,7 @@
 package io.canvass.kv.etcd.server;
 
 import java.util.Optional;
+
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
