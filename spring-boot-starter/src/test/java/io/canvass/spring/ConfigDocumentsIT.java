@@ -223,7 +223,7 @@ class ConfigDocumentsIT {
             change(app, text);
             assertRules(app, "{x=1000}");
         }
-        client.put(prefix + "a.yaml", text + ON_PROFILE + "prod");
-        assertThatThrownBy(() -> start("canvass:a.yaml").close()).hasMessageContaining("more than 1000 documents");
+        client.put(prefix + "b.yaml", text + ON_PROFILE + "prod");
+        assertThatThrownBy(() -> start("canvass:b.yaml").close()).hasMessageContaining("more than 1000 documents");
     }
 }

@@ -3,6 +3,7 @@ package io.canvass.spring;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.health.contributor.HealthIndicator;
@@ -125,8 +127,41 @@ class ConfigMistakesIT {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"shop: [", "spring.profiles: a", "spring.config.activate.on-profile: 'a &| b'\nsize: 1"})
+    void aNewInstanceStartsFromTheNewestValidRevision(String mistake) throws Exception {
+        for (String text : List.of("shop.color: grey", "shop.color: green", "", "\tshop")) {
+            client.put(prefix + "application.yml", text);
+        }
+        client.delete(prefix + "application.yml");
+        client.transaction().put(prefix + "application.yml", mistake)
+                .put(prefix + "application.properties", "shop.color=red").commit();
+        try (var app = start("*")) {
+            assertThat(app.getBean(Shop.class).color()).isEqualTo("green");
+            awaitHealth(app, "STALE", "from the history", "application.yml");
+
+            client.put(prefix + "application.yml", "size: 1");
+            assertThat(app.getBean(App.class).seen.take().color()).isEqualTo("red");
+            awaitHealth(app, "UP");
+        }
+        client.put(prefix + "application.properties", "shop.color=newer than the copy");
+        client.put(prefix + "application.yml", mistake);
+        try (var app = start("*")) {
+            assertThat(app.getBean(Shop.class).color()).isEqualTo("newer than the copy");
+        }
+    }
+
     @Test
-    void withoutACopyAMalformedFileStopsTheStartAndAnEmptyOneIsNamed(CapturedOutput log) {
+    void theHistoryIsSearchedForAHundredVersions() {
+        client.put(prefix + "a.yaml", "shop.color: green");
+        IntStream.range(0, 100).forEach(i -> client.put(prefix + "a.yaml", "shop: [" + i));
+        start("a.yaml").close();
+        client.put(prefix + "a.yaml", "shop: [");
+        assertThatThrownBy(() -> start("a.yaml").close()).hasMessageContaining("is malformed");
+    }
+
+    @Test
+    void withoutAValidVersionAMalformedFileStopsTheStartAndAnEmptyOneIsNamed(CapturedOutput log) {
         client.put(prefix + "a.yaml", "shop: [");
         assertThatThrownBy(() -> start("a.yaml").close()).hasMessageContaining("is malformed");
         client.put(prefix + "a.yaml", "# To be filled");

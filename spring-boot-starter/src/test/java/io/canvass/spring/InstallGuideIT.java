@@ -71,6 +71,8 @@ class InstallGuideIT {
                 "kv.security.admin-token-file=" + node.resolve("admin-token.sha256"));
         kvctl("token", "create", "app", "--prefix", "app/", "-o", "app.token",
                 "--url", url(), "--ca", "cluster/admin/ca.crt", "--token-file", "cluster/admin/admin-token");
+        kvctl("put", "app/config/application.yml", "color: grey",
+                "--url", url(), "--ca", "cluster/admin/ca.crt", "--token-file", "app.token");
         Files.copy(folder.resolve("cluster/admin/ca.crt"), folder.resolve("ca.crt"));
         String section = Files.readString(Path.of("../docs/java/spring-boot.md")).split("## A secured cluster", 2)[1];
         Files.writeString(folder.resolve("application.properties"),
@@ -111,9 +113,11 @@ class InstallGuideIT {
     @Test
     void theApplicationIsHealthyLeadsAndFollowsOnlyItsConfiguration() throws Exception {
         try (var app = start("canvass.leader.role=scheduler", "canvass.discovery.enabled=true",
+                "spring.config.import=canvass:app/",
                 "canvass.discovery.service=shop", "canvass.discovery.host=127.0.0.1", "canvass.discovery.port=8080",
                 "canvass.discovery.metadata.zone=a", "canvass.discovery.shutdown-delay=0s")) {
             CanvassClient client = app.getBean(CanvassClient.class);
+            assertThat(app.getEnvironment().getProperty("color")).isEqualTo("grey");
             awaitHealth(app, "UP");
             await().atMost(LIMIT).until(app.getBean(Leadership.class)::isLeader);
             assertThat(client.election("app/scheduler").holder().orElseThrow())
@@ -121,7 +125,8 @@ class InstallGuideIT {
             app.getBean(CanvassLockProvider.class)
                     .lock(new LockConfiguration(Instant.now(), "report", LIMIT, Duration.ZERO)).orElseThrow().unlock();
             assertThat(client.list("app/").map(Entry::key))
-                    .containsExactly("app/services/shop/127.0.0.1:8080", "app/shedlock/report");
+                    .containsExactly(
+                            "app/config/application.yml", "app/services/shop/127.0.0.1:8080", "app/shedlock/report");
 
             client.transaction().put("app/color", "green").put("app/shedlock/default-time", "5m").commit();
 

@@ -51,7 +51,7 @@ class NewProjectIT {
                         var client = app.getBean(io.canvass.client.CanvassClient.class);
                         var painter = app.getBean(Painter.class);
                         client.put("seen", painter.color());
-                        client.put("shop.yaml", "shop.color: changed");
+                        client.put("config/application.yaml", "shop.color: changed");
                         while (!painter.color().equals("changed")) {
                             Thread.sleep(10);
                         }
@@ -111,7 +111,8 @@ class NewProjectIT {
             String storeFile = blocks(steps, "bash").get(1).replace("localhost:8081", server.url());
 
             run(project, "sh", "-c", storeFile);
-            assertThat(run(project, "java", "-XX:TieredStopAtLevel=1", "-jar", "target/demo.jar")).contains("Imported canvass:shop.yaml");
+            assertThat(run(project, "java", "-XX:TieredStopAtLevel=1", "-jar", "target/demo.jar"))
+                    .contains("Imported canvass:config/application.yaml");
             assertThat(server.client().get("seen").orElseThrow().text()).isEqualTo("green");
             assertThat(prod.accepted()).isZero();
 

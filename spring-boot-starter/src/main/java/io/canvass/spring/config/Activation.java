@@ -35,6 +35,13 @@ record Activation(List<String> profiles, CloudPlatform platform, List<LoadOrder.
         return stages.stream().flatMap(stage -> stage.places().stream()).anyMatch(place -> place.wasAskedFor(property));
     }
 
+    /** The locations in the order of their property sources. The first one has the highest precedence. */
+    List<Location> order(List<Import> imports) {
+        return stages.stream().skip(Math.max(0, stages.size() - 1)).flatMap(last -> last.loaded().stream())
+                .filter(PendingImport.class::isInstance).map(PendingImport.class::cast)
+                .flatMap(place -> place.locations(imports).stream()).distinct().toList();
+    }
+
     /** @throws InvalidConfigException if Spring Boot refuses a document's condition */
     Map<Location, Content> apply(List<Import> imports, Map<Location, Content> contents) {
         Map<Location, Content> decided = new HashMap<>();

@@ -47,7 +47,7 @@ final class ConfigImport implements ConfigDataLocationResolver<ConfigImport.Reso
 
     @Override
     public List<Resource> resolve(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
-        return group(location).map(entry -> new Resource(place(entry, Import.file(entry, "")), OPTIONS)).toList();
+        return group(location).map(entry -> new Resource(place(entry, ""), OPTIONS)).toList();
     }
 
     /** The file of each profile has its own place, as on disk. The locations of an {@code {application}} import share one. */
@@ -57,8 +57,9 @@ final class ConfigImport implements ConfigDataLocationResolver<ConfigImport.Reso
         early.profilesKnown(profiles.getAccepted(), context.getBinder());
         ConfigData.Options options = OPTIONS.with(ConfigData.Option.PROFILE_SPECIFIC);
         return profiles.getAccepted().stream()
-                .flatMap(profile -> group(location).flatMap(entry -> Import.file(entry, "-" + profile).stream()
-                        .map(file -> new Resource(place(entry, Optional.of(file)), options))))
+                .flatMap(profile -> group(location)
+                        .filter(entry -> Import.isFolder(entry) || Import.file(entry, "").isPresent())
+                        .map(entry -> new Resource(place(entry, "-" + profile), options)))
                 .toList();
     }
 
@@ -67,9 +68,10 @@ final class ConfigImport implements ConfigDataLocationResolver<ConfigImport.Reso
         return Stream.of(location.toString().split(";(?=(optional:)?" + Location.SCHEME + ")", -1)).map(ConfigDataLocation::of);
     }
 
-    private PendingImport place(ConfigDataLocation entry, Optional<Location> file) {
-        String identity = file.map(found -> found + " as " + found.format()).orElseGet(entry::getValue);
-        PendingImport place = places.computeIfAbsent(identity, name -> new PendingImport(name, file, early));
+    private PendingImport place(ConfigDataLocation entry, String suffix) {
+        Optional<Location> file = Import.file(entry, suffix);
+        String identity = file.map(found -> found + " as " + found.format()).orElse(entry.getValue() + suffix);
+        PendingImport place = places.computeIfAbsent(identity, name -> new PendingImport(name, file, suffix, early));
         place.add(entry);
         return place;
     }

@@ -2,24 +2,30 @@ package io.canvass.spring.config;
 
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 import io.canvass.client.CanvassClient;
 import io.canvass.client.CanvassException;
 import io.canvass.client.Change;
 import io.canvass.client.Entry;
+import io.canvass.client.KeyRange;
+import io.canvass.client.ReadOption;
 import io.canvass.client.Watch;
 import io.canvass.client.WatchListener;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Merges the watches of all locations into one series of snapshots, so that a transaction across locations arrives as a whole. There
- * is one watch for each location, because a token may lack the right to watch their common prefix.
+ * is one watch for each {@link Import#watched}, because a token may lack the right to watch their common prefix.
  *
  * <p>A revision is complete when every watch has passed it. An idle watch reports its progress only every few seconds, so the feed
  * also reads its location: if nothing has changed there, the watch has nothing to report.
@@ -43,15 +49,18 @@ final class Feed implements AutoCloseable {
 
     private record Changes(long revision, List<Change> changes) {}
 
-    Feed(CanvassClient client, List<Location> locations) {
+    Feed(CanvassClient client, List<Import> imports) {
         this.client = client;
-        this.streams = locations.stream().map(Stream::new).toList();
+        Map<String, Stream> byPrefix = new LinkedHashMap<>();
+        imports.forEach(entry -> entry.locations().forEach(
+                location -> byPrefix.computeIfAbsent(entry.watched(location), Stream::new).locations.add(location)));
+        this.streams = List.copyOf(byPrefix.values());
     }
 
     /** @throws CanvassException if a watch cannot start */
     void open() {
         for (Stream stream : streams) {
-            Watch watch = client.watchWithInitial(stream.location.key(), stream);
+            Watch watch = client.watchWithInitial(stream.prefix, stream);
             synchronized (this) {
                 stream.watch = watch;
                 due = Math.max(due, stream.reported);
@@ -109,7 +118,7 @@ final class Feed implements AutoCloseable {
 
     private synchronized Revision deliver() {
         Map<Location, Map<String, String>> texts = new HashMap<>();
-        streams.forEach(stream -> texts.put(stream.location, stream.texts()));
+        streams.forEach(stream -> texts.putAll(stream.texts()));
         delivered = due;
         due = NONE;
         return new Revision(delivered, new Snapshot(cluster, texts));
@@ -122,7 +131,7 @@ final class Feed implements AutoCloseable {
             stream.read = Optional.empty();
         }
         try {
-            Map<String, Long> revisions = Location.revisions(stream.location.read(client));
+            Map<String, Long> revisions = Location.revisions(stream.readKeys());
             synchronized (this) {
                 stream.read = Optional.of(revisions);
             }
@@ -148,10 +157,11 @@ final class Feed implements AutoCloseable {
     }
 
     private final class Stream implements WatchListener {
-        private final Location location;
+        private final String prefix;
+        private final Set<Location> locations = new HashSet<>();
         private final Map<String, Entry> entries = new TreeMap<>();
         private final Queue<Changes> queue = new ArrayDeque<>();
-        private @Nullable Map<String, String> texts;
+        private @Nullable Map<Location, Map<String, String>> texts;
         private @Nullable Watch watch;
         private long reported = NONE;
         /** The last read of the location, and a revision that it includes. */
@@ -159,8 +169,18 @@ final class Feed implements AutoCloseable {
         private long readFor = NONE;
         private Optional<CanvassException> outage = Optional.empty();
 
-        Stream(Location location) {
-            this.location = location;
+        Stream(String prefix) {
+            this.prefix = prefix;
+        }
+
+        boolean contains(String key) {
+            return locations.stream().anyMatch(location -> location.contains(key));
+        }
+
+        /** One read, so that all keys are of one revision. */
+        List<Entry> readKeys() {
+            return client.list(KeyRange.prefix(prefix), ReadOption.keysOnly())
+                    .filter(entry -> contains(entry.key())).toList();
         }
 
         /** Returns whether the entries are those of the revision. */
@@ -177,9 +197,10 @@ final class Feed implements AutoCloseable {
                     || (readFor >= revision && read.isPresent() && read.get().equals(Location.revisions(entries.values())));
         }
 
-        Map<String, String> texts() {
+        Map<Location, Map<String, String>> texts() {
             if (texts == null) {
-                texts = location.texts(entries.values());
+                texts = locations.stream().collect(Collectors.toMap(location -> location, location -> location.texts(
+                        entries.values().stream().filter(entry -> location.contains(entry.key())).toList())));
             }
             return texts;
         }
@@ -210,7 +231,8 @@ final class Feed implements AutoCloseable {
                     end();
                     return;
                 }
-                initial.stream().filter(entry -> location.contains(entry.key())).forEach(entry -> entries.put(entry.key(), entry));
+                initial.stream().filter(entry -> contains(entry.key()))
+                        .forEach(entry -> entries.put(entry.key(), entry));
                 reported = revision;
             }
         }
@@ -226,7 +248,7 @@ final class Feed implements AutoCloseable {
                     Thread.currentThread().interrupt();
                     end();
                 }
-                queue.add(new Changes(revision, changes.stream().filter(change -> location.contains(change.key())).toList()));
+                queue.add(new Changes(revision, changes.stream().filter(change -> contains(change.key())).toList()));
                 reported = revision;
                 Feed.this.notifyAll();
             }

@@ -2,6 +2,7 @@ package io.canvass.spring.config;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -13,20 +14,27 @@ import java.util.stream.Stream;
 
 import io.canvass.spring.config.Location.Format;
 import org.springframework.boot.context.config.ConfigDataLocation;
+import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 
 /**
  * One entry of {@code spring.config.import}.
  *
  * @param locations the first one has the highest precedence
+ * @param suffixes for a folder of files, the suffix of each file's profile, such as {@code -prod}. Otherwise empty
  */
-record Import(ConfigDataLocation entry, List<Location> locations) {
+record Import(ConfigDataLocation entry, List<Location> locations, Map<Location, String> suffixes) {
     private static final String APPLICATION = "{application}";
+    /** The last one has the highest precedence, as in Spring Boot. */
+    private static final List<String> EXTENSIONS = List.of(".yaml", ".yml", ".properties");
     /** A key with the extension of a file, or with Spring Boot's hint for a name without one, as in {@code data[.yaml]}. */
     private static final Pattern FILE = Pattern.compile("(?is)(.+)(?:(\\.(?:ya?ml|properties))|\\[(\\.(?:ya?ml|properties))])");
 
     static Import of(ConfigDataLocation entry, Binder binder, List<String> profiles) {
         String path = entry.getNonPrefixedValue(Location.SCHEME);
+        if (isFolder(entry)) {
+            return ofFolder(entry, path.substring(0, path.length() - 1), binder, profiles);
+        }
         Matcher file = FILE.matcher(path);
         Format format = Format.KEYS;
         String stem = path;
@@ -37,7 +45,8 @@ record Import(ConfigDataLocation entry, List<Location> locations) {
             extension = file.group(2) == null ? "" : file.group(2);
         } else if (!path.endsWith("/")) {
             throw new IllegalArgumentException("spring.config.import contains the invalid location \"" + entry
-                    + "\". A key prefix must end with a slash, as in canvass:app/, and a file with .yaml, .yml or .properties");
+                    + "\". A key prefix must end with a slash, as in canvass:app/, and a file with .yaml, .yml"
+                    + " or .properties. A folder of files ends with /*, as in canvass:config/*");
         }
         List<Location> locations = new ArrayList<>();
         for (String name : List.of("application", binder.bind("spring.application.name", String.class).orElseGet(() -> "application"))) {
@@ -51,7 +60,39 @@ record Import(ConfigDataLocation entry, List<Location> locations) {
             }
         }
         Collections.reverse(locations);
-        return new Import(entry, locations.stream().distinct().toList());
+        return new Import(entry, locations.stream().distinct().toList(), Map.of());
+    }
+
+    static boolean isFolder(ConfigDataLocation entry) {
+        return ("/" + entry.getNonPrefixedValue(Location.SCHEME)).endsWith("/*");
+    }
+
+    /** Config Server lets Spring Boot read the folder, with the names "application" and those of its client. */
+    private static Import ofFolder(ConfigDataLocation entry, String folder, Binder binder, List<String> profiles) {
+        List<String> own = Stream.of("spring.cloud.config.name", "spring.application.name")
+                .map(setting -> binder.bind(setting, Bindable.listOf(String.class)).orElseGet(List::of))
+                .filter(names -> !names.isEmpty()).findFirst().orElse(List.of("application"));
+        List<String> stems = own.stream().map(name -> folder.replace(APPLICATION, name))
+                .flatMap(path -> Stream.concat(Stream.of("application"), own.stream()).map(name -> path + name))
+                .toList();
+        Map<Location, String> suffixes = new LinkedHashMap<>();
+        for (String suffix : Stream.concat(Stream.of(""), profiles.stream().map(profile -> "-" + profile)).toList()) {
+            for (String stem : stems) {
+                for (String extension : EXTENSIONS) {
+                    Format format = extension.equals(".properties") ? Format.PROPERTIES : Format.YAML;
+                    suffixes.putIfAbsent(new Location(stem + suffix + extension, format), suffix);
+                }
+            }
+        }
+        List<Location> locations = new ArrayList<>(suffixes.keySet());
+        Collections.reverse(locations);
+        return new Import(entry, locations, suffixes);
+    }
+
+    /** The prefix that is watched for a location. In a folder, files that differ only in extension share it. */
+    String watched(Location location) {
+        String key = location.key();
+        return suffixes.isEmpty() ? key : key.substring(0, key.lastIndexOf('.') + 1);
     }
 
     /** The entry's file with this suffix, unless the entry is a prefix or depends on the application's name. */
@@ -68,6 +109,10 @@ record Import(ConfigDataLocation entry, List<Location> locations) {
     /** Whether the import fails if none of its locations has a key. A single prefix may be empty, and filled later. */
     boolean needsKeys() {
         return !entry.isOptional() && (locations.size() > 1 || locations.get(0).format() != Format.KEYS);
+    }
+
+    boolean isMissingIn(Snapshot snapshot) {
+        return needsKeys() && locations.stream().map(snapshot::of).allMatch(Map::isEmpty);
     }
 
     boolean isEmptyIn(Map<Location, Content> contents) {

@@ -18,9 +18,10 @@ import org.apache.commons.logging.Log;
 import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.properties.bind.Binder;
 
-/** Reads the imports at startup, from the store or from the fallback copy. */
+/** Reads the imports at startup, from the store, from its history or from the fallback copy. */
 final class ImportReader {
     private static final int MAX_ATTEMPTS = 10;
+    private static final int MAX_EARLIER_VERSIONS = 100;
 
     private final Binder binder;
     private final Activation activation;
@@ -46,9 +47,8 @@ final class ImportReader {
             log.info("canvass.nodes is not set. The configuration " + imports + " is loaded when the client has started");
             return create(imports, Provenance.Kind.NOTHING, new Snapshot(Optional.empty(), Map.of()));
         }
-        Snapshot snapshot;
         try (CanvassClient client = settings.clientBuilder(binder).build()) {
-            snapshot = readStore(client, Imports.locations(imports));
+            return withStore(client, imports);
         } catch (CanvassException e) {
             boolean temporary = e instanceof UnavailableException || e.type().equals("cluster-changed");
             if (!temporary || e.type().equals("untrusted-certificate")) {
@@ -57,24 +57,92 @@ final class ImportReader {
             }
             return withoutStore(imports, e);
         }
+    }
+
+    private Imports withStore(CanvassClient client, List<Import> imports) {
+        Feed.Revision current = readStore(client, Imports.locations(imports));
+        Snapshot snapshot = current.snapshot();
         Optional<Snapshot> copy = fallback.inPlaceOf(snapshot, imports);
         if (copy.isPresent()) {
             log.warn("Starting with the fallback copy of the configuration " + imports + ". " + Fallback.EMPTY_CLUSTER);
             return create(imports, Provenance.Kind.FALLBACK_COPY, copy.get());
         }
         Optional<Imports> saved = completeCopy(imports, snapshot.cluster());
-        if (saved.isPresent()) {
-            try {
+        Imports read;
+        try {
+            if (saved.isPresent()) {
                 // What an instance that runs with the copy would refuse.
                 var unused = saved.get().parse(snapshot);
-            } catch (InvalidConfigException e) {
-                log.warn("Starting with the fallback copy of the configuration " + imports + ". " + e.getMessage());
-                return warnOfIgnored(saved.get());
             }
+            read = create(imports, Provenance.Kind.STORE, snapshot);
+        } catch (InvalidConfigException e) {
+            Optional<Feed.Revision> valid = lastValid(client, imports, current)
+                    .filter(found -> !found.snapshot().texts().equals(fallback.read(imports).texts()));
+            Imports earlier = valid.map(found -> parse(imports, Provenance.Kind.HISTORY, found.snapshot()))
+                    .or(() -> saved).orElseThrow(() -> e);
+            log.warn("Starting with " + valid.map(found -> "revision " + found.number()).orElse("the fallback copy")
+                    + " of the configuration " + imports + ". " + e.getMessage());
+            return warnOfIgnored(earlier);
         }
-        Imports read = create(imports, Provenance.Kind.STORE, snapshot);
         imports.forEach(entry -> report(entry, read, snapshot));
+        new FolderAdvice(client, binder, read, snapshot).warnings().forEach(log::warn);
         return read;
+    }
+
+    /**
+     * The newest revision before a file became malformed. All locations go back together, because running instances
+     * have stayed at that revision too. A deleted or emptied import is not brought back.
+     */
+    private Optional<Feed.Revision> lastValid(CanvassClient client, List<Import> imports, Feed.Revision current) {
+        Snapshot now = current.snapshot();
+        if (imports.stream().anyMatch(entry -> entry.isMissingIn(now)) || tryParse(imports, now).isPresent()) {
+            return Optional.empty();
+        }
+        try {
+            Feed.Revision revision = current;
+            for (int step = 0; step < MAX_EARLIER_VERSIONS && revision.number() > 0; step++) {
+                revision = readAt(client, Imports.locations(imports), beforeLastSuspect(client, revision));
+                Snapshot then = revision.snapshot();
+                List<Import> changed = imports.stream().filter(entry -> !entry.entry().isOptional() && entry.needsKeys()
+                        && entry.locations().stream().anyMatch(file -> !then.of(file).equals(now.of(file)))).toList();
+                if (tryParse(imports, then)
+                        .filter(read -> changed.stream().noneMatch(entry -> entry.isEmptyIn(read.visible())))
+                        .isPresent()) {
+                    return then.isEmpty() ? Optional.empty() : Optional.of(revision);
+                }
+            }
+        } catch (CanvassException e) {
+            log.warn("Could not read an earlier version of the configuration " + imports + ". " + e.getMessage());
+        }
+        return Optional.empty();
+    }
+
+    /** The revision before the last write of a malformed file, or of any file if each is valid by itself. */
+    private static long beforeLastSuspect(CanvassClient client, Feed.Revision revision) {
+        List<Location> files = revision.snapshot().texts().keySet().stream()
+                .filter(location -> location.format() != Location.Format.KEYS).toList();
+        List<Location> malformed = files.stream().filter(file -> isMalformed(file, revision.snapshot())).toList();
+        ReadOption[] last = {ReadOption.before(revision.number() + 1), ReadOption.limit(1)};
+        return (malformed.isEmpty() ? files : malformed).stream()
+                .flatMap(file -> client.history(file.key(), last).stream())
+                .mapToLong(version -> version.revision() - 1).max().orElse(0);
+    }
+
+    private static boolean isMalformed(Location file, Snapshot snapshot) {
+        try {
+            var unused = Content.parse(file, snapshot.of(file));
+            return false;
+        } catch (InvalidConfigException e) {
+            return true;
+        }
+    }
+
+    private Optional<Imports> tryParse(List<Import> imports, Snapshot snapshot) {
+        try {
+            return Optional.of(parse(imports, Provenance.Kind.HISTORY, snapshot));
+        } catch (InvalidConfigException e) {
+            return Optional.empty();
+        }
     }
 
     /** @param cluster the cluster that has answered, which the client must use too */
@@ -89,22 +157,25 @@ final class ImportReader {
     }
 
     /** Reads all locations at one revision, because a bean may keep its first values permanently. */
-    private static Snapshot readStore(CanvassClient client, List<Location> locations) {
+    private static Feed.Revision readStore(CanvassClient client, List<Location> locations) {
         for (int attempt = 1; ; attempt++) {
-            long revision = currentRevision(client, locations.get(0).key());
-            Map<Location, Map<String, String>> texts = new HashMap<>();
             try {
-                for (Location location : locations) {
-                    texts.put(location, revision == 0
-                            ? Map.of() : location.texts(location.read(client, ReadOption.atRevision(revision))));
-                }
-                return new Snapshot(client.clusterId(), texts);
+                return readAt(client, locations, currentRevision(client, locations.get(0).key()));
             } catch (RevisionCompactedException e) {
                 if (attempt == MAX_ATTEMPTS) {
                     throw e;
                 }
             }
         }
+    }
+
+    private static Feed.Revision readAt(CanvassClient client, List<Location> locations, long revision) {
+        Map<Location, Map<String, String>> texts = new HashMap<>();
+        for (Location location : locations) {
+            texts.put(location, revision == 0
+                    ? Map.of() : location.texts(location.read(client, ReadOption.atRevision(revision))));
+        }
+        return new Feed.Revision(revision, new Snapshot(client.clusterId(), texts));
     }
 
     /** @param key a key that the token may read */

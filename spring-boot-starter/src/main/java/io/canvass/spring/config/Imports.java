@@ -26,7 +26,7 @@ final class Imports {
 
     /** Where the values came from at startup. */
     record Provenance(Kind kind, List<String> nodes, Optional<String> cluster) {
-        enum Kind { STORE, FALLBACK_COPY, NOTHING }
+        enum Kind { STORE, HISTORY, FALLBACK_COPY, NOTHING }
     }
 
     Imports(List<Import> imports, Activation activation, Provenance provenance) {
@@ -79,7 +79,7 @@ final class Imports {
     /** @throws InvalidConfigException if a file cannot be read, or a required import is missing or has been emptied */
     Map<Location, Content> parse(Snapshot snapshot) {
         for (Import entry : imports) {
-            if (entry.needsKeys() && entry.locations().stream().map(snapshot::of).allMatch(Map::isEmpty)) {
+            if (entry.isMissingIn(snapshot)) {
                 throw new InvalidConfigException(entry, "was not found. The store has none of "
                         + entry.locations().stream().map(Location::key).toList() + ". Correct the location, or import optional:" + entry);
             }

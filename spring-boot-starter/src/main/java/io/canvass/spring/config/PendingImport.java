@@ -17,13 +17,16 @@ import org.springframework.core.env.PropertySource;
 /** The place of a file, or of a whole import, until the store is read. {@link EarlyValues} has its values in the meantime. */
 final class PendingImport extends PropertySource<EarlyValues> {
     private final Optional<Location> file;
+    /** The suffix of the profile that this place is for, or empty. */
+    private final String suffix;
     private final List<ConfigDataLocation> entries = new ArrayList<>();
     private final Map<String, Optional<Object>> answers = new HashMap<>();
     private final Set<String> askedTooEarly = new TreeSet<>();
 
-    PendingImport(String name, Optional<Location> file, EarlyValues early) {
+    PendingImport(String name, Optional<Location> file, String suffix, EarlyValues early) {
         super(name + " (pending)", early);
         this.file = file;
+        this.suffix = suffix;
     }
 
     /** Several entries may name the same file. Spring Boot gives it one place. */
@@ -43,6 +46,11 @@ final class PendingImport extends PropertySource<EarlyValues> {
 
     /** A profile that was activated after Spring Boot had read its files has no place. Its file goes with the plain one. */
     private boolean takes(Import entry, Location location) {
+        String wanted = entry.suffixes().get(location);
+        if (wanted != null) {
+            return wanted.equals(suffix) || (suffix.isEmpty() && source.places().stream()
+                    .noneMatch(place -> place.entries.contains(entry.entry()) && place.suffix.equals(wanted)));
+        }
         return file.isEmpty() || file.get().equals(location) || (file.equals(Import.file(entry.entry(), ""))
                 && source.places().stream().noneMatch(place -> place.file.equals(Optional.of(location))));
     }

@@ -35,8 +35,8 @@ final class Reloader implements ConfigStatus {
     private volatile @Nullable Feed feed;
     /** What was last logged as a problem. Used only by the reloader's thread. */
     private String logged = "";
-    /** Whether the values are still those of the fallback copy. Used only by the reloader's thread. */
-    private boolean fromCopy;
+    /** Where the values came from. Used only by the reloader's thread. */
+    private Imports.Provenance.Kind origin;
 
     Reloader(CanvassClient client, Imports imports, Updater updater, Fallback fallback, ApplicationEventPublisher events) {
         this.client = client;
@@ -44,7 +44,7 @@ final class Reloader implements ConfigStatus {
         this.updater = updater;
         this.fallback = fallback;
         this.events = events;
-        this.fromCopy = imports.provenance().kind() == Imports.Provenance.Kind.FALLBACK_COPY;
+        this.origin = imports.provenance().kind();
         if (imports.provenance().kind() == Imports.Provenance.Kind.STORE) {
             firstAttempt.countDown();
         } else {
@@ -70,7 +70,7 @@ final class Reloader implements ConfigStatus {
     void run() {
         try {
             while (true) {
-                try (Feed opened = new Feed(client, imports.locations())) {
+                try (Feed opened = new Feed(client, imports.entries())) {
                     feed = opened;
                     opened.open();
                     follow(opened);
@@ -126,11 +126,15 @@ final class Reloader implements ConfigStatus {
         } catch (RuntimeException | Error e) {
             String text = "Revision " + revision.number() + " of " + imports.entries()
                     + " is not valid. Keeping the last valid configuration"
-                    + (fromCopy ? ", from the fallback copy. " : ". ");
+                    + switch (origin) {
+                        case FALLBACK_COPY -> ", from the fallback copy. ";
+                        case HISTORY -> ", from the history. ";
+                        case STORE, NOTHING -> ". ";
+                    };
             report(text + summary(e), text, () -> LOG.error(text + Messages.describe(e)));
             return e instanceof InitializationException;
         }
-        fromCopy = false;
+        origin = Imports.Provenance.Kind.STORE;
         try {
             fallback.write(revision.snapshot());
         } catch (IOException e) {

@@ -62,6 +62,10 @@ final class Updater {
             names.stream().filter(name -> imports.activation().wasNeededEarly(name) && !Objects.equals(before.value(name), after.value(name)))
                     .forEach(name -> warnings.add(location + " has changed " + name + ", which Spring Boot needed for an import, a profile or"
                             + " a local condition. These stay as they were at startup"));
+            if (after.isEmpty() && !before.isEmpty()) {
+                warnings.add("Revision " + revision.number() + " has removed or emptied " + location
+                        + ". Its properties now come from other sources, or are not set");
+            }
             after.warning(location).filter(text -> !before.warning(location).equals(Optional.of(text))).ifPresent(warnings::add);
         }
         if (events.isEmpty()) {

@@ -22,7 +22,8 @@ import static org.awaitility.Awaitility.await;
 
 /**
  * Changes keys and files at random while the application's connections fail. After each round it starts a new application. If that
- * starts, the running one must soon have the same values. If it does not, the running one's health must say so.
+ * starts with the current revision, the running one must soon have the same values. If it does not, the running one's
+ * health must say so.
  */
 final class ConfigurationTrial implements Trial {
     private static final String ROOT = "configuration/";
@@ -164,6 +165,10 @@ final class ConfigurationTrial implements Trial {
         try (var fresh = ConfiguredApp.start(IMPORT, "--canvass.nodes=" + String.join(",", cluster.urls()), "--canvass.timeout=2m",
                 "--logging.level.root=warn", "--logging.level.org.springframework.boot=off",
                 "--logging.level.org.springframework.context=off")) {
+            if (!String.valueOf(stamp).equals(fresh.getEnvironment().getProperty("pool.first"))) {
+                assertThat(suspects).as("the files for which it started from the history").containsAnyElementsOf(FILES);
+                return Optional.empty();
+            }
             // The loggers of this JVM are shared with other applications, so the levels come from the environment.
             return Optional.of(ConfiguredApp.values(
                     fresh, logger -> Optional.ofNullable(fresh.getEnvironment().getProperty("logging.level." + logger))));
