@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 import io.canvass.kv.tools.cli.Arguments;
 import io.canvass.kv.tools.cli.ClusterClient;
@@ -43,8 +44,10 @@ final class FileNames {
         return Optional.empty();
     }
 
-    static boolean isHidden(String name) {
-        return name.startsWith(".") || name.contains("/.");
+    /** @param included the names of {@code --hidden}. They never open Git's or pull's own folder */
+    static boolean isHidden(String name, List<String> included) {
+        return Stream.of(name.split("/", -1)).anyMatch(
+                part -> part.startsWith(".") && (!included.contains(part) || part.matches("(?i)\\.(git|kvctl)")));
     }
 
     /** The folders above the name, outermost first. */

@@ -9,18 +9,32 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
-/** Asks Git which files it can restore. */
+/** Asks Git which files it can restore, and which it ignores. There are none outside a checkout. */
 final class GitIndex {
     private static final int MAX_OUTPUT_BYTES = 64 << 20;
     private static final int TIMEOUT_SECONDS = 30;
 
     private GitIndex() {}
 
-    /** The names of the tracked files without local changes. Empty outside a checkout, and without Git. */
+    /** H is a tracked file. It has another tag, or a second line, if it is modified or Git does not look at it. */
     static Set<String> unmodified(Path folder) throws InterruptedException {
+        Set<String> tracked = new HashSet<>();
+        Set<String> others = new HashSet<>();
+        list(folder, "-v --cached --modified")
+                .forEach(line -> (line.startsWith("H ") ? tracked : others).add(line.substring(2)));
+        tracked.removeAll(others);
+        return tracked;
+    }
+
+    static Stream<String> ignored(Path folder) throws InterruptedException {
+        return list(folder, "--others --ignored --exclude-standard");
+    }
+
+    private static Stream<String> list(Path folder, String options) throws InterruptedException {
         try {
-            Process git = new ProcessBuilder("git", "ls-files", "-z", "-v", "--cached", "--modified")
+            Process git = new ProcessBuilder(("git ls-files -z " + options).split(" ", -1))
                     .directory(folder.toFile())
                     .redirectError(Redirect.DISCARD)
                     .start();
@@ -29,24 +43,11 @@ final class GitIndex {
             try (InputStream in = git.getInputStream()) {
                 output = in.readNBytes(MAX_OUTPUT_BYTES);
             }
-            return git.waitFor() == 0 && output.length < MAX_OUTPUT_BYTES
-                    ? parse(new String(output, StandardCharsets.UTF_8))
-                    : Set.of();
+            return git.waitFor() == 0 && output.length > 0 && output.length < MAX_OUTPUT_BYTES
+                    ? Stream.of(new String(output, StandardCharsets.UTF_8).split("\0", 0))
+                    : Stream.empty();
         } catch (IOException _) {
-            return Set.of();
+            return Stream.empty();
         }
-    }
-
-    /** H is a tracked file. It has another tag, or a second line, if it is modified or Git does not look at it. */
-    private static Set<String> parse(String output) {
-        Set<String> tracked = new HashSet<>();
-        Set<String> others = new HashSet<>();
-        for (String line : output.split("\0", -1)) {
-            if (line.length() > 2) {
-                (line.startsWith("H ") ? tracked : others).add(line.substring(2));
-            }
-        }
-        tracked.removeAll(others);
-        return tracked;
     }
 }

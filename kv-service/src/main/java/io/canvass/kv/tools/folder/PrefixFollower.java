@@ -1,6 +1,8 @@
 package io.canvass.kv.tools.folder;
 
 import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -8,6 +10,7 @@ import io.canvass.client.CanvassClient;
 import io.canvass.client.CanvassException;
 import io.canvass.client.Change;
 import io.canvass.client.DeniedException;
+import io.canvass.client.UnavailableException;
 import io.canvass.client.Watch;
 import io.canvass.client.WatchListener;
 import io.canvass.kv.tools.cli.ClientFailures;
@@ -18,9 +21,11 @@ import io.canvass.kv.tools.cli.ToolException;
  * a slow pull queues nothing, and a watch that has missed changes, as after a compaction, is simply started again.
  */
 final class PrefixFollower {
+    static final long RETRY_MILLIS = 2000;
+    static final long UNTIL_A_CHANGE = Long.MAX_VALUE;
+
     /** Limits the load on the cluster while the prefix changes all the time. */
     private static final long PAUSE_MILLIS = 100;
-    private static final long RETRY_MILLIS = 2000;
 
     private final String prefix;
     private final Pull pull;
@@ -28,10 +33,10 @@ final class PrefixFollower {
     private boolean begun;
     /** Whether the cluster has accepted the credentials of the current client. */
     private boolean accepted;
-    private String lastWarning = "";
 
     interface Pull {
-        void run(CanvassClient client) throws InterruptedException;
+        /** Returns the milliseconds after which to pull again, even without a change. */
+        long run(CanvassClient client) throws InterruptedException;
     }
 
     PrefixFollower(String prefix, Pull pull, Consumer<String> warnings) {
@@ -41,7 +46,7 @@ final class PrefixFollower {
     }
 
     /**
-     * Ends only with an exception: if the first pull fails, or if the cluster refuses the credentials.
+     * Ends only with an exception: if the first pull is refused, or if the cluster refuses the credentials.
      *
      * @param clients reads the files of the credentials at each call, so that a rotated token is picked up
      */
@@ -64,70 +69,40 @@ final class PrefixFollower {
             Signals signals = new Signals();
             try (Watch _ = client.watch(prefix, signals)) {
                 do {
-                    while (!tryPull(client)) {
-                        Thread.sleep(RETRY_MILLIS);
-                    }
+                    long waitMillis = pull.run(client);
+                    begun = true;
                     accepted = true;
                     Thread.sleep(PAUSE_MILLIS);
-                } while (signals.await());
-            } catch (CanvassException e) {
-                if (!begun || e instanceof DeniedException) {
+                    var _ = signals.changes.tryAcquire(waitMillis, TimeUnit.MILLISECONDS);
+                    signals.changes.drainPermits();
+                } while (!signals.ended);
+            } catch (CanvassException | ToolException e) {
+                boolean outage = e instanceof UnavailableException down && !down.type().equals("untrusted-certificate");
+                if (e instanceof DeniedException || !(begun || outage)) {
                     throw e;
                 }
-                warn(ClientFailures.explain(e));
+                Exception explained = e instanceof CanvassException failure ? ClientFailures.explain(failure) : e;
+                warnings.accept(explained.getMessage() + "\nThe pull will be tried again.");
                 Thread.sleep(RETRY_MILLIS);
             }
         }
     }
 
-    private boolean tryPull(CanvassClient client) throws InterruptedException {
-        try {
-            pull.run(client);
-            begun = true;
-            lastWarning = "";
-            return true;
-        } catch (ToolException e) {
-            if (!begun) {
-                throw e;
-            }
-            warn(e);
-            return false;
-        }
-    }
-
-    private void warn(ToolException failure) {
-        String message = String.valueOf(failure.getMessage());
-        if (!message.equals(lastWarning)) {
-            warnings.accept(message + "\nThe pull will be tried again.");
-        }
-        lastWarning = message;
-    }
-
     private static final class Signals implements WatchListener {
-        private boolean changed;
-        private boolean ended;
+        private final Semaphore changes = new Semaphore(0);
+        private volatile boolean ended;
 
         @Override
-        public synchronized void changed(long revision, List<Change> changes) {
+        public void changed(long revision, List<Change> changes) {
             if (changes.stream().anyMatch(change -> StoredFiles.shedLockFolder(change.key()).isEmpty())) {
-                changed = true;
-                notifyAll();
+                this.changes.release();
             }
         }
 
         @Override
-        public synchronized void ended(CanvassException reason) {
+        public void ended(CanvassException reason) {
             ended = true;
-            notifyAll();
-        }
-
-        /** Waits for a change since the last call. Returns false if the watch has ended. */
-        synchronized boolean await() throws InterruptedException {
-            while (!changed && !ended) {
-                wait();
-            }
-            changed = false;
-            return !ended;
+            changes.release();
         }
     }
 }

@@ -3,8 +3,8 @@ package io.canvass.kv.tools.folder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -24,59 +24,35 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
  * wrote, and what Git can restore.
  */
 final class PullPlan {
-    enum Option {
-        /** Also replaces other regular files. */
-        FORCE,
-        /** Also deletes the files that have no key, if Git can restore them. */
-        PRUNE
-    }
+    /** The options of {@link PullCommand} with these names. */
+    record Options(boolean force, boolean prune, boolean watch, List<String> hidden) {}
 
-    private final AtomicFolder folder;
+    final SortedSet<String> writes = new TreeSet<>();
+    final SortedSet<String> deletions = new TreeSet<>();
+    /** The files that were edited by hand, while their keys stayed the same. They do not stop a watch. */
+    final SortedSet<String> edited = new TreeSet<>();
+
+    private final PulledFolder folder;
     private final Map<String, Bytes> files;
-    private final Set<Option> options;
-    private final SortedSet<String> writes = new TreeSet<>();
-    private final SortedSet<String> deletions = new TreeSet<>();
+    private final Options options;
     private @Nullable Set<String> inGit;
 
-    private PullPlan(AtomicFolder folder, Map<String, Bytes> files, Set<Option> options) {
+    /** @throws ToolException if something in the folder is in the way */
+    PullPlan(PulledFolder folder, Map<String, Bytes> files, Options options) throws IOException, InterruptedException {
         this.folder = folder;
         this.files = files;
         this.options = options;
-    }
-
-    /** @throws ToolException if something in the folder is in the way */
-    static PullPlan of(AtomicFolder folder, Map<String, Bytes> files, Set<Option> options)
-            throws IOException, InterruptedException {
-        PullPlan plan = new PullPlan(folder, files, options);
-        plan.planDeletions();
-        Problems problems = new Problems();
-        for (Map.Entry<String, Bytes> file : files.entrySet()) {
-            plan.planWrite(file.getKey(), file.getValue()).ifPresent(problem -> problems.add(file.getKey(), problem));
-        }
-        problems.requireNone("Nothing was written. Commit these files to Git, or move them away.");
-        return plan;
-    }
-
-    SortedSet<String> writes() {
-        return writes;
-    }
-
-    SortedSet<String> deletions() {
-        return deletions;
-    }
-
-    private void planDeletions() throws IOException, InterruptedException {
-        Set<String> candidates = new HashSet<>(folder.pulled().keySet());
-        if (options.contains(Option.PRUNE)) {
-            inGit().stream()
-                    .filter(name -> !FileNames.isHidden(name) && FileNames.problem("", name).isEmpty())
-                    .forEach(candidates::add);
-        }
-        for (String name : candidates) {
-            if (!files.containsKey(name) && folder.isFile(name) && isRestorable(name)) {
+        for (String name : Stream.concat(folder.names(), options.prune() ? inGit().stream() : Stream.of()).toList()) {
+            if (!FileNames.isHidden(name, options.hidden()) && FileNames.problem("", name).isEmpty()
+                    && !files.containsKey(name) && folder.isFile(name) && isRestorable(name)) {
                 deletions.add(name);
             }
         }
+        Problems problems = new Problems();
+        for (Map.Entry<String, Bytes> file : files.entrySet()) {
+            planWrite(file.getKey(), file.getValue()).ifPresent(problem -> problems.add(file.getKey(), problem));
+        }
+        problems.requireNone("Nothing was written. Move these files away. In a Git checkout, you can commit them.");
     }
 
     /** Returns what is in the way. */
@@ -96,9 +72,13 @@ final class PullPlan {
             }
         } else if (!folder.isFile(name)) {
             return Optional.of("it is not a regular file");
-        } else if (has(name, content)) {
+        } else if (folder.read(name).equals(Optional.of(content))) {
             return Optional.empty();
-        } else if (!options.contains(Option.FORCE) && !isRestorable(name)) {
+        } else if (!options.force() && !isRestorable(name)) {
+            if (options.watch() && folder.wrote(name, content)) {
+                edited.add(name);
+                return Optional.empty();
+            }
             return Optional.of("it has content that pull did not write. --force replaces it");
         }
         writes.add(name);
@@ -128,13 +108,7 @@ final class PullPlan {
     }
 
     private boolean isRestorable(String name) throws IOException, InterruptedException {
-        Bytes pulled = folder.pulled().get(name);
-        return (pulled != null && has(name, pulled)) || inGit().contains(name);
-    }
-
-    private boolean has(String name, Bytes content) throws IOException {
-        Path file = folder.path(name);
-        return Files.size(file) == content.size() && Arrays.equals(Files.readAllBytes(file), content.array());
+        return folder.read(name).filter(content -> folder.wrote(name, content)).isPresent() || inGit().contains(name);
     }
 
     private Set<String> inGit() throws InterruptedException {

@@ -5,13 +5,19 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
+import io.canvass.client.AuthoredVersion;
 import io.canvass.client.CanvassClient;
 import io.canvass.client.CanvassException;
+import io.canvass.client.ReadOption;
+import io.canvass.client.UnavailableException;
+import io.canvass.kv.syntax.FileText.Format;
+import io.canvass.kv.syntax.SyntaxCheck;
+import io.canvass.kv.syntax.SyntaxCheck.Finding;
 import io.canvass.kv.tools.cli.ApiJson;
 import io.canvass.kv.tools.cli.ClientFailures;
 import io.canvass.kv.tools.cli.ClusterOptions;
@@ -25,20 +31,18 @@ import io.canvass.kv.tools.folder.PushPlan.Change;
 import io.canvass.raft.core.Bytes;
 import org.springframework.util.PatternMatchUtils;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-import picocli.CommandLine.TypeConversionException;
 import tools.jackson.databind.node.ObjectNode;
 
 /** {@code kvctl push}. */
 @Command(
         name = "push",
         description = "Write the files of a folder to the keys under PREFIX, in one transaction. Checks the syntax of"
-                + " YAML, JSON and properties files, and shows the differences. Hidden files are skipped. If others"
+                + " YAML, JSON and properties files, and lists the changes. Hidden files are skipped. If others"
                 + " change the prefix meanwhile, nothing is pushed, and the exit status is 5.")
 public final class PushCommand implements Callable<Integer> {
     static final int DIFFERS = 6;
@@ -67,10 +71,12 @@ public final class PushCommand implements Callable<Integer> {
     @Option(
             names = "--diff",
             paramLabel = "DETAIL",
-            converter = DetailConverter.class,
-            description = "'masked' shows up to 100 changed lines of a file, and hides what looks like a secret. 'full'"
-                    + " shows all changed lines, and 'none' only the keys. Default: masked.")
-    private LineDiff.Detail detail = LineDiff.Detail.MASKED;
+            description = "'full' shows the changed lines, which may have secrets. 'none' and 'masked' show only the"
+                    + " keys. Default: none.")
+    private String detail = "none";
+
+    @Option(names = "--strict", description = "Also refuse a changed file whose syntax gets a warning.")
+    private boolean strict;
 
     @Option(
             names = "--unchecked",
@@ -78,22 +84,30 @@ public final class PushCommand implements Callable<Integer> {
             description = "Do not check the syntax of these files, such as 'templates/*'. Can be repeated.")
     private List<String> unchecked = new ArrayList<>();
 
+    @Option(names = "--hidden", paramLabel = "NAME", description = "Include this name, such as .env. Can be repeated.")
+    private List<String> hidden = new ArrayList<>();
+
     @Mixin
     private ClusterOptions.WithJson cluster = new ClusterOptions.WithJson();
 
     @Override
-    public Integer call() {
+    public Integer call() throws InterruptedException {
         String prefix = StoredFiles.prefix(prefixArgument);
         if (folder.toString().isEmpty()) {
             throw new ToolException(ExitStatus.USAGE, "DIR is empty. Write '.' for the current folder.");
         }
-        NavigableMap<String, Bytes> files = SourceFolder.read(folder, prefix, this::note);
+        if (!detail.matches("(?i)masked|full|none")) {
+            throw new ToolException(ExitStatus.USAGE, "--diff must be masked, full or none.");
+        }
+        NavigableMap<String, Bytes> files = SourceFolder.read(folder, prefix, hidden, this::note);
+        GitIndex.ignored(folder).filter(files::containsKey)
+                .forEach(name -> note("Warning: Git ignores " + Printable.key(name) + ", but push includes it."));
         if (prune && files.isEmpty()) {
             throw new ToolException(ExitStatus.REFUSED, "The folder " + folder + " is empty, so --prune would delete"
                     + " all keys. Nothing was pushed. To delete them, use 'kvctl del --prefix'.");
         }
         try (CanvassClient client = cluster.keyClient()) {
-            return push(client, files, StoredFiles.read(client, prefix));
+            return push(client, files, StoredFiles.read(client, prefix, hidden));
         } catch (CanvassException e) {
             throw ClientFailures.explain(e);
         }
@@ -106,7 +120,7 @@ public final class PushCommand implements Callable<Integer> {
         }
         plan.requirePullable();
         checkSyntax(files, stored.prefix(), plan);
-        plan.changes().forEach(this::print);
+        plan.changes().forEach(change -> print(change, replaced(client, change)));
         long unchanged = files.size() - plan.count(Action.CREATE) - plan.count(Action.UPDATE);
         PrintWriter out = Output.of(spec);
         if (!cluster.json()) {
@@ -137,11 +151,13 @@ public final class PushCommand implements Callable<Integer> {
         Problems problems = new Problems();
         files.forEach((name, content) -> {
             if (unchecked.stream().noneMatch(pattern -> PatternMatchUtils.simpleMatch(pattern, name))) {
-                SyntaxCheck.problem(name, content.array()).ifPresent(problem -> {
-                    if (written.contains(Bytes.ofUtf8(prefix + name))) {
-                        problems.add(name, problem);
-                    } else {
-                        note("Warning: " + Printable.key(name) + " is stored already, but invalid: " + problem);
+                Optional<Finding> error = SyntaxCheck.error(Format.of(name), content.array());
+                error.or(() -> SyntaxCheck.warning(Format.of(name), content.array())).ifPresent(finding -> {
+                    boolean changed = written.contains(Bytes.ofUtf8(prefix + name));
+                    if (changed && (strict || error.isPresent())) {
+                        problems.add(name, finding.toString());
+                    } else if (changed || error.isPresent()) {
+                        note("Warning: " + Printable.key(name) + (changed ? ": " : " is stored already: ") + finding);
                     }
                 });
             }
@@ -149,33 +165,38 @@ public final class PushCommand implements Callable<Integer> {
         problems.requireNone("Nothing was pushed. Fix these files, or name them in --unchecked.");
     }
 
-    private void print(Change change) {
+    private static Optional<AuthoredVersion> replaced(CanvassClient client, Change change) {
+        try {
+            return change.revision() == 0 ? Optional.empty() : client.authoredHistory(change.key().toUtf8(),
+                    ReadOption.before(change.revision() + 1), ReadOption.limit(1)).stream().findFirst();
+        } catch (UnavailableException e) {
+            throw e;
+        } catch (CanvassException _) {
+            // A key that no URL can name is still pruned.
+            return Optional.empty();
+        }
+    }
+
+    private void print(Change change, Optional<AuthoredVersion> replaced) {
         // The value of a key that never was in the folder may be a secret.
-        List<String> lines = change.action() == Action.DELETE
+        List<String> lines = change.action() == Action.DELETE || !detail.equalsIgnoreCase("full")
                 ? List.of()
-                : LineDiff.of(change.key().toUtf8(), change.before().array(), change.after().array(), detail);
+                : LineDiff.of(change.key().toUtf8(), change.before().array(), change.after().array());
         PrintWriter out = Output.of(spec);
         if (cluster.json()) {
             ObjectNode line = ApiJson.object().put("action", change.action().word());
             lines.forEach(ApiJson.put(line, "key", change.key().array()).putArray("diff")::add);
+            replaced.flatMap(AuthoredVersion::author).ifPresent(author -> line.put("replacedAuthor", author));
             JsonOutput.print(out, line);
         } else {
-            out.println(change.action().word() + "  " + Printable.key(change.key().array()));
+            out.println(change.action().word() + "  " + Printable.key(change.key().array()) + replaced.map(old ->
+                    "  (was revision " + old.revision() + old.author().map(by -> " by " + Printable.key(by)).orElse("")
+                            + old.time().map(time -> " at " + time).orElse("") + ")").orElse(""));
             lines.forEach(line -> out.println("    " + line));
         }
     }
 
     private void note(String text) {
         spec.commandLine().getErr().println(Printable.text(text));
-    }
-
-    static final class DetailConverter implements ITypeConverter<LineDiff.Detail> {
-        @Override
-        public LineDiff.Detail convert(String word) {
-            return Stream.of(LineDiff.Detail.values())
-                    .filter(detail -> detail.name().equalsIgnoreCase(word))
-                    .findFirst()
-                    .orElseThrow(() -> new TypeConversionException("it must be masked, full or none"));
-        }
     }
 }

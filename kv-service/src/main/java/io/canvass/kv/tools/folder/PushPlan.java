@@ -59,8 +59,8 @@ final class PushPlan {
         }
     }
 
-    /** A value that does not exist is empty. */
-    record Change(Action action, Bytes key, Bytes before, Bytes after) {}
+    /** A value that does not exist is empty. The revision is that of the version that is replaced, or 0. */
+    record Change(Action action, Bytes key, long revision, Bytes before, Bytes after) {}
 
     /** @throws ToolException if a file would replace a key that is not managed */
     PushPlan(NavigableMap<String, Bytes> files, StoredFiles stored) {
@@ -79,11 +79,12 @@ final class PushPlan {
             if (content.isEmpty()) {
                 extra.add(entry);
             } else if (!content.get().equals(before)) {
-                changes.add(new Change(Action.UPDATE, Bytes.wrap(entry.keyBytes()), before, content.get()));
+                changes.add(new Change(
+                        Action.UPDATE, Bytes.wrap(entry.keyBytes()), entry.revision(), before, content.get()));
             }
         }
         unmatched.forEach((name, content) ->
-                changes.add(new Change(Action.CREATE, Bytes.ofUtf8(stored.prefix() + name), Bytes.EMPTY, content)));
+                changes.add(new Change(Action.CREATE, Bytes.ofUtf8(stored.prefix() + name), 0, Bytes.EMPTY, content)));
     }
 
     private Optional<String> name(Entry entry) {
@@ -92,8 +93,8 @@ final class PushPlan {
 
     /** Also deletes the managed keys that have no file. */
     void prune() {
-        extra.forEach(entry ->
-                changes.add(new Change(Action.DELETE, Bytes.wrap(entry.keyBytes()), Bytes.EMPTY, Bytes.EMPTY)));
+        extra.forEach(entry -> changes.add(
+                new Change(Action.DELETE, Bytes.wrap(entry.keyBytes()), entry.revision(), Bytes.EMPTY, Bytes.EMPTY)));
         extra.clear();
     }
 
@@ -161,14 +162,14 @@ final class PushPlan {
                     throw explain(e);
                 }
                 existing = updated();
-                requireUnchanged(read, StoredFiles.read(client, stored.prefix()));
+                requireUnchanged(read, StoredFiles.read(client, stored.prefix(), stored.hidden()));
                 continue;
             }
             if (result.succeeded()) {
                 return result.revision();
             }
             // The write may have been to a spared key, such as the registration of an instance.
-            StoredFiles now = StoredFiles.read(client, stored.prefix());
+            StoredFiles now = StoredFiles.read(client, stored.prefix(), stored.hidden());
             requireUnchanged(read, now);
             revision = now.revision();
         }

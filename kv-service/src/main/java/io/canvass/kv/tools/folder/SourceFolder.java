@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
@@ -27,15 +28,17 @@ final class SourceFolder extends SimpleFileVisitor<Path> {
 
     private final Path root;
     private final String prefix;
+    private final List<String> hidden;
     private final Consumer<String> notes;
     private final NavigableMap<String, Bytes> files = new TreeMap<>();
     private final Problems problems = new Problems();
     private int entries;
     private int bytes;
 
-    private SourceFolder(Path root, String prefix, Consumer<String> notes) {
+    private SourceFolder(Path root, String prefix, List<String> hidden, Consumer<String> notes) {
         this.root = root;
         this.prefix = prefix;
+        this.hidden = hidden;
         this.notes = notes;
     }
 
@@ -44,9 +47,9 @@ final class SourceFolder extends SimpleFileVisitor<Path> {
      *
      * @throws ToolException if a file cannot be read, or cannot be a key
      */
-    static NavigableMap<String, Bytes> read(Path folder, String prefix, Consumer<String> notes) {
+    static NavigableMap<String, Bytes> read(Path folder, String prefix, List<String> hidden, Consumer<String> notes) {
         try {
-            SourceFolder source = new SourceFolder(folder.toRealPath(), prefix, notes);
+            SourceFolder source = new SourceFolder(folder.toRealPath(), prefix, hidden, notes);
             if (!Files.isDirectory(source.root)) {
                 throw new IOException(folder + " is not a folder");
             }
@@ -103,9 +106,9 @@ final class SourceFolder extends SimpleFileVisitor<Path> {
         requireLimits();
         String shown = Printable.key(FileNames.bytes(root, entry));
         String last = String.valueOf(entry.getFileName());
-        if (last.startsWith(".")) {
+        if (FileNames.isHidden(last, hidden)) {
             if (!last.startsWith(".git") && !isBookkeeping(last)) {
-                notes.accept("Skipped " + shown + ", because it is hidden.");
+                notes.accept("Skipped " + shown + ", because it is hidden. --hidden includes it.");
             }
             return Optional.empty();
         }
@@ -130,7 +133,7 @@ final class SourceFolder extends SimpleFileVisitor<Path> {
             return Optional.of("the link leads out of the folder");
         }
         for (Path part : root.relativize(target)) {
-            if (part.toString().startsWith(".") && !isBookkeeping(part.toString())) {
+            if (FileNames.isHidden(part.toString(), hidden) && !isBookkeeping(part.toString())) {
                 return Optional.of("the link leads to a hidden file");
             }
         }
@@ -139,7 +142,7 @@ final class SourceFolder extends SimpleFileVisitor<Path> {
 
     /** The files of a Kubernetes volume are links into folders such as {@code ..data}. */
     private static boolean isBookkeeping(String part) {
-        return part.startsWith("..") || part.equals(AtomicFolder.STATE);
+        return part.startsWith("..") || part.equals(PulledFolder.STATE);
     }
 
     private void requireLimits() throws IOException {

@@ -23,10 +23,11 @@ import io.canvass.raft.core.Bytes;
 /**
  * The keys under a prefix at one revision.
  *
+ * @param hidden the hidden names that are managed too
  * @param managed the keys that push and pull work on
  * @param spared leased and hidden keys, ShedLock's, and the empty keys that Consul uses as folders
  */
-record StoredFiles(String prefix, long revision, List<Entry> managed, List<Entry> spared) {
+record StoredFiles(String prefix, List<String> hidden, long revision, List<Entry> managed, List<Entry> spared) {
     /** A transaction can compare no larger range. */
     static final int MAX_FILES = 10_000;
     static final int MAX_BYTES = 64 << 20;
@@ -45,7 +46,7 @@ record StoredFiles(String prefix, long revision, List<Entry> managed, List<Entry
     }
 
     /** @throws ToolException if the prefix exceeds the limits */
-    static StoredFiles read(CanvassClient client, String prefix) {
+    static StoredFiles read(CanvassClient client, String prefix, List<String> hidden) {
         List<Entry> managed = new ArrayList<>();
         List<Entry> spared = new ArrayList<>();
         long bytes = 0;
@@ -53,7 +54,7 @@ record StoredFiles(String prefix, long revision, List<Entry> managed, List<Entry
         while (true) {
             Page page = page(client, prefix, cursor);
             for (Entry entry : page.entries()) {
-                (isSpared(prefix, entry) ? spared : managed).add(entry);
+                (isSpared(prefix, hidden, entry) ? spared : managed).add(entry);
                 bytes += entry.size();
             }
             if (managed.size() + spared.size() > MAX_FILES || bytes > MAX_BYTES) {
@@ -62,7 +63,7 @@ record StoredFiles(String prefix, long revision, List<Entry> managed, List<Entry
             }
             cursor = page.next();
             if (cursor.isEmpty()) {
-                return new StoredFiles(prefix, page.revision(), managed, spared);
+                return new StoredFiles(prefix, hidden, page.revision(), managed, spared);
             }
         }
     }
@@ -75,7 +76,7 @@ record StoredFiles(String prefix, long revision, List<Entry> managed, List<Entry
         }
     }
 
-    private static boolean isSpared(String prefix, Entry entry) {
+    private static boolean isSpared(String prefix, List<String> hidden, Entry entry) {
         String key = entry.key();
         String name = key.substring(prefix.length());
         return entry.lease().isPresent()
@@ -83,7 +84,7 @@ record StoredFiles(String prefix, long revision, List<Entry> managed, List<Entry
                 // The setting canvass.lock.prefix need not end with a slash.
                 || (key.contains(SHEDLOCK) && LOCK_TIME.matcher(entry.text()).matches())
                 || (key.endsWith("/") && entry.size() == 0)
-                || (FileNames.isHidden(name) && FileNames.problem(prefix, name).isEmpty());
+                || (FileNames.isHidden(name, hidden) && FileNames.problem(prefix, name).isEmpty());
     }
 
     /** The key up to the end of {@code shedlock/}, if it is in such a folder. */

@@ -3,8 +3,10 @@ package io.canvass.kv.tools.folder;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -71,7 +73,7 @@ abstract class FolderCommands {
         try (Stream<Path> entries = Files.walk(folder)) {
             for (Path file : entries.filter(entry -> Files.isRegularFile(entry, NOFOLLOW_LINKS)).toList()) {
                 String name = FileNames.of(folder, file).orElseThrow();
-                if (!FileNames.isHidden(name)) {
+                if (!FileNames.isHidden(name, List.of())) {
                     files.put(name, Files.readString(file));
                 }
             }
@@ -106,5 +108,13 @@ abstract class FolderCommands {
         };
         Stream<String> url = Stream.of("--url=http://127.0.0.1:" + server.port());
         return Kvctl.run(out, out, Stream.concat(url, arguments).toArray(String[]::new));
+    }
+
+    final String git(String... arguments) throws IOException, InterruptedException {
+        Process git = new ProcessBuilder(Stream.concat(Stream.of("git"), Stream.of(arguments)).toList())
+                .directory(top.toFile()).redirectErrorStream(true).start();
+        String text = new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(git.waitFor()).as(text).isZero();
+        return text;
     }
 }

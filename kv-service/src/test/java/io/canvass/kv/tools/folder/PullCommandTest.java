@@ -1,7 +1,6 @@
 package io.canvass.kv.tools.folder;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -193,13 +192,14 @@ class PullCommandTest extends FolderCommands {
     }
 
     @Test
-    void aWatchOutlastsBadKeysFailedCommandsAndCompaction() throws Exception {
+    void aWatchOutlastsBadKeysAndCompaction() throws Exception {
         Path runs = Files.createFile(top.resolve("runs"));
-        Thread watch = Thread.ofPlatform().start(() -> run(Stream.of("pull", "app", folder.toString(), "--watch", "--",
-                "sh", "-c", "echo $CANVASS_REVISION $(cat \"$0\"/*) >> \"$1\"; false",
+        Thread watch = Thread.ofPlatform().start(() -> run(Stream.of("pull", "app", folder.toString(), "--watch",
+                "--allow-empty", "--",
+                "sh", "-c", "echo $CANVASS_REVISION $(cat \"$0\"/*) >> \"$1\"",
                 folder.toString(), runs.toString())));
         try {
-            until(() -> output.toString().contains("no files"));
+            until(() -> output.toString().contains("0 written"));
             put("1", "app/a");
             until(() -> Files.readAllLines(runs).contains("1 1"));
 
@@ -228,15 +228,90 @@ class PullCommandTest extends FolderCommands {
         }
     }
 
-    private static void until(Callable<Boolean> condition) {
-        await().atMost(Duration.ofMinutes(1)).until(condition);
+    /** The command is a program's reload: it fails while the program is down, and on a file that has "bad". */
+    private AutoCloseable watchWithReload() {
+        String reload = "cd \"$0\" && [ ! -e ../down ] && ! grep -rqsx bad . && echo $(cat a) > ../loaded";
+        Thread watch = Thread.ofPlatform().start(() -> run(Stream.of("pull", "--timeout=2",
+                "app", folder.toString(), "--watch", "--", "sh", "-c", reload, folder.toString())));
+        return () -> {
+            watch.interrupt();
+            watch.join();
+        };
     }
 
-    private String git(String... arguments) throws IOException, InterruptedException {
-        Process git = new ProcessBuilder(Stream.concat(Stream.of("git"), Stream.of(arguments)).toList())
-                .directory(top.toFile()).redirectErrorStream(true).start();
-        String text = new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(git.waitFor()).as(text).isZero();
-        return text;
+    private void untilLoaded(String text) {
+        Path loaded = top.resolve("loaded");
+        until(() -> Files.exists(loaded) && Files.readString(loaded).strip().equals(text));
+    }
+
+    /** Waits for a pause between two attempts, in which the folder has these files. */
+    private void untilPausedWith(Map<String, String> expected) {
+        await().atMost(Duration.ofMinutes(1)).ignoreExceptions()
+                .until(() -> output.toString().endsWith("at the next change.\n") && files().equals(expected));
+    }
+
+    @Test
+    void aWatchPutsBackWhatTheCommandAcceptedAndRepeatsIt() throws Exception {
+        put("1", "app/a", "app/private/secret");
+        pull(DONE, "--", "chmod", "-R", "go=", folder + "/private");
+        Path down = Files.createFile(top.resolve("down"));
+        store.remove("app/private/secret");
+        put("2", "app/a", "app/new/b");
+        try (var _ = watchWithReload()) {
+            untilPausedWith(Map.of("a", "1", "private/secret", "1"));
+            for (String name : List.of("private", "private/secret")) {
+                await().ignoreExceptions().until(() -> PosixFilePermissions
+                        .toString(Files.getPosixFilePermissions(folder.resolve(name))).endsWith("------"));
+            }
+            Files.delete(down);
+            untilLoaded("2");
+            put("bad", "app/a");
+            untilPausedWith(Map.of("a", "2", "new/b", "2"));
+            put("3", "app/a");
+            untilLoaded("3");
+        }
+    }
+
+    @Test
+    void theFirstFilesStayOnlyIfTheCommandAlsoFailsWithoutThem() throws Exception {
+        put("bad", "app/a");
+        try (var _ = watchWithReload()) {
+            untilPausedWith(Map.of());
+        }
+        folder = top.resolve("second");
+        Files.createFile(top.resolve("down"));
+        try (var _ = watchWithReload()) {
+            untilPausedWith(Map.of("a", "bad"));
+            put("1", "app/a");
+            untilPausedWith(Map.of("a", "1"));
+        }
+    }
+
+    @Test
+    void aWatchOutlastsAnOutageAtItsStartAnEmptiedPrefixAndALocalEdit() throws Exception {
+        put("1", "app/a");
+        CompletableFuture<Void> outage = new CompletableFuture<>();
+        store.answerReadsBy(outage::copy);
+        try (var _ = watchWithReload()) {
+            until(() -> output.toString().contains("tried again"));
+            outage.complete(null);
+            untilLoaded("1");
+            store.remove("app/a");
+            until(() -> output.toString().contains("no files"));
+            assertThat(files()).isEqualTo(Map.of("a", "1"));
+
+            put("1", "app/a", "app/b");
+            put("2", "app/a");
+            untilLoaded("2");
+            write("b", "mine");
+            put("3", "app/a");
+            untilLoaded("3");
+            until(() -> output.toString().contains("local changes: [b]"));
+            assertThat(files()).isEqualTo(Map.of("a", "3", "b", "mine"));
+        }
+    }
+
+    private static void until(Callable<Boolean> condition) {
+        await().atMost(Duration.ofMinutes(1)).until(condition);
     }
 }

@@ -10,6 +10,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
+import com.google.protobuf.ByteString;
+import io.canvass.proto.kv.v1.Authorship;
+import io.canvass.proto.kv.v1.Command;
+import io.canvass.proto.kv.v1.Put;
 import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,8 +36,9 @@ class PushCommandTest extends FolderCommands {
         write(".env", "x");
         long before = store.revision();
 
-        assertThat(push(DONE, "--dry-run", "--prune")).contains(
-                "update  app/shop.yaml\n    -1: color: red\n    +1: color: blue\n", "delete  app/old", "Skipped .env",
+        assertThat(push(DONE, "--dry-run", "--prune", "--diff=full")).contains(
+                "update  app/shop.yaml  (was revision 1",
+                ")\n    -1: color: red\n    +1: color: blue\n", "delete  app/old", "Skipped .env",
                 "1 to create, 1 to update, 1 to delete, 1 unchanged").doesNotContain("same.yaml", ".git");
         assertThat(push(PushCommand.DIFFERS, "--check", "--json", "--diff=none").lines()).contains(
                 "{\"action\":\"update\",\"key\":\"app/shop.yaml\",\"diff\":[]}",
@@ -58,12 +63,46 @@ class PushCommandTest extends FolderCommands {
         for (Map.Entry<String, byte[]> file : contents.entrySet()) {
             write(file.getKey(), file.getValue());
         }
-        assertThat(push(DONE)).contains("+1: a: \u00fc", "+1: a=\u00fc", "(binary, 5 bytes)");
+        assertThat(push(DONE, "--diff=full")).contains("+1: a: \u00fc", "+1: a=\u00fc", "(binary, 5 bytes)");
 
         folder = top.resolve("copy");
         pull(DONE);
         contents.forEach((name, content) -> assertThat(folder.resolve(name)).hasBinaryContent(content));
         push(DONE, "--check", "--prune");
+    }
+
+    @Test
+    void theDefaultOutputHasNoValueAndNamesTheAuthorOfWhatItReplaces() throws IOException {
+        for (String key : List.of("app/a.yaml", "app/old")) {
+            store.apply(Command.newBuilder()
+                    .setPut(Put.newBuilder().setKey(ByteString.copyFromUtf8(key))
+                            .setValue(ByteString.copyFromUtf8("color: hunter1")))
+                    .setAuthorship(Authorship.newBuilder().setAuthor("bob").setTimeMillis(1)).build());
+        }
+        write("a.yaml", "color: hunter2");
+        write("new", "hunter3");
+        assertThat(push(DONE, "--dry-run", "--json", "--diff=masked")).contains("\"replacedAuthor\":\"bob\"")
+                .doesNotContain("hunter");
+        assertThat(push(DONE, "--prune")).doesNotContain("hunter")
+                .contains("app/a.yaml  (was revision 1 by bob at ", "app/old  (was revision 2 by bob at ");
+    }
+
+    @Test
+    void ignoredFilesAndThoseOfOtherProgramsArePushedWithAWarning() throws Exception {
+        git("init", "-q");
+        Files.writeString(top.resolve(".gitignore"), "build/\n.env\n");
+        write("build/local", "1");
+        write(".env", "A=1");
+        write("tasks.yml", "- name: a");
+        assertThat(push(REFUSED, "--strict")).contains("tasks.yml: line 1").doesNotContain("ignores .env");
+        assertThat(push(DONE, "--hidden=.env")).doesNotContain("ignores tasks")
+                .contains("Git ignores build/local", "Git ignores .env", "Warning: tasks.yml: line 1");
+        assertThat(store.contents()).containsOnlyKeys("app/build/local", "app/.env", "app/tasks.yml");
+
+        put("1", "app/.git/config", "app/.kvctl/x");
+        folder = top.resolve("copy");
+        assertThat(pull(DONE, "--hidden=.env", "--hidden=.git", "--hidden=.kvctl")).contains("3 written");
+        assertThat(folder.resolve(".env")).hasContent("A=1");
     }
 
     @Test

@@ -1,11 +1,10 @@
-package io.canvass.kv.tools.folder;
+package io.canvass.kv.syntax;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-
-import io.canvass.kv.tools.cli.Arguments;
 
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
@@ -14,16 +13,16 @@ import static java.nio.charset.StandardCharsets.UTF_32LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** Decodes a file as the Spring Boot starter's {@code Location} does. The stored bytes are never converted. */
-final class FileText {
+public final class FileText {
     /** UTF-32 comes first, because its little-endian byte order mark begins with that of UTF-16. */
     private static final List<Charset> MARKED = List.of(UTF_32LE, UTF_32BE, UTF_8, UTF_16LE, UTF_16BE);
 
     private FileText() {}
 
-    enum Format {
+    public enum Format {
         YAML, JSON, PROPERTIES, OTHER;
 
-        static Format of(String name) {
+        public static Format of(String name) {
             int dot = name.lastIndexOf('.');
             return switch (dot < 0 ? "" : name.substring(dot + 1).toLowerCase(Locale.ROOT)) {
                 case "yaml", "yml" -> YAML;
@@ -34,8 +33,8 @@ final class FileText {
         }
     }
 
-    /** Invalid bytes become {@link Arguments#REPLACEMENT}. */
-    static String decode(Format format, byte[] content) {
+    /** Invalid bytes become U+FFFD. */
+    public static String decode(Format format, byte[] content) {
         for (Charset charset : MARKED) {
             ByteBuffer mark = charset.encode("\ufeff");
             int length = mark.remaining();
@@ -46,7 +45,11 @@ final class FileText {
         if (format != Format.OTHER && content.length >= 2 && (content[0] == 0) != (content[1] == 0)) {
             return new String(content, content[0] == 0 ? UTF_16BE : UTF_16LE);
         }
-        return Arguments.utf8(content).orElseGet(
-                () -> new String(content, format == Format.PROPERTIES ? Charset.forName("windows-1252") : UTF_8));
+        boolean legacy = format == Format.PROPERTIES && !isUtf8(content);
+        return new String(content, legacy ? Charset.forName("windows-1252") : UTF_8);
+    }
+
+    static boolean isUtf8(byte[] content) {
+        return Arrays.equals(new String(content, UTF_8).getBytes(UTF_8), content);
     }
 }

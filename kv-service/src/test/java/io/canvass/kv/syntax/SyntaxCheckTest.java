@@ -1,4 +1,4 @@
-package io.canvass.kv.tools.folder;
+package io.canvass.kv.syntax;
 
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -6,9 +6,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+import io.canvass.kv.syntax.FileText.Format;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static java.util.Map.entry;
@@ -36,10 +38,10 @@ class SyntaxCheckTest {
         for (String mark : charset.name().startsWith("UTF-32") ? List.of("\ufeff") : List.of("", "\ufeff")) {
             for (String end : List.of("\n", "\r\n", "\r")) {
                 VALID.forEach((name, texts) -> texts.forEach(text -> assertThat(
-                        SyntaxCheck.problem(name, (mark + text.replace("\n", end)).getBytes(charset)))
+                        problem(name, (mark + text.replace("\n", end)).getBytes(charset)))
                         .as(text).isEmpty()));
                 INVALID.forEach((name, texts) -> texts.forEach(text -> assertThat(
-                        SyntaxCheck.problem(name, (mark + text.replace("\n", end)).getBytes(charset)).orElse("valid"))
+                        problem(name, (mark + text.replace("\n", end)).getBytes(charset)).orElse("valid"))
                         .as(text).contains("line 3").doesNotContain("hunter2")));
             }
         }
@@ -59,9 +61,9 @@ class SyntaxCheckTest {
     @Test
     void onlyPropertiesMayBeInAWindowsCodePage() {
         byte[] text = "{\"a\":\n\"\u00fc\"}".getBytes(StandardCharsets.ISO_8859_1);
-        assertThat(SyntaxCheck.problem("a.properties", text)).isEmpty();
-        assertThat(SyntaxCheck.problem("a.yaml", text)).get().asString().startsWith("line 2: invalid UTF-8");
-        assertThat(SyntaxCheck.problem("a.json", text)).get().asString().startsWith("line 2: invalid UTF-8");
+        assertThat(problem("a.properties", text)).isEmpty();
+        assertThat(problem("a.yaml", text)).get().asString().startsWith("line 2: invalid UTF-8");
+        assertThat(problem("a.json", text)).get().asString().startsWith("line 2: invalid UTF-8");
     }
 
     @Test
@@ -84,7 +86,36 @@ class SyntaxCheckTest {
         assertThat(problem("a.yaml", aliases.toString())).get().asString().contains("expands");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {"YAML|- targets: [a]", "YAML|a: !Ref b", "YAML|a: !!python/name:b c",
+        "YAML|a: [{200: ok}]", "YAML|a: {{ b }}", "YAML|{a: 1, a: 2}", "YAML|text", "YAML|spring.profiles: a",
+        "PROPERTIES|spring.profiles=a", "JSON|[1] // c", "JSON|/* c */ [1]", "JSON|[1,]", "JSON|{\"a\":1,\"a\":2}"})
+    void whatParsesGetsOnlyAWarning(Format format, String text) {
+        assertThat(SyntaxCheck.error(format, text.getBytes(StandardCharsets.UTF_8))).isEmpty();
+        assertThat(SyntaxCheck.warning(format, text.getBytes(StandardCharsets.UTF_8))).isPresent();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"- !a b\n\n- [c", "a: &x 1\n---\nb: *x", "a: 1\na: 2\n b: 3", "\n\na: \"\\UFFFFFFFF\""})
+    void aWarningHidesNoError(String text) {
+        assertThat(SyntaxCheck.error(Format.YAML, text.getBytes(StandardCharsets.UTF_8)).orElseThrow().line())
+                .isEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"YAML", "JSON"})
+    void aFileMayHave500Levels(Format format) {
+        String text = "[".repeat(500) + "]".repeat(500);
+        assertThat(SyntaxCheck.error(format, text.getBytes(StandardCharsets.UTF_8))).isEmpty();
+        assertThat(SyntaxCheck.error(format, ("[" + text + "]").getBytes(StandardCharsets.UTF_8))).isPresent();
+    }
+
+    private static Optional<String> problem(String name, byte[] content) {
+        Format format = Format.of(name);
+        return SyntaxCheck.error(format, content).or(() -> SyntaxCheck.warning(format, content)).map(String::valueOf);
+    }
+
     private static Optional<String> problem(String name, String text) {
-        return SyntaxCheck.problem(name, text.getBytes(StandardCharsets.UTF_8));
+        return problem(name, text.getBytes(StandardCharsets.UTF_8));
     }
 }
