@@ -179,14 +179,14 @@
     </dependency>
     <dependency>
       <!-- The console's templates. tests/console/package.json names the same versions as the WebJars have. -->
-      <groupId>org.webjars.npm</groupId>
+      <groupId>org.mvnpm</groupId>
       <artifactId>lit-html</artifactId>
-      <version>3.3.2</version>
+      <version>3.3.3</version>
       <scope>runtime</scope>
       <exclusions>
         <exclusion>
           <!-- Only type declarations, in an open range of versions. -->
-          <groupId>org.webjars.npm</groupId>
+          <groupId>*</groupId>
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
@@ -199,13 +199,13 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
-      <!-- The console's check of YAML. Only its command line has a dependency. -->
-      <groupId>org.webjars.npm</groupId>
-      <artifactId>js-yaml</artifactId>
-      <version>4.3.1</version>
+      <!-- The search in the console's editor. -->
+      <groupId>org.mvnpm.at.codemirror</groupId>
+      <artifactId>search</artifactId>
+      <version>6.6.0</version>
       <scope>runtime</scope>
       <exclusions>
-        <exclusion><groupId>org.webjars.npm</groupId><artifactId>*</artifactId></exclusion>
+        <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
       </exclusions>
     </dependency>
     <dependency>

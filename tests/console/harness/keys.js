@@ -9,7 +9,7 @@ import { until } from './until.js';
 export const MARKUP = '<img class=injected src=x onerror=alert(1)>';
 /** The editable part of the field for a value. */
 export const FIELD = '.cm-content';
-export const WRITES = /\/v1\/kv64\//;
+export const WRITES = /\/v1\/kv64\/(?!.*history=true)/;
 
 /** @param {string | Buffer} key */
 export function pathOf(key) {

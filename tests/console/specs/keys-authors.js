@@ -1,9 +1,11 @@
 // Who changed a key, and when.
 import assert from 'node:assert/strict';
 import { test } from '../harness/index.js';
-import { assertFitsWidth, expectTexts, goTo, linkTo, MARKUP, pathOf, put } from '../harness/keys.js';
+import {
+    assertFitsWidth, expectTexts, FIELD, goTo, linkTo, MARKUP, pathOf, press, put, save, stored,
+} from '../harness/keys.js';
 
-test('recent changes list earlier and live ones, each once, with author and time',
+test('recent changes list earlier and live ones, one for each key, with author and time',
     async ({ cluster, open, prefix }) => {
     const name = `ann-${prefix.slice(0, -1)}`;
     const token = await cluster.token([{ right: 'write', prefix }], name);
@@ -17,19 +19,55 @@ test('recent changes list earlier and live ones, each once, with author and time
         await route.fallback();
     }, { times: 1 });
     await goTo(page, `#/keys/${prefix}`);
-    await expectTexts(page.locator('.changes .badge'), ['created', 'deleted', 'created']);
+    await expectTexts(page.locator('.changes .badge'), ['created', 'deleted']);
 
     await cluster.call('PUT', pathOf(`${prefix}b`), { body: 'y', token });
-    await expectTexts(page.locator('.changes .badge'), ['changed', 'created', 'deleted', 'created']);
-    await expectTexts(page.locator('.changes .author'), Array(4).fill(name));
+    await expectTexts(page.locator('.changes .badge'), ['changed', 'deleted']);
+    await expectTexts(page.locator('.changes .author'), Array(2).fill(name));
     const times = await page.locator('.changes time')
         .evaluateAll((all) => all.map((time) => time.getAttribute('datetime')));
-    assert.deepEqual(times.map((time) => Date.parse(time ?? '') >= began), Array(4).fill(true));
+    assert.deepEqual(times.map((time) => Date.parse(time ?? '') >= began), Array(2).fill(true));
+
+    for (let run = 0; run < 20; run++) await put(cluster, `${prefix}b`, String(run));
+    await page.reload();
+    await expectTexts(page.locator('.changes a'), ['b', 'a']);
+});
+
+test('a value and a conflict name their author, and edits of different lines are merged',
+    async ({ cluster, open, prefix }) => {
+    const key = `${prefix}a.yaml`;
+    const name = `ann-${prefix.slice(0, -1)}`;
+    const token = await cluster.token([{ right: 'write', prefix }], name);
+    const write = (/** @type {string} */ body) => cluster.call('PUT', pathOf(key), { body, token });
+    await write('a: 1\nb: 1\n\tc: 1\n');
+    const page = await open(linkTo(key), { viewport: { width: 1280, height: 800 } });
+    await page.locator('.facts').getByText(name).waitFor();
+    await page.locator('.facts time').waitFor();
+    await page.getByText('Invalid YAML in line 3').waitFor();
+
+    await press(page, 'Edit');
+    await page.locator(FIELD).fill('a: 1\nb: 1\nc: 1\n');
+    await write('a: 1\nb: 1\nc: 2\n');
+    await page.locator('.changed-by').getByText(name).waitFor();
+    assert.equal(await page.getByRole('button', { name: 'Merge' }).count(), 0);
+    const button = await page.getByRole('button', { name: /^Replace revision/ }).boundingBox();
+    assert.ok(button && button.y + button.height <= 800);
+
+    await write('# new\na: 1\nb: 2\n\tc: 1\n');
+    await press(page, 'Merge it into your text');
+    await save(page);
+    await page.getByText(`Saved ${key}`).waitFor();
+    assert.equal((await stored(cluster, key))?.text, '# new\na: 1\nb: 2\nc: 1\n');
+
+    await press(page, 'Edit');
+    await cluster.call('DELETE', pathOf(key), { token });
+    await page.locator('.changed-by').getByText(name).waitFor();
 });
 
 // No real principal can have such a name, so this test alters the real responses on their way to the page.
 test('markup in an author stays text, and a version may lack author and time', async ({ cluster, open, prefix }) => {
     const key = `${prefix}a`;
+    await put(cluster, `${prefix}b`, 'old');
     await put(cluster, key, 'old');
     const { revision } = await put(cluster, key, 'new');
     const page = await open('#/locks', { viewport: { width: 360, height: 640 } });

@@ -44,6 +44,28 @@ test('the restore beside a difference overwrites no write that the page has not 
     assert.equal((await stored(cluster, key))?.text, 'theirs');
 });
 
+test('no button of the history changes its target under the pointer', async ({ cluster, open, prefix }) => {
+    const key = `${prefix}size`;
+    for (let size = 10; size <= 20; size++) await put(cluster, key, String(size));
+    await put(cluster, key, 'typo');
+    const page = await open(`${linkTo(key)}&view=history`);
+    const now = page.getByRole('button', { name: /^Restore revision .* now/ });
+    await now.hover();
+    const rows = await page.locator('.versions a').allTextContents();
+
+    const { revision } = await put(cluster, key, '20');
+    await page.getByText('The key has a newer version').waitFor();
+    assert.deepEqual(await page.locator('.versions a').allTextContents(), rows);
+    assert.equal(await now.count(), 0);
+
+    await page.mouse.move(0, 0);
+    await page.getByLabel(`Compare to revision ${revision}`, { exact: true }).waitFor();
+    const changed = page.locator('.diff :is(.removed, .added) td:last-child');
+    await expectTexts(changed, ['20', 'typo']);
+    await press(page, 'Show that change');
+    await expectTexts(changed, ['typo', '20']);
+});
+
 test('a deleted key is found by its name and restored byte for byte, unless it was created again', async ({ cluster, open, prefix, errors }) => {
     const key = `${prefix}gone`;
     const value = Buffer.from([0xff, 0xfe, 0x61, 0, 0x0d, 0, 0x0a, 0]);

@@ -32,50 +32,56 @@ test('a typo is named with its place, and is saved only after the difference and
     assert.equal((await stored(cluster, key))?.text, file.replace('  color', ' scolor'));
 });
 
-test('YAML and JSON are checked in each encoding, and other values are not', async ({ open }) => {
+test('files get the errors and warnings of push, and other values get none', async ({ open }) => {
     const page = await open('#/keys/none/');
     const utf16 = (/** @type {string} */ text) => Buffer.from(`\ufeff${text}`, 'utf16le');
     /** @type {[string, string | Buffer, string | null][]} a key, a value, and the place of its problem */
     const cases = [
         ['a.yaml', '', null],
-        ['a.yaml', '# Only a comment\n---\n', null],
-        ['a.yaml', 'a: 1\n---\na: 2\nb: &b {c: 1}\nd:\n  <<: *b\n  c: ${X:2}\n', null],
-        ['a.yaml', '{a: 1}', null],
-        ['a.YML', 'a: 1\n---\nb: 1\nb: 2\n', 'YAML 4:1'],
-        ['a.yaml', 'a:\n\tb: 1\n', 'YAML 2:1'],
-        ['a.yaml', 'a:\tb\n', 'YAML 1:3'],
-        ['a.yaml', 'a: b\tc\t\nd: "\t" #\t\ne: |\n  f\n  \tg\n', null],
-        ['a.yaml', 'a: *missing\n', 'YAML 1:12'],
-        ['a.yaml', 'a: @version@\n', 'YAML 1:4'],
-        ['a.yaml', 'a: {{ b }}\n', 'YAML 1:4'],
-        ['a.yaml', 'a: [b?c]\n', 'YAML 1:6'],
-        ['a.yaml', 'a: b?c\nd: [\t"e?"]\n', null],
-        ['a.yaml', '# A comment\ncolor:green\n', 'YAML 2:1'],
-        ['a.yaml', 'a:\n  b:\u00a0c\n', 'YAML 2:5'],
-        ['a.yaml', `a: ${'['.repeat(100_000)}`, 'YAML 1:103'],
-        ['a.yaml', Buffer.from('a: 1\nb: \xe9\n', 'latin1'), 'YAML 2:4'],
+        ['a.YML', 'a: 1\n---\nb: 1\nb: 2\n', 'YAML warning 4'],
+        ['a.yaml', 'a:\n\tb: 1\n', 'YAML error 2'],
+        ['a.yaml', '- targets: [a]', 'YAML warning 1'],
+        ['a.yaml', 'spring.profiles: prod', 'YAML warning 0'],
+        ['a.yaml', Buffer.from('a: 1\nb: \xe9\n', 'latin1'), 'YAML error 2'],
         ['a.yaml', utf16('a: é\r\n'), null],
-        ['a.yaml', utf16('a: 1\r\na: 2\r\n').swap16(), 'YAML 2:1'],
-        ['a.yaml', Buffer.from('fffe0000610000003a000000', 'hex'), null],
-        ['app.v1/data', '# A comment\na: 1\na: 2\n', 'YAML 3:1'],
+        ['app.v1/data', '# A comment\na: 1\n b: 2\n', 'YAML error 3'],
         ['note', 'Note: a: b', null],
-        ['a.properties', 'a: 1\na: 2\n', null],
-        ['a.json', '\ufeff{"a": [1, -2.5e3, true, null, {}, [], "\\u00e9"]}\r\n', null],
-        ['a.json', '', 'JSON 1:1'],
-        ['a.json', '{\n  "a": [[], {}],\n}', 'JSON 3:1'],
-        ['a.json', '{"a": 1\n "b": 2}', 'JSON 2:2'],
-        ['a.json', '{"a": "b\n"}', 'JSON 1:7'],
-        ['a.json', '[1, 2}', 'JSON 1:6'],
-        ['a.json', '[01]', 'JSON 1:3'],
-        ['a.json', '{} {}', 'JSON 1:4'],
-        ['settings', '{a: 1}', 'JSON 1:2'],
+        ['password', '{cipher}0a1b', null],
+        ['a.toml', '[["a"]]\nb = 1', null],
+        ['a.properties', 'a=1\ndir=C:\\users', 'properties error 2'],
+        ['a.json', '{\n// A comment\n}', 'JSON warning 2'],
+        ['settings', '{"a": 1\n "b": 2}', 'JSON error 2'],
     ];
     const found = await page.evaluate(async (values) => {
         const { syntaxProblem } = await import(new URL('keys/syntax.js', document.baseURI).href);
-        return values.map(([key, value]) => syntaxProblem(key, value))
-            .map((problem) => problem ? `${problem.format} ${problem.line}:${problem.column}` : null);
+        const places = [];
+        for (const [key, value] of values) {
+            const problem = await syntaxProblem(key, value);
+            places.push(problem ? `${problem.format} ${problem.verdict} ${problem.line}` : null);
+        }
+        return places;
     }, cases.map(([key, value]) => [key, Buffer.from(value).toString('latin1')]));
     assert.deepEqual(found.map((place, at) => `${at} ${place}`), cases.map(([, , place], at) => `${at} ${place}`));
+});
+
+test('the editor finds a line that is not drawn, and saves although the check fails',
+    async ({ cluster, open, prefix, errors }) => {
+    const key = `${prefix}long.properties`;
+    const file = Array.from({ length: 1200 }, (_, line) => `name${line}=value`).join('\n');
+    await put(cluster, key, file);
+    const page = await open(linkTo(key));
+    await press(page, 'Edit');
+    await page.locator(FIELD).press('Control+f');
+    await page.keyboard.type('name1100');
+    for (const name of ['Enter', 'Escape', 'x']) await page.keyboard.press(name);
+    await expectTyped(page, file.replace('name1100', 'x'));
+
+    await page.route(/ui\/check/, (route) => route.fulfill({ status: 405 }));
+    errors.expect(405, /ui\/check/);
+    await press(page, 'Save');
+    await page.getByRole('dialog').getByText('could not check the syntax').waitFor();
+    await press(page, 'Save');
+    await page.getByText(`Saved ${key}`).waitFor();
 });
 
 test('lines are numbered, and keep their indentation when they wrap or break', async ({ cluster, open, prefix }) => {

@@ -89,10 +89,10 @@ class ArchitectureTest {
 
     /** The console's pages call the public API, so its Java code needs nothing that holds data or rights. */
     @ArchTest
-    static final ArchRule THE_CONSOLE_ONLY_SERVES_FILES = noClasses()
+    static final ArchRule THE_CONSOLE_REACHES_NO_DATA = noClasses()
             .that().resideInAPackage(CONSOLE)
             .should().dependOnClassesThat(resideInAPackage("io.canvass..")
-                    .and(not(resideInAnyPackage(CONSOLE, HTTP, "io.canvass.kv.config.."))));
+                    .and(not(resideInAnyPackage(CONSOLE, HTTP, "io.canvass.kv.config..", "io.canvass.kv.syntax.."))));
 
     @ArchTest
     static final ArchRule THE_SERVICE_LAYER_USES_NO_API = noClasses()

@@ -20,16 +20,19 @@ final class ConsoleFiles {
     private static final Map<String, String> MODULES = Map.ofEntries(
             Map.entry("codemirror__commands", "dist/index.js"),
             Map.entry("codemirror__language", "dist/index.js"),
+            Map.entry("codemirror__search", "dist/index.js"),
             Map.entry("codemirror__state", "dist/index.js"),
             Map.entry("codemirror__view", "dist/index.js"),
             Map.entry("crelt", "index.js"),
             Map.entry("diff", "lib/index.es6.js"),
-            Map.entry("js-yaml", "dist/js-yaml.mjs"),
             Map.entry("lezer__common", "dist/index.js"),
             Map.entry("lezer__highlight", "dist/index.js"),
             Map.entry("marijn__find-cluster-break", "src/index.js"),
             Map.entry("style-mod", "src/style-mod.js"),
             Map.entry("w3c-keyname", "index.js"));
+    /** The libraries whose jar is from mvnpm, with their folder in it. */
+    private static final Map<String, String> MVNPM =
+            Map.of("codemirror__search", "at/codemirror/search", "diff", "diff", "lit-html", "lit-html");
     private static final Pattern MODULE = Pattern.compile("lib/([\\w-]+)\\.js");
     private static final Pattern PACKAGE_IMPORT = Pattern.compile("(?m)^(import .* from )'@?([\\w/-]+)'");
     /** No segment is empty or starts with a dot, so a name cannot leave its folder, and each file has only one name. */
@@ -97,17 +100,17 @@ final class ConsoleFiles {
 
     /** A WebJar's folder is named after its version, which only the pom should state. */
     private static String webJar(String library) throws IOException {
-        boolean mvnpm = library.equals("diff");
-        String group = mvnpm ? "org.mvnpm" : "org.webjars.npm";
-        String description = "/META-INF/maven/" + group + "/" + library + "/pom.properties";
+        String mvnpm = MVNPM.get(library);
+        String artifact = mvnpm == null ? "org.webjars.npm/" + library : "org.mvnpm/" + mvnpm;
+        String description = "/META-INF/maven/" + artifact.replaceAll("/(?=.*/)", ".") + "/pom.properties";
         try (InputStream in = ConsoleFiles.class.getResourceAsStream(description)) {
             if (in == null) {
                 throw new IllegalStateException(description + " is missing in this build");
             }
             Properties pom = new Properties();
             pom.load(in);
-            String folder = mvnpm ? "/META-INF/resources/_static/" : "/META-INF/resources/webjars/";
-            return folder + library + "/" + pom.getProperty("version") + "/";
+            String folder = mvnpm == null ? "webjars/" + library : "_static/" + mvnpm;
+            return "/META-INF/resources/" + folder + "/" + pom.getProperty("version") + "/";
         }
     }
 }

@@ -154,6 +154,7 @@ class EveryEndpointTest {
             rule("GET /actuator/info", "/actuator/info", "", false, Right.MONITOR),
             open("OPTIONS /"),
             rule("GET /ui/{*file}", "/ui/lib/diff.js", ANYWHERE, false),
+            rule("POST /ui/check", "/ui/check?extension=json", "{}", false, Right.values()),
             open("GET /v1/auth/check"),
             open("GET /livez"),
             open("GET /readyz"),

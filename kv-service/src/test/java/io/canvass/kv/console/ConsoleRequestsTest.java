@@ -38,7 +38,7 @@ class ConsoleRequestsTest extends ApiTest {
     @Test
     void aLibraryImportsOnlyFilesThatAreServed() {
         Set<String> seen = new HashSet<>();
-        Deque<String> waiting = new ArrayDeque<>(List.of("./codemirror__commands.js", "./js-yaml.js"));
+        Deque<String> waiting = new ArrayDeque<>(List.of("./codemirror__commands.js", "./codemirror__search.js"));
         while (!waiting.isEmpty()) {
             String name = waiting.pop();
             if (seen.add(name)) {
@@ -112,8 +112,28 @@ class ConsoleRequestsTest extends ApiTest {
         assertThat(reply.status()).as(reply.text()).isEqualTo(201);
     }
 
+    private String check(String extension, String text) {
+        return http.raw("POST /ui/check?extension=" + extension + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: "
+                + text.length() + "\r\nConnection: close\r\n\r\n" + text).text();
+    }
+
+    @Test
+    void aTextIsCheckedUpToTheLimits() {
+        assertThat(check("yml", "a: 1\n b: 2")).contains("\"verdict\":\"error\",\"line\":2");
+        assertThat(check("toml", "a")).contains("'extension' must be");
+        String list = "- a\n".repeat(CheckRequests.MAX_BYTES_FOR_WARNINGS / 4);
+        assertThat(check("yaml", list)).contains("\"warning\"");
+        assertThat(check("yaml", list + "\n")).contains("\"valid\"");
+        String line = "a: " + "b".repeat(CheckRequests.MAX_YAML_LINE_CHARS - 3);
+        assertThat(check("yaml", line)).contains("\"valid\"");
+        assertThat(check("yaml", line + "b")).contains("\"unchecked\"");
+        assertThat(check("json", " ".repeat(CheckRequests.MAX_BYTES - 1) + "1")).contains("\"valid\"");
+        assertThat(check("json", " ".repeat(CheckRequests.MAX_BYTES) + "1")).contains("body-too-large");
+    }
+
     @Test
     void theSettingRemovesTheConsole() {
+        assertThat(new CheckRequests(TestServer.settings("console.enabled=false")).endpoints()).isEmpty();
         assertThat(new ConsoleRequests(TestServer.settings("console.enabled=false")).endpoints()).isEmpty();
     }
 }

@@ -57,8 +57,9 @@ class ApiDescriptionTest extends ApiTest {
         for (Endpoint endpoint : server.bean(KvRoutes.class).endpoints()) {
             served.put(endpoint.template(), new TreeSet<>(endpoint.handlers().keySet()));
         }
-        // The console's files and the description itself are not part of the API.
-        served.keySet().removeAll(Set.of("/ui/{*file}", ApiDescription.JSON_PATH, ApiDescription.YAML_PATH));
+        // The console's routes and the description itself are not part of the API.
+        served.keySet().removeAll(
+                Set.of("/ui/{*file}", "/ui/check", ApiDescription.JSON_PATH, ApiDescription.YAML_PATH));
         return served;
     }
 

@@ -2,6 +2,7 @@ package io.canvass.kv.http.auth;
 
 import io.canvass.kv.http.request.Access;
 import io.canvass.kv.http.request.Callers;
+import io.canvass.kv.http.request.RawPath;
 import io.canvass.kv.security.Call;
 import io.canvass.kv.security.DeniedException;
 import io.canvass.kv.security.Security;
@@ -57,7 +58,8 @@ public final class Gate {
     }
 
     private static Admission.Effect effect(HttpServletRequest request, Access access) {
-        return switch (request.getMethod()) {
+        // The console posts a text only to have its syntax checked.
+        return RawPath.of(request).equals("/ui/check") ? Admission.Effect.READ : switch (request.getMethod()) {
             case "GET", "HEAD", "OPTIONS" -> Admission.Effect.READ;
             default -> access.isAdministrative() ? Admission.Effect.ADMINISTER : Admission.Effect.WRITE;
         };

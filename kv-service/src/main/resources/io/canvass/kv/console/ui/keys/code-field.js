@@ -1,5 +1,6 @@
 // The element <code-field>: CodeMirror with line numbers. It draws only the visible lines, so it suits large values.
 import { history, historyKeymap, indentLess, indentMore, standardKeymap } from '../lib/codemirror__commands.js';
+import { openSearchPanel, search, searchKeymap } from '../lib/codemirror__search.js';
 import { Compartment, countColumn, EditorState } from '../lib/codemirror__state.js';
 import { Decoration, EditorView, highlightSpecialChars, keymap, lineNumbers } from '../lib/codemirror__view.js';
 
@@ -18,6 +19,15 @@ const THEME = EditorView.theme({
     '.cm-line.problem': { background: 'var(--warn-soft)', boxShadow: 'inset 2px 0 var(--warn)' },
     '.cm-gutters': { border: 'none', background: 'var(--surface-muted)', color: 'var(--text-muted)' },
     '.cm-lineNumbers .cm-gutterElement': { minWidth: '2.5rem', paddingInline: 'var(--space-2)' },
+    '.cm-panels': { background: 'var(--surface-muted)', color: 'var(--text)', fontFamily: 'var(--font)', zIndex: 1 },
+    '.cm-panels.cm-panels-top': { borderColor: 'var(--border)' },
+    '.cm-textfield, .cm-button, .cm-button:active': {
+        border: '1px solid var(--border-strong)', borderRadius: 'var(--radius)',
+        background: 'var(--surface)', color: 'inherit', font: 'inherit',
+    },
+    '.cm-panel.cm-search label': { fontSize: 'inherit' },
+    '.cm-searchMatch': { background: 'var(--accent-soft)' },
+    '.cm-searchMatch-selected': { outline: '1px solid var(--accent)' },
     '.cm-specialChar': { background: 'var(--warn-soft)', color: 'var(--warn)' },
 });
 
@@ -46,6 +56,7 @@ const KEYS = keymap.of([
     { key: 'Mod-[', run: indentLess },
     ...standardKeymap,
     ...historyKeymap,
+    ...searchKeymap,
 ]);
 
 /** @typedef {{label: string, readOnly: boolean, problemLine: number | undefined}} Options */
@@ -81,7 +92,7 @@ export class CodeField extends HTMLElement {
             parent: this.#root,
             extensions: [
                 THEME, TYPING, KEYS, HANGING_INDENTATION, EditorView.lineWrapping, EditorState.tabSize.of(TAB_SIZE),
-                lineNumbers(), history(), highlightSpecialChars({ addSpecialChars: /\u00a0/ }),
+                lineNumbers(), history(), search({ top: true }), highlightSpecialChars({ addSpecialChars: /\u00a0/ }),
                 this.#configured.of(extensionsOf(this.#options)),
                 EditorView.updateListener.of(({ docChanged }) => docChanged && this.dispatchEvent(new Event('edit'))),
             ],
@@ -99,11 +110,17 @@ export class CodeField extends HTMLElement {
         this.#view?.focus();
     }
 
+    search() {
+        if (this.#view) {
+            openSearchPanel(this.#view);
+        }
+    }
+
     /** @param {{line: number, column: number}} place counted from 1 */
     moveTo({ line, column }) {
         if (this.#view) {
             const { from, to } = lineOf(this.#view.state, line);
-            const anchor = Math.min(from + column - 1, to);
+            const anchor = Math.min(from + Math.max(0, column - 1), to);
             this.#view.dispatch({ selection: { anchor }, effects: EditorView.scrollIntoView(anchor, { y: 'center' }) });
             this.focus();
         }

@@ -15,6 +15,7 @@ import { draftOf, Editor } from './editor.js';
 import { History } from './history.js';
 import { Restore } from './restore.js';
 import * as store from './store.js';
+import { problemText, syntaxProblem } from './syntax.js';
 import { ValueView } from './value.js';
 
 /** @typedef {import('./address.js').Address} Address */
@@ -30,6 +31,10 @@ export class Detail {
     #past;
     /** @type {Remote<store.Entry | null>} null without the right to read it */
     #entry;
+    /** @type {Slot<Remote<store.Authorship>>} */
+    #author;
+    /** @type {Slot<Remote<import('./syntax.js').Problem | undefined>>} */
+    #problem;
     #value;
     #key;
     #scope;
@@ -46,6 +51,8 @@ export class Detail {
         this.#host = host;
         this.#history = new Slot(scope);
         this.#past = new Slot(scope);
+        this.#author = new Slot(scope);
+        this.#problem = new Slot(scope);
         this.#value = new ValueView(key, scope.draw);
         this.#entry = new Remote(async (last) => {
             const entry = this.#may('read') ? await store.get(key, last ?? undefined, scope.signal) : null;
@@ -153,18 +160,24 @@ export class Detail {
      * @param {store.Entry} entry
      * @param {unknown} notice
      */
-    #version({ value, revision, createRevision = 0, version = 0, lease, author, time }, notice) {
+    #version({ value, revision, createRevision = 0, version = 0, lease, clusterId, author, time }, notice) {
+        const by = time ? { author, time } : this.#author.show([revision, clusterId], (scope) =>
+            new Remote(() => store.authorship(this.#key, revision, scope.signal), scope))?.value;
+        const problem = this.#problem.show([revision, clusterId], (scope) =>
+            version ? new Remote(() => syntaxProblem(this.#key, value), scope) : undefined)?.value;
         return html`
             <div class="card-body stack">
                 ${notice}
                 ${version ? this.#value.view(value) : html`<p class="value-text muted">The key was deleted.</p>`}
+                ${problem ? banner(problem.verdict === 'error' ? 'warn' : 'info', problemText(problem)) : nothing}
                 <dl class="facts" ?hidden=${!version}>
                     <div><dt>Revision</dt><dd>${number(revision)}</dd></div>
                     <div><dt>Version</dt><dd>${number(version)}</dd></div>
                     <div><dt>Created at revision</dt><dd>${number(createRevision)}</dd></div>
-                    <div><dt>Lease</dt><dd>${lease ? html`<a class="mono" href="#/locks/leases?lease=${lease}">${lease}</a>` : 'None'}</dd></div>
-                    ${author === undefined ? nothing : html`<div><dt>Author</dt><dd>${authorOf({ author })}</dd></div>`}
-                    ${time === undefined ? nothing : html`<div><dt>Time</dt><dd>${timeOf({ time })}</dd></div>`}
+                    ${lease ? html`<div><dt>Lease</dt>
+                        <dd><a class="mono" href="#/locks/leases?lease=${lease}">${lease}</a></dd></div>` : nothing}
+                    <div><dt>Author</dt><dd>${by && authorOf(by)}</dd></div>
+                    <div><dt>Time</dt><dd>${by && timeOf(by)}</dd></div>
                 </dl>
             </div>`;
     }

@@ -3,7 +3,7 @@ import { toText } from '../core/bytes.js';
 import { count } from '../core/format.js';
 import { guard, html, nothing } from '../core/html.js';
 import { diffArrays } from '../lib/diff.js';
-import { multilineText } from '../parts/text.js';
+import { hanging, multilineText } from '../parts/text.js';
 import { hexRow, indentJson, offsetOf, rowsOf } from './formats.js';
 
 const CONTEXT_LINES = 3;
@@ -35,12 +35,51 @@ export function difference(before, after) {
                     <tr class=${row.kind}>
                         <td>${binary ? offsetOf(row.index) : row.index + 1}</td>
                         <td>${{ same: '', added: '+', removed: '−' }[row.kind]}</td>
-                        <td>${binary ? html`<span class="bytes">${hexRow(row.line)}</span>` : marked(row.line, row.other)}</td>
+                        <td .style=${hanging(binary ? '' : row.line)}>${binary
+                            ? html`<span class="bytes">${hexRow(row.line)}</span>` : marked(row.line, row.other)}</td>
                     </tr>`)}
                 </table>
             </div>
             ${note ? html`<p class="hint">${note}</p>` : nothing}`;
     });
+}
+
+/**
+ * Applies two edits of the same value.
+ *
+ * @param {Bytes} base
+ * @param {Bytes} mine
+ * @param {Bytes} theirs
+ * @returns {Bytes | undefined} nothing if they change the same line, or insert lines at the other's change
+ */
+export function merge(base, mine, theirs) {
+    let lines = base.split('\n');
+    const edits = [mine, theirs].flatMap((value) => editsOf(compare(lines, value.split('\n'))))
+        .sort((a, b) => b.from - a.from);
+    for (const [at, { from, to, added }] of edits.entries()) {
+        const later = edits[at - 1];
+        if (later && (to > later.from || (to === later.from && (from === to || later.from === later.to)))) {
+            return undefined;
+        }
+        lines = lines.slice(0, from).concat(added, lines.slice(to));
+    }
+    return lines.join('\n');
+}
+
+/** @param {Block[]} blocks */
+function editsOf(blocks) {
+    /** @type {{from: number, to: number, added: string[]}[]} */
+    const edits = [];
+    let at = 0;
+    for (const { value, added, removed } of blocks) {
+        const to = at + (added ? 0 : value.length);
+        if ((added || removed) && value.length > 0) {
+            const last = edits.at(-1)?.to === at ? edits.pop() : undefined;
+            edits.push({ from: last?.from ?? at, to, added: (last?.added ?? []).concat(added ? value : []) });
+        }
+        at = to;
+    }
+    return edits;
 }
 
 /**

@@ -2,7 +2,8 @@
 import { ApiError } from '../core/api.js';
 import { fromArray, toArray } from '../core/bytes.js';
 import { bytes, number } from '../core/format.js';
-import { find, guard, html, nothing } from '../core/html.js';
+import { find, guard, html, keyed, nothing } from '../core/html.js';
+import { Remote, Slot } from '../core/remote.js';
 import { connection, identity, mayUseKey } from '../core/session.js';
 import { confirm } from '../parts/confirm.js';
 import { icon } from '../parts/icons.js';
@@ -10,12 +11,13 @@ import { banner, errorBanner } from '../parts/states.js';
 import { name } from '../parts/store.js';
 import { text } from '../parts/text.js';
 import { toast } from '../parts/toast.js';
+import { authorOf, timeOf } from './author.js';
 import { CodeField } from './code-field.js';
-import { difference } from './diff.js';
+import { difference, merge } from './diff.js';
 import { drafts } from './drafts.js';
-import { problemText, review } from './review.js';
+import { review } from './review.js';
 import * as store from './store.js';
-import { syntaxProblem } from './syntax.js';
+import { problemText, syntaxProblem } from './syntax.js';
 import { asEscapedText, asLine, asPlainText, toBytes } from './typing.js';
 import { ValueView } from './value.js';
 
@@ -23,7 +25,7 @@ const MAX_KEY_BYTES = 1024;
 // The highest setting of kv.value.max-size. The node checks its own.
 const MAX_FILE_BYTES = 8 * 1024 * 1024;
 const MAX_ESCAPED_BYTES = 64 * 1024;
-// A longer text is checked only when it is saved, because the check would interrupt typing.
+// A longer text is checked only when it is saved, because each check sends it to the node.
 const MAX_CHARS_CHECKED_LIVE = 256 * 1024;
 const COMPARE_AFTER_MS = 250;
 const ESCAPES = html`Write a byte as <code>\\xFF</code>, a carriage return as <code>\\r</code> and a backslash as <code>\\\\</code>.`;
@@ -56,8 +58,16 @@ export class Editor {
     /** Counts the pauses in typing. Comparing a large value takes too long to do it for each keystroke. */
     #pauses = 0;
     #pauseTimer = 0;
-    /** @type {import('./syntax.js').Problem | undefined} as of the last pause */
+    /** The text is locked during the check before a save, so that nothing is typed that the save would lose. */
+    #checking = false;
+    /** Counts the merges, each of which replaces the field. */
+    #merges = 0;
+    /** @type {Remote<import('./syntax.js').Problem | undefined>} as of the last pause */
     #problem;
+    /** @type {Slot<Remote<store.Authorship>>} */
+    #changedBy;
+    /** @type {store.Entry | undefined} the version that the text started from, if this page has seen it */
+    #base;
     /** @type {store.Entry | undefined} the key that a new key's name turned out to belong to */
     #taken;
     #theirs;
@@ -75,13 +85,15 @@ export class Editor {
         this.#scope = scope;
         this.#events = events;
         this.#theirs = new ValueView(draft.key, scope.draw);
-        this.#check();
+        this.#changedBy = new Slot(scope);
+        this.#problem = new Remote(() => this.#check(), scope);
     }
 
     /** @param {store.Entry | undefined} latest the key as it is now */
     view(latest = this.#taken) {
         const draft = this.#draft;
         const conflict = this.#conflictWith(latest);
+        this.#base = [latest, this.#base].find((entry) => entry && store.isSameVersion(entry, draft));
         const submit = (/** @type {Event} */ event) => {
             event.preventDefault();
             const form = /** @type {HTMLElement} */ (event.currentTarget);
@@ -92,7 +104,8 @@ export class Editor {
             : draft.unsure ? 'Save again' : draft.name ? 'Create' : 'Save';
         return html`
             <form class="editor card-body stack" @submit=${submit}
-                @keydown=${(/** @type {KeyboardEvent} */ event) => event.key === 'Enter' && (event.ctrlKey || event.metaKey) && submit(event)}>
+                @keydown=${(/** @type {KeyboardEvent} */ event) => (event.ctrlKey || event.metaKey)
+                    && (event.key === 'Enter' ? submit(event) : event.key === 'f' && search(event))}>
                 ${this.#notices(conflict)}
                 ${draft.name ? this.#nameField(draft.name) : nothing}
                 <div class="sides">
@@ -105,11 +118,15 @@ export class Editor {
                 </div>
                 ${conflict?.revision ? guard([conflict, this.#pauses], () => this.#wouldChange(conflict)) : nothing}
                 ${this.#leaseField((conflict ?? draft).lease)}
-                <div class="row spread">
+                <div class="row spread actions">
                     <div class="row">
                         <button class="button ${conflict ? '' : 'primary'}" aria-disabled=${!this.#canSave()}>
+                            ${this.#checking ? html`<span class="spinner"></span>` : nothing}
                             ${this.#saving ? html`<span class="spinner"></span>Saving…` : action}</button>
-                        <button type="button" class="button" ?disabled=${this.#saving} @click=${() => this.#cancel()}>Cancel</button>
+                        <button type="button" class="button" ?disabled=${this.#saving || this.#checking}
+                            @click=${() => this.#cancel()}>Cancel</button>
+                        ${draft.typed && !draft.file ? html`
+                            <button type="button" class="button quiet" @click=${search}>Find</button>` : nothing}
                     </div>
                     <label class="button quiet upload">${icon('file')}Upload a file
                         <input type="file" class="visually-hidden" ?disabled=${this.#saving} @change=${(/** @type {Event} */ event) => this.#upload(event)}>
@@ -119,7 +136,8 @@ export class Editor {
     }
 
     #canSave() {
-        return !this.#saving && connection.value === 'ready' && Boolean(this.#draft.typed ?? this.#draft.file);
+        return !this.#saving && !this.#checking
+            && connection.value === 'ready' && Boolean(this.#draft.typed ?? this.#draft.file);
     }
 
     /** @param {store.Entry | undefined} latest */
@@ -138,12 +156,42 @@ export class Editor {
             : this.#draft.revision === 0 ? 'This key already exists' : 'This key was changed while you were editing';
         const unsure = this.#draft.unsure && !this.#saving;
         return [
-            conflict || refused ? banner('warn', title, unsure ? 'Your text is kept.' : 'Nothing was overwritten, and your text is kept.') : nothing,
+            conflict || refused ? banner('warn', title, html`${this.#author(conflict)}
+                ${unsure ? 'Your text is kept.' : 'Nothing was overwritten, and your text is kept.'}
+                ${conflict && !this.#draft.unsure
+                    ? guard([conflict, this.#pauses], () => this.#mergeButton(conflict)) : nothing}`) : nothing,
             unsure ? banner('warn', 'It is not known whether the key was saved', html`
                 No confirmation arrived. Saving again is safe: the change is applied at most once.`) : nothing,
             this.#error && !refused ? errorBanner(this.#draft.unsure ? 'The last try failed' : 'The key was not saved', this.#error) : nothing,
             !drafts.isTooLarge(this.#draft) ? nothing : banner('warn', 'This change is too large to survive a reload', 'Save it before you reload.'),
         ];
+    }
+
+    /** @param {store.Entry | undefined} conflict */
+    #author(conflict) {
+        const by = this.#changedBy.show(conflict?.revision, (scope) => conflict
+            && new Remote(() => store.authorship(this.#key(), conflict.revision, scope.signal), scope))?.value;
+        return !by?.time ? nothing : html`<span class="changed-by">The change was made${
+            by.author === undefined ? nothing : html` by <b>${authorOf(by)}</b>`} (${timeOf(by)}).</span>`;
+    }
+
+    /** @param {store.Entry} conflict */
+    #mergeButton({ value, revision, clusterId, lease }) {
+        const merged = () => {
+            const mine = this.#draft.file ? undefined : this.#valueIfValid();
+            const both = revision && this.#base && mine ? merge(this.#base.value, mine, value) : undefined;
+            return both === undefined ? undefined : asPlainText(both);
+        };
+        const apply = () => {
+            const typed = merged();
+            if (typed && this.#canSave()) {
+                this.#merges++;
+                this.#error = undefined;
+                this.#change({ typed, revision, clusterId, lease });
+            }
+        };
+        return !merged() ? nothing : html`<div class="row">
+            <button type="button" class="button small" @click=${apply}>Merge it into your text</button></div>`;
     }
 
     /** @param {import('./typing.js').Typed} typed */
@@ -174,10 +222,11 @@ export class Editor {
         return !typed ? html`<p class="value-text muted">This value is too large to edit as bytes. Upload a file to replace it.</p>` : html`
             <div class="field">
                 <span aria-hidden="true">${label}</span>
-                <code-field class="mono" .initial=${guard([this], () => typed.text)}
-                    .options=${{ label, readOnly: this.#saving, problemLine: this.#problem?.line }}
+                ${keyed(this.#merges, html`<code-field class="mono" .initial=${guard([this], () => typed.text)}
+                    .options=${{ label, readOnly: this.#saving || this.#checking,
+                        problemLine: this.#problem.value?.line || undefined }}
                     @edit=${(/** @type {Event} */ event) =>
-                        this.#change({ typed: { ...typed, text: valueOf(event) } })}></code-field>
+                        this.#change({ typed: { ...typed, text: valueOf(event) } })}></code-field>`)}
             </div>
             ${this.#problemNotice()}
             <p class="hint">
@@ -189,21 +238,21 @@ export class Editor {
 
     /** The region is always there, so that a screen reader announces its changes. */
     #problemNotice() {
-        const problem = this.#problem;
+        const problem = this.#problem.value;
         const show = (/** @type {{target: Element}} */ { target }) =>
             problem && find(target.closest('form') ?? document, 'code-field', CodeField).moveTo(problem);
         return html`
             <div class="syntax warn toned">
                 <span role="status">${problem ? html`${icon('warn')} ${problemText(problem)}` : nothing}</span>
-                ${problem ? html`
+                ${problem?.line ? html`
                     <button type="button" class="button small" @click=${show}>Go to line</button>` : nothing}
             </div>`;
     }
 
-    #check() {
+    async #check() {
         const { key, name: newKey, typed } = this.#draft;
         const value = typed?.text && typed.text.length <= MAX_CHARS_CHECKED_LIVE ? this.#valueIfValid() : undefined;
-        this.#problem = value === undefined ? undefined : syntaxProblem(newKey?.text ?? key, value);
+        return value === undefined ? undefined : syntaxProblem(newKey?.text ?? key, value);
     }
 
     /** @param {string | undefined} lease */
@@ -250,7 +299,7 @@ export class Editor {
         clearTimeout(this.#pauseTimer);
         this.#pauseTimer = window.setTimeout(() => {
             this.#pauses++;
-            this.#check();
+            this.#problem.refresh();
             this.#scope.draw();
         }, COMPARE_AFTER_MS);
         this.#scope.draw();
@@ -293,7 +342,13 @@ export class Editor {
         try {
             const write = { key: this.#key(), value: this.#value() };
             const repeated = draft.unsure && draft.attempt !== undefined && !conflict;
-            if (!repeated && !await review(draft, write, { latest, conflict })) {
+            this.#checking = true;
+            this.#scope.draw();
+            const problem = repeated ? undefined : await syntaxProblem(write.key, write.value);
+            this.#checking = false;
+            this.#scope.draw();
+            if (this.#scope.signal.aborted
+                || (!repeated && !await review(draft, { ...write, problem }, { latest, conflict }))) {
                 return;
             }
             if (conflict) {
@@ -345,4 +400,13 @@ export class Editor {
 /** @param {Event} event of a text field */
 function valueOf(event) {
     return /** @type {HTMLInputElement} */ (event.target).value;
+}
+
+/** @param {Event} event in the form. The browser's own search would find only the lines that are drawn */
+function search(event) {
+    const field = /** @type {Element} */ (event.currentTarget).closest('form')?.querySelector('code-field');
+    if (field instanceof CodeField) {
+        event.preventDefault();
+        field.search();
+    }
 }

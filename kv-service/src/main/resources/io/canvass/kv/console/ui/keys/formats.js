@@ -31,7 +31,7 @@ export function indentJson(text) {
 }
 
 /** @param {string} text */
-export function isJson(text) {
+function isJson(text) {
     try {
         JSON.parse(text);
         return true;

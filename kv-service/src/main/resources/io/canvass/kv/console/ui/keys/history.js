@@ -2,7 +2,7 @@
 import { bytes, count, number } from '../core/format.js';
 import { html, live, nothing, repeat } from '../core/html.js';
 import { Remote, Slot } from '../core/remote.js';
-import { empty } from '../parts/states.js';
+import { banner, empty } from '../parts/states.js';
 import { Pages, whenRead } from '../parts/store.js';
 import { authorOf, timeOf } from './author.js';
 import { difference } from './diff.js';
@@ -18,8 +18,14 @@ const FROM_BACKUP = html`To restore an older version from a backup, run <code>kv
  */
 
 export class History {
-    /** @type {{from: number, to: number} | undefined} until the user chooses, the two newest versions are compared */
+    /** @type {{from: number, to: number} | undefined} only the user changes it, because a button acts on it */
     #chosen;
+    /** The newest revision at the time of that choice. */
+    #known = 0;
+    /** @type {store.Versions & {start: string | undefined} | undefined} */
+    #shown;
+    /** The rows do not move under the pointer, because each has a button. */
+    #pointedAt = false;
     /** @type {Slot<Remote<[store.Entry, store.Entry]>>} */
     #compared;
     #pages = new Pages(() => this.refresh());
@@ -35,7 +41,10 @@ export class History {
         this.#key = key;
         this.#scope = scope;
         this.#compared = new Slot(scope);
-        this.#page = new Remote(() => store.history(key, this.#pages.start, scope.signal), scope);
+        this.#page = new Remote(async () => {
+            const { start } = this.#pages;
+            return { ...await store.history(key, start, scope.signal), start };
+        }, scope);
     }
 
     refresh() {
@@ -43,8 +52,19 @@ export class History {
     }
 
     /** @param {Actions} actions */
-    view({ linkTo, onVersion, onDifference }) {
-        return whenRead(this.#page, 'The history could not be read', (page) => {
+    view(actions) {
+        const point = (/** @type {Event} */ { type }) => {
+            this.#pointedAt = type === 'pointerenter';
+            this.#scope.draw();
+        };
+        return html`<div @pointerenter=${point} @pointerleave=${point}>${this.#content(actions)}</div>`;
+    }
+
+    /** @param {Actions} actions */
+    #content({ linkTo, onVersion, onDifference }) {
+        return whenRead(this.#page, 'The history could not be read', (latest) => {
+            const held = this.#pointedAt && this.#shown?.versions.length && this.#shown.start === latest.start;
+            const page = this.#shown = (held && this.#shown) || latest;
             const { versions, more } = page;
             const [newest, previous] = versions;
             if (!newest && this.#pages.start === undefined) {
@@ -52,6 +72,10 @@ export class History {
                     The key has never existed, or its versions have been compacted. ${FROM_BACKUP}`);
             }
             const pair = this.#chosen ?? { from: (previous ?? newest)?.revision ?? 0, to: newest?.revision ?? 0 };
+            if (!this.#chosen) {
+                this.#chosen = previous && pair;
+                this.#known = pair.to;
+            }
             return html`
                 <div class="table-scroll">
                     <table class="table versions">
@@ -66,8 +90,22 @@ export class History {
                 </div>
                 ${this.#pages.view(count(versions.length, 'retained version'), more ? String(versions.at(-1)?.revision) : undefined, ['Newer', 'Older'])}
                 ${this.#comparison(pair, onDifference)}
+                ${this.#changedNotice(latest.versions[0])}
                 <p class="pager hint reach">${reach(page)}</p>`;
         });
+    }
+
+    /** @param {store.Version | undefined} newest */
+    #changedNotice(newest) {
+        const show = () => {
+            this.#chosen = this.#shown = undefined;
+            this.#scope.draw();
+        };
+        return !newest || newest.revision <= this.#known ? nothing : html`
+            <div class="card-body">${banner('info', 'The key has a newer version', html`
+                Revision ${number(newest.revision)} was written${
+                    newest.author === undefined ? nothing : html` by <b>${authorOf(newest)}</b>`}.
+                <div class="row"><button class="button small" @click=${show}>Show that change</button></div>`)}</div>`;
     }
 
     /**
@@ -100,6 +138,7 @@ export class History {
     /** @param {{from: number, to: number}} pair */
     #choose(pair) {
         this.#chosen = pair;
+        this.#known = Math.max(this.#known, pair.from, pair.to);
         this.#scope.draw();
     }
 

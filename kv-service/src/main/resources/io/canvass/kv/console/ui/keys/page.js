@@ -212,7 +212,7 @@ function breadcrumbs(folder) {
 /** @param {KeyboardEvent} event */
 function closeOnEscape(event) {
     const close = /** @type {HTMLElement} */ (event.currentTarget).querySelector('.close');
-    if (event.key === 'Escape' && !event.isComposing && close instanceof HTMLElement) {
+    if (event.key === 'Escape' && !event.isComposing && !event.defaultPrevented && close instanceof HTMLElement) {
         close.click();
     }
 }

@@ -4,29 +4,24 @@ import { html, nothing } from '../core/html.js';
 import { confirm } from '../parts/confirm.js';
 import { banner } from '../parts/states.js';
 import { name } from '../parts/store.js';
-import { hasInvisible, text } from '../parts/text.js';
+import { hasInvisible } from '../parts/text.js';
 import { difference } from './diff.js';
 import { isSameVersion } from './store.js';
-import { syntaxProblem } from './syntax.js';
+import { problemText } from './syntax.js';
 
 /** @typedef {import('../core/bytes.js').Bytes} Bytes */
 /** @typedef {import('./store.js').Entry} Entry */
-
-/** @param {import('./syntax.js').Problem} problem */
-export function problemText({ format, line, column, reason }) {
-    return html`Invalid ${format} in line ${number(line)}, column ${number(column)}: ${text(reason)}`;
-}
 
 /**
  * A new key has no difference, so it is created without a question unless something is wrong with it.
  *
  * @param {import('./drafts.js').Draft} draft
- * @param {{key: Bytes, value: Bytes}} write
+ * @param {{key: Bytes, value: Bytes, problem: import('./syntax.js').Problem | undefined}} write
  * @param {{latest: Entry | undefined, conflict: Entry | undefined}} stored the key now, and again if it has changed
  * @returns {Promise<boolean>} whether to save
  */
-export async function review(draft, { key, value }, { latest, conflict }) {
-    const problem = syntaxProblem(key, value);
+export async function review(draft, { key, value, problem }, { latest, conflict }) {
+    const invalid = problem?.verdict === 'error';
     const invisible = !conflict && hasInvisible(draft.name?.text ?? '');
     if (!conflict && draft.revision === 0 && !problem && !invisible) {
         return true;
@@ -47,8 +42,8 @@ export async function review(draft, { key, value }, { latest, conflict }) {
     return confirm({
         title: invisible ? 'Create a key with invisible characters?' : title,
         body,
-        action: problem ? `${action} anyway` : action,
-        tone: problem || conflict?.revision ? 'danger' : 'primary',
+        action: invalid ? `${action} anyway` : action,
+        tone: invalid || conflict?.revision ? 'danger' : 'primary',
     });
 }
 

@@ -146,6 +146,21 @@ export async function getVersion(key, revision, signal) {
 }
 
 /**
+ * Only the history has the author and time of the current version.
+ *
+ * @param {Bytes} key
+ * @param {number} revision 0 for the deletion of a key that does not exist
+ * @param {AbortSignal} signal
+ * @returns {Promise<Authorship>}
+ */
+export async function authorship(key, revision, signal) {
+    const query = { history: true, limit: 1 };
+    /** @type {{items: Item[]}} */
+    const { items: [item] } = isLong(key) ? { items: [] } : await read(pathOf(key), query, signal);
+    return item && (item.version ? item.revision : 0) === revision ? { author: item.author, time: item.time } : {};
+}
+
+/**
  * @param {{revision: number, clusterId: string}} a
  * @param {{revision: number, clusterId: string}} b
  */

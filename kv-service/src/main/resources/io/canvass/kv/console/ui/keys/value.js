@@ -4,13 +4,17 @@ import { bytes as size, number } from '../core/format.js';
 import { guard, html, nothing } from '../core/html.js';
 import { icon } from '../parts/icons.js';
 import { pager } from '../parts/store.js';
-import { multilineText } from '../parts/text.js';
+import { hanging, multilineText } from '../parts/text.js';
 import { toast } from '../parts/toast.js';
 import { BYTES_PER_ROW, hexRow, indentJson, offsetOf, rowsOf } from './formats.js';
+import { formatOf } from './syntax.js';
 import { asPlainText } from './typing.js';
 
 const CHARS_PER_PART = 50_000;
 const BYTES_PER_PART = 4096;
+const MAX_NUMBERED_LINES = 5000;
+/** A comment line, or a name with its indentation. */
+const YAML_START = /^ *#.*|^[ -]{0,200}\w[\w./-]*:(?=\s|$)/;
 const JSON_COLOURS = /("[^"\\\n]*(?:\\.[^"\\\n]*)*"?:?|(?<=[ \n])(?:-?\d[\d.eE+-]*|true|false|null))/;
 
 /** @typedef {import('../core/bytes.js').Bytes} Bytes */
@@ -69,7 +73,9 @@ export class ValueView {
         const length = format === 'Bytes' ? BYTES_PER_PART : CHARS_PER_PART;
         const last = Math.ceil(content.length / length) - 1;
         const part = Math.min(this.#part, last);
-        const show = format === 'Bytes' ? () => dump(content, part) : () => (format === 'JSON' ? coloured : multilineText)(textPart(content, part));
+        const show = () => format === 'Bytes' ? dump(content, part)
+            : format === 'JSON' ? coloured(textPart(content, part))
+            : numbered(content, part, formatOf(this.#key, content) === 'YAML' ? colouredYaml : multilineText);
         /** @param {number} to */
         const go = (to) => to === part || to < 0 || to > last ? undefined : () => this.#choose(format, to);
         return html`
@@ -119,6 +125,26 @@ function dump(value, part) {
     const start = part * BYTES_PER_PART;
     return rowsOf(value.slice(start, start + BYTES_PER_PART))
         .map((row, index) => html`<span class="muted">${offsetOf(start / BYTES_PER_ROW + index)}</span>  ${hexRow(row)}${'\n'}`);
+}
+
+/**
+ * @param {string} text
+ * @param {number} part
+ * @param {(line: string) => unknown} show
+ */
+function numbered(text, part, show) {
+    const lines = textPart(text, part).split(/(?<=\n)/);
+    const first = text.slice(0, part * CHARS_PER_PART).split('\n').length;
+    return lines.length < 2 || lines.length > MAX_NUMBERED_LINES ? multilineText(lines.join(''))
+        : lines.map((line, at) =>
+            html`<span class="line" data-number=${first + at} .style=${hanging(line)}>${show(line)}</span>`);
+}
+
+/** @param {string} line */
+function colouredYaml(line) {
+    const start = YAML_START.exec(line)?.[0] ?? '';
+    const kind = start.includes('#') ? 'muted' : 'yaml-name';
+    return html`<span class=${kind}>${multilineText(start)}</span>${multilineText(line.slice(start.length))}`;
 }
 
 /** @param {string} json */

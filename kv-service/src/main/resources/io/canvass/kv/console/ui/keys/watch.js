@@ -6,6 +6,8 @@ import { poll } from '../core/poll.js';
 import { takeTurn } from './turns.js';
 
 const KEPT_CHANGES = 20;
+// A key that is written often, such as a lock, must not hide the others.
+const SEARCHED_CHANGES = 1000;
 const NOTIFY_EVERY_MS = 400;
 const RECONNECT_MS = 1000;
 const LIST_TIMEOUT_MS = 3000;
@@ -21,7 +23,7 @@ const EXPLAINED_ELSEWHERE = ['unreachable', 'proxy-login', 'unauthenticated'];
 /** @typedef {{event?: string, revision: number, changes?: Changed[]} & Authorship} Line */
 
 export class Watch {
-    /** @type {Change[]} newest first */
+    /** @type {Change[]} newest first, and one for each key */
     changes = [];
     /** Whether changes may be missing from the list. */
     incomplete = false;
@@ -101,11 +103,11 @@ export class Watch {
      */
     async #list(range, signal) {
         try {
-            const options = { query: { ...range, limit: KEPT_CHANGES }, signal, timeoutMs: LIST_TIMEOUT_MS };
+            const options = { query: { ...range, limit: SEARCHED_CHANGES }, signal, timeoutMs: LIST_TIMEOUT_MS };
             /** @type {{revision: number, items: (Changed & Line)[], more: boolean}} */
             const { revision, items, more } = await requestJson('v1/changes', options);
-            this.changes = items.map((item) => changeOf(item, item));
-            this.incomplete = more && items.length < KEPT_CHANGES;
+            this.changes = newestOfEachKey(items.map((item) => changeOf(item, item)));
+            this.incomplete = more && this.changes.length < KEPT_CHANGES;
             return revision;
         } catch {
             this.incomplete = true;
@@ -116,8 +118,14 @@ export class Watch {
     /** @param {Line} line */
     #record(line) {
         const added = (line.changes ?? []).slice(-KEPT_CHANGES).map((changed) => changeOf(changed, line));
-        this.changes = [...added.reverse(), ...this.changes].slice(0, KEPT_CHANGES);
+        this.changes = newestOfEachKey([...added.reverse(), ...this.changes]);
     }
+}
+
+/** @param {Change[]} changes newest first */
+function newestOfEachKey(changes) {
+    const seen = new Set();
+    return changes.filter(({ key }) => !seen.has(key) && seen.add(key)).slice(0, KEPT_CHANGES);
 }
 
 /**

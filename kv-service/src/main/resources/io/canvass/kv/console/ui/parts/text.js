@@ -7,6 +7,7 @@ const HIDDEN = /((?! )[\p{Cc}\p{Cf}\p{Cs}\p{Z}\p{Default_Ignorable_Code_Point}\u
 const HIDDEN_IN_NAME = new RegExp(`(${HIDDEN.source.slice(1, -1)}|(?<![^ /]) | (?![^ /]))`, 'u');
 // A value of many control characters would otherwise need as many elements.
 const MAX_MARKS = 2000;
+const MAX_HANGING_COLUMNS = 24;
 const ESCAPES = new Map([['\n', '\\n'], ['\r', '\\r'], ['\t', '\\t']]);
 
 /**
@@ -39,6 +40,15 @@ export function hasInvisible(name) {
  */
 export function multilineText(value) {
     return html`<bdi class="text">${marked(value, HIDDEN, '\n\t')}</bdi>`;
+}
+
+/**
+ * The style with which a wrapped line continues below its first character.
+ *
+ * @param {string} line
+ */
+export function hanging(line) {
+    return `--hanging: ${Math.min(line.replaceAll('\t', '    ').search(/[^ ]|$/), MAX_HANGING_COLUMNS)}ch`;
 }
 
 /**
