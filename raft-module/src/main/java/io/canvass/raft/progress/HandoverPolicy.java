@@ -40,6 +40,7 @@ public final class HandoverPolicy {
     private @Nullable Predecessor predecessor;
     private long electedNanos;
     private long slowNanos;
+    private long mostCpuPermille;
 
     public HandoverPolicy(String self, Timing timing) {
         this.self = self;
@@ -69,13 +70,20 @@ public final class HandoverPolicy {
         return distrusted ? 0 : settings.priority();
     }
 
+    /** Call this in every role once per {@link Timing#intervalNanos}. A JVM's start shows how much CPU it can get. */
+    public void observe(Vitals own, Voters voters) {
+        mostCpuPermille = voters.reports().values().stream()
+                .mapToLong(Vitals::cpuPermille)
+                .reduce(Math.max(mostCpuPermille, own.cpuPermille()), Math::max);
+    }
+
     /** Call this on the leader once per {@link Timing#intervalNanos}. The caller must carry out the decision. */
     public Optional<Decision> review(Vitals own, Voters voters, long commitIndex, HandoverSettings settings, long now) {
         commits.add(commitIndex, now);
         Map<String, Vitals> storing = new LinkedHashMap<>(voters.reports());
         storing.values().removeIf(voter -> !stores(voter));
         storing.put(self, own);
-        Speeds speeds = new Speeds(self, storing, voters.majority());
+        Speeds speeds = new Speeds(self, storing, voters.majority(), mostCpuPermille);
         boolean leaderHelps = own.impairment().filter(impairment -> impairment != Impairment.APPLY_STALLED).isEmpty();
         long current = commits.oldest(now);
         List<String> able = storing.keySet().stream()

@@ -51,7 +51,8 @@ final class Samples {
     /** How fast the value has grown, per thousand nanoseconds. Call this right after {@link #add}. */
     long growthPermille(long now) {
         long growth = samples.getLast().value() - oldest(now);
-        return growth * 1000 / Math.max(1, now - samples.getFirst().atNanos());
+        // Over a short time, a process can exceed its CPU limit.
+        return growth * 1000 / Math.max(windowNanos / 2, now - samples.getFirst().atNanos());
     }
 
     private void expire(long now) {

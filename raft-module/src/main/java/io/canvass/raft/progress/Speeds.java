@@ -8,9 +8,10 @@ import java.util.function.ToLongFunction;
  * Estimates how long a write would take with each voter as the leader.
  *
  * @param voters by node ID, the leader and the other voters that can store entries
+ * @param mostCpuPermille the most CPU that any voter was seen to use
  */
-record Speeds(String leader, Map<String, Vitals> voters, int majority) {
-    /** A process that uses less than this is not slow because of its own work. */
+record Speeds(String leader, Map<String, Vitals> voters, int majority, long mostCpuPermille) {
+    /** A process that uses less than this is not slow because of its own work, unless it has a limit. */
     private static final long IDLE_CPU_PERMILLE = 250;
 
     /** How much longer a write must take to count as slower. */
@@ -33,18 +34,20 @@ record Speeds(String leader, Map<String, Vitals> voters, int majority) {
         }
     }
 
-    /** Load raises the medians, and would follow the leadership. They therefore count only for a voter that is not the busier one. */
+    /** Load raises the medians, and would follow the leadership. They therefore count only for a starved voter. */
     boolean isSlower(String one, String other, Margin margin) {
         return margin.separates(writeNanos(one, Latency::floorNanos), writeNanos(other, Latency::floorNanos))
-                || (!isBusier(of(one), of(other)) && margin.separates(medianNanos(one), medianNanos(other)));
+                || (isStarved(of(one), of(other)) && margin.separates(medianNanos(one), medianNanos(other)));
     }
 
     long medianNanos(String voter) {
         return writeNanos(voter, Latency::medianNanos);
     }
 
-    private static boolean isBusier(Vitals one, Vitals other) {
-        return one.cpuPermille() == Vitals.UNKNOWN_CPU || one.cpuPermille() > Math.max(IDLE_CPU_PERMILLE, other.cpuPermille());
+    /** Whether it gets clearly less CPU than is to be had. Voters with the same limit have never used much more. */
+    private boolean isStarved(Vitals one, Vitals other) {
+        long idle = Math.min(IDLE_CPU_PERMILLE, mostCpuPermille / 2);
+        return one.cpuPermille() != Vitals.UNKNOWN_CPU && one.cpuPermille() <= Math.max(idle, other.cpuPermille() / 2);
     }
 
     /** A write waits for the leader's own sync, and for the fastest followers that complete a majority. It is then applied. */

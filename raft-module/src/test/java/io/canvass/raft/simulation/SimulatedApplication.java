@@ -74,7 +74,9 @@ final class SimulatedApplication implements ApplicationVitals {
 
     @Override
     public OptionalLong cpuNanos() {
-        return OptionalLong.of(simulation.now() / 1000 * cpuPermille);
+        // A JVM uses all the CPU that it can get while it starts.
+        long starting = Math.min(simulation.now(), RunOptions.TIMEOUT_NANOS);
+        return OptionalLong.of(starting + simulation.now() / 1000 * cpuPermille);
     }
 
     private Duration since(long nanos) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Timeout(900)
 class ShortOverload {
     @RegisterExtension
-    private final LocalCluster cluster = OverloadRun.cluster("--kv.raft.election-timeout=5s", "--kv.request.timeout=40s");
+    private final LocalCluster cluster = OverloadRun.cluster("--kv.request.timeout=40s");
 
     @Test
     void anOverloadedClusterRefusesTheExcessAndKeepsItsLeader() throws IOException, InterruptedException {

@@ -1,0 +1,52 @@
+package io.canvass.raft.progress;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class HandoverPolicyTest {
+    private static final long MILLI = 1_000_000;
+    private static final Timing TIMING = new Timing(1000 * MILLI, 5000 * MILLI);
+    private static final Latency QUICK = new Latency(MILLI, MILLI);
+    private static final Latency MOSTLY_SLOW = new Latency(MILLI, 80 * MILLI);
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "all have a tenth of a core,       110,  100,  60, false",
+        "all have a quarter of a core,     270,  245, 100, false",
+        "all share saturated cores,        900,  450, 550, false",
+        "the leader has a tenth of a core, 900,  100,  60, true",
+        "the others get far more,         2000,  300, 900, true",
+    })
+    void aLeaderThatWaitsForTheCpuHandsOverOnlyIfMoreIsToBeHad(
+            String situation, long cpuAtStart, long leaderCpu, long followerCpu, boolean handsOver) {
+        HandoverPolicy policy = new HandoverPolicy("a", TIMING);
+        policy.observe(vitals("a", leaderCpu), followers(cpuAtStart));
+        policy.elected(0);
+
+        boolean decided = false;
+        for (long now = 0; now < 60_000 * MILLI; now += TIMING.intervalNanos()) {
+            Vitals leader = vitals("a", leaderCpu);
+            policy.observe(leader, followers(followerCpu));
+            decided |= policy.review(leader, followers(followerCpu), 1, HandoverSettings.DEFAULT, now).isPresent();
+        }
+
+        assertThat(decided).as(situation).isEqualTo(handsOver);
+    }
+
+    private static Voters followers(long cpuPermille) {
+        return new Voters(Map.of("b", vitals("b", cpuPermille), "c", vitals("c", cpuPermille)), 3);
+    }
+
+    private static Vitals vitals(String id, long cpuPermille) {
+        Map<String, Latency> roundTrips = new HashMap<>(Map.of("a", MOSTLY_SLOW, "b", QUICK, "c", QUICK));
+        roundTrips.remove(id);
+        Vitals.Stage stage = new Vitals.Stage(1, 0, QUICK);
+        return new Vitals(1, 1, 0, stage, stage, roundTrips, 0, cpuPermille, Optional.empty(), Optional.empty());
+    }
+}
