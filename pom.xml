@@ -60,8 +60,6 @@
     <archunit.version>1.5.1</archunit.version>
     <jimfs.version>1.3.2</jimfs.version>
     <jqwik.version>1.10.1</jqwik.version>
-    <pitest.version>1.30.2</pitest.version>
-    <pitest-junit5.version>1.2.3</pitest-junit5.version>
     <picocli.version>4.7.7</picocli.version>
 
     <!-- The tags of the second and third tier (docs/design/testing.md). -Dexcluded.tags=none runs all three tiers. -->

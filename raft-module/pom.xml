@@ -139,59 +139,5 @@
         </plugins>
       </build>
     </profile>
-    <profile>
-      <!-- Mutation testing of the core (docs/design/testing.md). Bound to a phase before the tests, so that they do not
-           run a second time: mvn -Pmutation -pl proto,raft-module process-test-classes -->
-      <id>mutation</id>
-      <properties>
-        <excluded.tags>long</excluded.tags>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.pitest</groupId>
-            <artifactId>pitest-maven</artifactId>
-            <version>${pitest.version}</version>
-            <dependencies>
-              <dependency>
-                <groupId>org.pitest</groupId>
-                <artifactId>pitest-junit5-plugin</artifactId>
-                <version>${pitest-junit5.version}</version>
-              </dependency>
-            </dependencies>
-            <executions>
-              <execution>
-                <phase>process-test-classes</phase>
-                <goals>
-                  <goal>mutationCoverage</goal>
-                </goals>
-              </execution>
-            </executions>
-            <configuration>
-              <targetClasses>
-                <param>io.canvass.raft.core.*</param>
-              </targetClasses>
-              <targetTests>
-                <param>io.canvass.raft.core.*</param>
-                <param>io.canvass.raft.script.*</param>
-              </targetTests>
-              <!-- Randomized tests are slow, and kill different mutants in each run. -->
-              <excludedTestClasses>
-                <param>io.canvass.raft.core.AnyInputTest</param>
-                <param>io.canvass.raft.core.PreVotePurityTest</param>
-                <param>io.canvass.raft.core.ReplicationInvariantsTest</param>
-              </excludedTestClasses>
-              <threads>1</threads>
-              <mutationThreshold>85</mutationThreshold>
-              <outputFormats>
-                <param>HTML</param>
-                <param>XML</param>
-              </outputFormats>
-              <timestampedReports>false</timestampedReports>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
   </profiles>
 </project>

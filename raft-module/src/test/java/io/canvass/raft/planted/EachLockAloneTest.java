@@ -1,29 +1,13 @@
 package io.canvass.raft.planted;
 
-import java.io.IOException;
-import java.lang.reflect.Constructor;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
-import java.net.MalformedURLException;
-import java.net.URL;
-import java.net.URLClassLoader;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import java.util.Set;
+import java.util.concurrent.TimeoutException;
 
-import javax.tools.JavaCompiler;
-import javax.tools.StandardJavaFileManager;
-import javax.tools.ToolProvider;
-
-import io.canvass.raft.core.RaftCore;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -33,31 +17,16 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 @Tag("promise")
 class EachLockAloneTest {
-    private static final Path CORE = Path.of("src/main/java/io/canvass/raft/core");
-    private static final String TESTS = "io.canvass.raft.core.FourLocksTest";
+    private static final String CORE = "src/main/java/io/canvass/raft/core/";
 
-    /** A text replacement in the core's source. */
-    private record Change(String file, String old, String replacement) {}
-
-    private static final Change CONTACT_ENDS_NO_ROUND = new Change(
+    /** Unlike fault 11, this still counts the contact, so that lock 3 can see it. */
+    private static final SourceChange CONTACT_ENDS_NO_ROUND = change(
             "LeaderRequests",
             "        state.become(\n                new Role.Follower(from, true",
             "        if (ReplicaState.roundOf(state.role()) != null) {\n            return;\n        }\n"
                     + "        state.become(\n                new Role.Follower(from, true");
-    private static final Change ROUND_ID_NOT_COMPARED =
-            new Change("Elections", "response.round().equals(round.id()) ||", "true ||");
-    private static final Change REQUEST_NOT_COMPARED = new Change("Elections", "asked != correlation ||", "");
-    private static final Change CLOCK_NOT_ASKED =
-            new Change("Elections", "&& !prospective.timer().hasRunOut(state.now())", "");
-    private static final Change CONTACTS_NOT_COMPARED =
-            new Change("Elections", "&& state.memory().contacts() == round.contacts()", "");
-    private static final Change LOST_ROUND_ASKED_AGAIN = new Change(
-            "Elections",
-            "case LOST -> close(round, RoundSummary.Ending.LOST);",
-            "case LOST -> canvass(state.role().rememberedLeader());");
-
-    @TempDir
-    Path folder;
+    private static final SourceChange CONTACTS_NOT_COMPARED =
+            change("Elections", "&& state.memory().contacts() == round.contacts()", "");
 
     @Test
     void withAllLocksInPlaceNoTestFails() throws Exception {
@@ -72,19 +41,19 @@ class EachLockAloneTest {
 
     @Test
     void removingTheRoundIdCheckOfLockTwoFailsItsTest() throws Exception {
-        assertThat(failuresWithout(ROUND_ID_NOT_COMPARED))
+        assertThat(failuresWithout(fault("12-lock-2-round-id-not-compared")))
                 .containsExactly("lockTwoIgnoresAResponseWithAnotherRoundId");
     }
 
     @Test
     void removingTheRequestCheckOfLockTwoFailsItsTest() throws Exception {
-        assertThat(failuresWithout(REQUEST_NOT_COMPARED))
+        assertThat(failuresWithout(fault("13-lock-2-correlation-not-compared")))
                 .containsExactly("lockTwoIgnoresAResponseToAnotherRequest");
     }
 
     @Test
     void removingTheTimerCheckOfLockThreeFailsItsTests() throws Exception {
-        assertThat(failuresWithout(CLOCK_NOT_ASKED))
+        assertThat(failuresWithout(fault("16-lock-3-timer-not-asked")))
                 .contains(
                         "lockThreePreventsPromotionAfterTheTimerExpires",
                         "lockThreeAlsoHoldsForAnUnsupportedVersionResponse");
@@ -92,7 +61,7 @@ class EachLockAloneTest {
 
     @Test
     void removingLockFourFailsItsTest() throws Exception {
-        assertThat(failuresWithout(LOST_ROUND_ASKED_AGAIN))
+        assertThat(failuresWithout(fault("17-lock-4-next-round-at-once")))
                 .containsExactly("lockFourAfterALostRoundTheNextStartsOnlyWhenTheFullTimerExpires");
     }
 
@@ -104,110 +73,28 @@ class EachLockAloneTest {
         assertThat(roleAfterContactAndGrant(CONTACT_ENDS_NO_ROUND, CONTACTS_NOT_COMPARED)).isEqualTo("CANDIDATE");
     }
 
-    private String roleAfterContactAndGrant(Change... changes) throws Exception {
-        try (Changed core = compile(changes)) {
-            Method story = core.loadClass(TESTS).getDeclaredMethod("roleAfterContactAndGrant");
-            story.setAccessible(true);
-            return String.valueOf(story.invoke(null));
-        }
+    private static String roleAfterContactAndGrant(SourceChange... changes) throws ReflectiveOperationException {
+        return variant(changes).call("io.canvass.raft.core.FourLocksTest", "roleAfterContactAndGrant");
     }
 
     /** The tests that fail against a core with these changes. */
-    private List<String> failuresWithout(Change... changes) throws Exception {
-        List<String> failures = new ArrayList<>();
-        try (Changed core = compile(changes)) {
-            Class<?> tests = core.loadClass(TESTS);
-            Constructor<?> constructor = tests.getDeclaredConstructor();
-            constructor.setAccessible(true);
-            int run = 0;
-            for (Method test : tests.getDeclaredMethods()) {
-                if (test.isAnnotationPresent(Test.class)) {
-                    run++;
-                    test.setAccessible(true);
-                    if (!passes(test, constructor.newInstance())) {
-                        failures.add(test.getName());
-                    }
-                }
-            }
-            assertThat(run).isGreaterThanOrEqualTo(9);
-        }
-        return failures;
+    private static List<String> failuresWithout(SourceChange... changes) throws TimeoutException {
+        List<String> lines =
+                variant(changes).ask(UnitTests.class.getName(), List.of("core.FourLocksTest"), Duration.ofMinutes(5));
+        return lines.stream().skip(2).map(name -> name.replace("FourLocksTest#", "")).toList();
     }
 
-    private static boolean passes(Method test, Object instance) throws IllegalAccessException {
-        try {
-            test.invoke(instance);
-            return true;
-        } catch (InvocationTargetException e) {
-            return false;
-        }
+    private static Variant variant(SourceChange... changes) {
+        return changes.length == 0
+                ? Variant.unchanged()
+                : Variant.of(new Fault("locks", "", "", List.of(changes), List.of(), Set.of()));
     }
 
-    // ---- compiling a modified core
-
-    private Changed compile(Change... changes) throws IOException {
-        Path target = Files.createTempDirectory(folder, "core");
-        Path classes = Files.createDirectory(target.resolve("classes"));
-        List<Path> sources = new ArrayList<>();
-        for (String name : Stream.of(changes).map(Change::file).distinct().toList()) {
-            sources.add(Files.writeString(target.resolve(name + ".java"), changed(CORE.resolve(name + ".java"), changes), UTF_8));
-        }
-        if (sources.isEmpty()) {
-            return new Changed(classes);
-        }
-        JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-        try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, UTF_8)) {
-            List<String> options = List.of(
-                    "-proc:none",
-                    "-nowarn",
-                    "-d",
-                    classes.toString(),
-                    "-classpath",
-                    System.getProperty("java.class.path", ""));
-            boolean compiled = compiler.getTask(
-                            null, files, null, options, null, files.getJavaFileObjectsFromPaths(sources))
-                    .call();
-            assertThat(compiled).as("the changed core compiles").isTrue();
-        }
-        return new Changed(classes);
+    private static SourceChange fault(String name) {
+        return Fault.named(name).changes().getFirst();
     }
 
-    private static String changed(Path file, Change... changes) throws IOException {
-        String source = Files.readString(file, UTF_8);
-        for (Change change : changes) {
-            if (file.endsWith(change.file() + ".java")) {
-                assertThat(source.split(Pattern.quote(change.old()), -1))
-                        .as("the lock's code in " + file)
-                        .hasSize(2);
-                source = source.replace(change.old(), change.replacement());
-            }
-        }
-        return source;
-    }
-
-    /** Loads its own copy of the core and its tests, preferring the changed classes. Everything else is the parent loader's. */
-    private static final class Changed extends URLClassLoader {
-        private static final String PACKAGE = RaftCore.class.getPackageName() + ".";
-
-        Changed(Path classes) throws MalformedURLException {
-            super(
-                    new URL[] {classes.toUri().toURL(), locationOf(RaftCore.class), locationOf(EachLockAloneTest.class)},
-                    EachLockAloneTest.class.getClassLoader());
-        }
-
-        private static URL locationOf(Class<?> type) {
-            return type.getProtectionDomain().getCodeSource().getLocation();
-        }
-
-        @Override
-        protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-            if (!name.startsWith(PACKAGE)) {
-                return super.loadClass(name, resolve);
-            }
-            synchronized (getClassLoadingLock(name)) {
-                Class<?> known = findLoadedClass(name);
-                return known == null ? findClass(name) : known;
-            }
-        }
+    private static SourceChange change(String className, String was, String is) {
+        return new SourceChange(CORE + className + ".java", List.of(new SourceChange.Replacement(was, is)));
     }
 }

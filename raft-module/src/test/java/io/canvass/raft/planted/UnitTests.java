@@ -25,7 +25,7 @@ import org.junit.platform.launcher.core.LauncherFactory;
 /**
  * Runs tests of {@code io.canvass.raft} inside a variant. Takes a package ({@code core}), a class
  * ({@code core.QuorumTest}) or a class followed by {@code #method}. Property tests are skipped, because their random
- * samples would make the results vary.
+ * samples would make the results vary. Returns the finding, followed by the names of the failed tests.
  */
 public final class UnitTests implements Function<List<String>, List<String>> {
     private static final String ROOT = "io.canvass.raft.";
@@ -42,7 +42,7 @@ public final class UnitTests implements Function<List<String>, List<String>> {
         if (failures.tests == 0 && failures.names.isEmpty()) {
             throw new PlantedFaultException("There is no test " + where);
         }
-        return failures.finding().lines();
+        return Stream.concat(failures.finding().lines().stream(), failures.names.stream()).toList();
     }
 
     private static DiscoverySelector test(String name) {

@@ -1,5 +1,6 @@
 package io.canvass.raft.planted;
 
+import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,13 @@ public final class Variant {
         } catch (ClassNotFoundException e) {
             throw new PlantedFaultException("There is no " + className, e);
         }
+    }
+
+    /** Calls a static method without parameters inside the variant, and returns its result as text. */
+    public String call(String className, String methodName) throws ReflectiveOperationException {
+        Method method = load(className).getDeclaredMethod(methodName);
+        method.setAccessible(true);
+        return String.valueOf(method.invoke(null));
     }
 
     /**

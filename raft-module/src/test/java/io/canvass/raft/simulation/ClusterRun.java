@@ -52,7 +52,7 @@ public final class ClusterRun implements AutoCloseable {
     /** Has the size, pace, limits and weather of a random run of the core, for {@link #beginStorm}. */
     public static ClusterRun stormy(long seed, Application application, boolean traced) {
         SplittableRandom random = new SplittableRandom(seed);
-        RunOptions drawn = RunOptions.draw(random, PlantedFault.NONE, List.of(1, 2, 3, 3, 3, 3, 4, 5).get(random.nextInt(8)));
+        RunOptions drawn = RunOptions.draw(random, List.of(1, 2, 3, 3, 3, 3, 4, 5).get(random.nextInt(8)));
         RunOptions.Cluster was = drawn.cluster();
         // No release of the service lacks Pre-Vote, and the slowest state machines could not keep up with its clients.
         RunOptions options = drawn.with(drawn.pace().withSteadyLoad()).with(new RunOptions.Cluster(
@@ -72,8 +72,7 @@ public final class ClusterRun implements AutoCloseable {
                         plenty.maxPendingReads(), 100 + random.nextInt(900)),
                 Network.Weather.settled(T / 500),
                 Map.of(),
-                0,
-                PlantedFault.NONE);
+                0);
         return new ClusterRun(options, random, application, traced);
     }
 

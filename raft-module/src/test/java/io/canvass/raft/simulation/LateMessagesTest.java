@@ -12,13 +12,12 @@ import org.junit.jupiter.api.Test;
 
 import static io.canvass.raft.simulation.Scenario.T;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** Scripted scenarios with long-delayed messages, and injected faults that these scenarios detect. */
+/** Scripted scenarios with long-delayed messages. */
 class LateMessagesTest {
     @Test
     void aGrantOfAnOlderRoundDoesNotPromote() {
-        Scenario script = secondRoundWithAGrantOfTheFirst(PlantedFault.NONE);
+        Scenario script = secondRoundWithAGrantOfTheFirst();
         SimulatedReplica asker = asker(script);
         RoundId open = roundOf(asker);
         script.network.release(envelope -> !isOfRound(envelope, open));
@@ -28,20 +27,11 @@ class LateMessagesTest {
         assertThat(asker.role()).isEqualTo(RoleName.CANDIDATE);
     }
 
-    @Test
-    void countingAGrantFromAnOlderRoundIsDetected() {
-        Scenario script = secondRoundWithAGrantOfTheFirst(PlantedFault.OLD_ROUND_COUNTED);
-        RoundId open = roundOf(asker(script));
-        assertThatExceptionOfType(InvariantViolation.class)
-                .isThrownBy(() -> script.network.release(envelope -> !isOfRound(envelope, open)))
-                .withMessageStartingWith(Promotions.INVARIANT);
-    }
-
     /**
      * The leader is down. One of the two other voters is in its second round, with grants for both rounds in flight.
      */
-    private static Scenario secondRoundWithAGrantOfTheFirst(PlantedFault planted) {
-        Scenario script = new Scenario(RunOptions.calm(3).with(planted));
+    private static Scenario secondRoundWithAGrantOfTheFirst() {
+        Scenario script = Scenario.ofVoters(3);
         SimulatedReplica leader = script.steadyLeader();
         SimulatedReplica asker = script.others(leader).getFirst();
         SimulatedReplica granter = script.others(leader).getLast();
@@ -123,27 +113,16 @@ class LateMessagesTest {
 
     @Test
     void restartedFollowerKeepsItsPromiseToTheLeader() {
-        Scenario script = askAfterRestart(PlantedFault.NONE);
+        Scenario script = askAfterRestart();
         long epoch = script.highestEpoch();
         script.network.letGo();
         script.simulation.runFor(10 * T);
         assertThat(script.highestEpoch()).isEqualTo(epoch);
     }
 
-    @Test
-    void forgettingThePromiseOnRestartIsDetected() {
-        Scenario script = askAfterRestart(PlantedFault.START_GRANTS_AT_ONCE);
-        assertThatExceptionOfType(InvariantViolation.class)
-                .isThrownBy(() -> {
-                    script.network.letGo();
-                    script.simulation.runFor(T);
-                })
-                .withMessageStartingWith("StableLeadership");
-    }
-
     /** One follower cannot hear the leader. Its pre-vote reaches the other follower just after that follower restarts. */
-    private static Scenario askAfterRestart(PlantedFault planted) {
-        Scenario script = new Scenario(RunOptions.calm(3).with(planted));
+    private static Scenario askAfterRestart() {
+        Scenario script = Scenario.ofVoters(3);
         SimulatedReplica leader = script.steadyLeader();
         SimulatedReplica asker = script.others(leader).getFirst();
         SimulatedReplica asked = script.others(leader).getLast();
@@ -195,7 +174,7 @@ class LateMessagesTest {
 
     @Test
     void anAnswerToARequestFromBeforeTheReadConfirmsNoRead() {
-        Scenario script = leaderThatDoesNotKnowItsSuccessor(PlantedFault.NONE);
+        Scenario script = leaderThatDoesNotKnowItsSuccessor();
         SimulatedReplica former = script.simulation.replicas().stream()
                 .filter(SimulatedReplica::leads)
                 .filter(r -> r != script.leader())
@@ -207,27 +186,14 @@ class LateMessagesTest {
         script.simulation.clients().requireNoneForgotten(0);
     }
 
-    @Test
-    void confirmingAReadWithAnOldResponseIsDetected() {
-        Scenario script = leaderThatDoesNotKnowItsSuccessor(PlantedFault.READ_CONFIRMED_BY_OLD_ANSWER);
-        SimulatedReplica former = script.simulation.replicas().stream()
-                .filter(SimulatedReplica::leads)
-                .filter(r -> r != script.leader())
-                .findFirst()
-                .orElseThrow();
-        script.simulation.clients().read(former, 1);
-        assertThatExceptionOfType(InvariantViolation.class)
-                .isThrownBy(script.network::letGo)
-                .withMessageStartingWith("LinearizableReads");
-    }
-
     /** A leader sent a transfer request without resigning. It is now isolated, and responses to it are delayed. */
-    private static Scenario leaderThatDoesNotKnowItsSuccessor(PlantedFault planted) {
-        Scenario script = new Scenario(RunOptions.calm(3).with(planted));
+    private static Scenario leaderThatDoesNotKnowItsSuccessor() {
+        Scenario script = Scenario.ofVoters(3);
         SimulatedReplica leader = script.steadyLeader();
         SimulatedReplica successor = script.others(leader).getFirst();
         script.network.detain(
                 envelope -> envelope.to() == leader && envelope.message() instanceof Message.AppendResponse);
+        script.simulation.clients().read(leader, 1);
         script.simulation.runFor(T / 5);
         script.network.send(
                 leader,

@@ -21,14 +21,10 @@ final class MachineClock {
         this.sinceBeginning = new LocalClock(permille);
     }
 
-    /**
-     * Starts a new process with a random clock origin.
-     *
-     * @param agoNanos how long the process should appear to have been running
-     */
-    void boot(RandomGenerator random, long agoNanos) {
+    /** Starts a new process with a random clock origin. */
+    void boot(RandomGenerator random) {
         clock.set(agenda.now(), MAX_CLOCK_START_NANOS + random.nextLong(MAX_CLOCK_START_NANOS));
-        started = read() - agoNanos;
+        started = read();
     }
 
     /** The clock reading when the process started. */

@@ -89,12 +89,4 @@ class RandomRunsTest {
             assertThat(once).hasSizeGreaterThan(100);
         }
     }
-
-    @Test
-    void aFailureNamesItsSeedItsEventAndItsLastSixtyLines() {
-        assertThat(RandomRun.story(RunPlan.of(1, PlantedFault.VOTE_NOT_AWAITED, RunOptions.ANY_SIZE), 60))
-                .startsWith("Seed 1 of RunOptions[")
-                .containsPattern("after event \\d+: SaidIsDurable")
-                .endsWith("-Dsimulation.seed=1");
-    }
 }

@@ -25,8 +25,7 @@ record RunOptions(
         Bounds bounds,
         Network.Weather weather,
         Map<Faults.Kind, Integer> harm,
-        long faultyNanos,
-        PlantedFault planted) {
+        long faultyNanos) {
     /** The election timeout, T, of every run. */
     static final long TIMEOUT_NANOS = 1_000_000_000;
     /** The duration of a log read on a healthy disk. */
@@ -135,8 +134,7 @@ record RunOptions(
                 Bounds.PLENTY,
                 Network.Weather.CALM,
                 Map.of(),
-                0,
-                PlantedFault.NONE);
+                0);
     }
 
     int voters() {
@@ -159,29 +157,25 @@ record RunOptions(
     }
 
     RunOptions with(Cluster other) {
-        return new RunOptions(other, pace, bounds, weather, harm, faultyNanos, planted);
-    }
-
-    RunOptions with(PlantedFault fault) {
-        return new RunOptions(cluster, pace, bounds, weather, harm, faultyNanos, fault);
+        return new RunOptions(other, pace, bounds, weather, harm, faultyNanos);
     }
 
     RunOptions with(Network.Weather other) {
-        return new RunOptions(cluster, pace, bounds, other, harm, faultyNanos, planted);
+        return new RunOptions(cluster, pace, bounds, other, harm, faultyNanos);
     }
 
     RunOptions with(Pace other) {
-        return new RunOptions(cluster, other, bounds, weather, harm, faultyNanos, planted);
+        return new RunOptions(cluster, other, bounds, weather, harm, faultyNanos);
     }
 
     RunOptions withFaultsFor(long nanos) {
-        return new RunOptions(cluster, pace, bounds, weather, harm, nanos, planted);
+        return new RunOptions(cluster, pace, bounds, weather, harm, nanos);
     }
 
     // ---- random options
 
     /** @param size the number of voters, or {@link #ANY_SIZE} */
-    static RunOptions draw(RandomGenerator random, PlantedFault planted, int size) {
+    static RunOptions draw(RandomGenerator random, int size) {
         Cluster cluster = drawCluster(random, size);
         return new RunOptions(
                 cluster,
@@ -189,8 +183,7 @@ record RunOptions(
                 drawBounds(random),
                 Network.Weather.draw(random),
                 drawHarm(random),
-                TIMEOUT_NANOS * (8 + random.nextInt(18)),
-                planted);
+                TIMEOUT_NANOS * (8 + random.nextInt(18)));
     }
 
     private static Cluster drawCluster(RandomGenerator random, int size) {

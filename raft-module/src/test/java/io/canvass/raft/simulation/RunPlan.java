@@ -12,8 +12,7 @@ import java.util.TreeSet;
  * @param calmWeather whether the network is reliable
  * @param trueClocks whether clocks are accurate, and disks and state machines are fast
  */
-record RunPlan(
-        long seed, PlantedFault planted, int size, Set<Integer> leftOut, boolean calmWeather, boolean trueClocks) {
+record RunPlan(long seed, int size, Set<Integer> leftOut, boolean calmWeather, boolean trueClocks) {
     private static final int RUNS_PER_STEADY_LOAD = 50;
 
     RunPlan {
@@ -21,30 +20,26 @@ record RunPlan(
     }
 
     static RunPlan of(long seed, int size) {
-        return of(seed, PlantedFault.NONE, size);
-    }
-
-    static RunPlan of(long seed, PlantedFault planted, int size) {
-        return new RunPlan(seed, planted, size, Set.of(), false, false);
+        return new RunPlan(seed, size, Set.of(), false, false);
     }
 
     RunPlan leavingOut(Set<Integer> more) {
         Set<Integer> all = new TreeSet<>(leftOut);
         all.addAll(more);
-        return new RunPlan(seed, planted, size, all, calmWeather, trueClocks);
+        return new RunPlan(seed, size, all, calmWeather, trueClocks);
     }
 
     RunPlan withCalmWeather() {
-        return new RunPlan(seed, planted, size, leftOut, true, trueClocks);
+        return new RunPlan(seed, size, leftOut, true, trueClocks);
     }
 
     RunPlan withTrueClocks() {
-        return new RunPlan(seed, planted, size, leftOut, calmWeather, true);
+        return new RunPlan(seed, size, leftOut, calmWeather, true);
     }
 
     /** Draws the options. This must be the first use of the seed's generator. */
     RunOptions draw(SplittableRandom random) {
-        RunOptions drawn = RunOptions.draw(random, planted, size);
+        RunOptions drawn = RunOptions.draw(random, size);
         drawn = drawn.with(drawn.cluster().with(Releases.ofSeed(seed, drawn.servers())));
         if (seed % RUNS_PER_STEADY_LOAD == RUNS_PER_STEADY_LOAD - 1) {
             drawn = drawn.with(drawn.pace().withSteadyLoad());

@@ -30,7 +30,6 @@ final class SimulatedNode implements SimulatedProcess.Steps, RaftListener {
 
     private final Simulation simulation;
     private final SimulatedReplica replica;
-    private final PlantedFault planted;
     private final RandomGenerator random;
     private final SimulatedProcess process;
     private final MachineClock clock;
@@ -54,7 +53,6 @@ final class SimulatedNode implements SimulatedProcess.Steps, RaftListener {
             List<Entry> log) {
         this.simulation = simulation;
         this.replica = replica;
-        this.planted = simulation.options().planted();
         this.random = random;
         this.process = new SimulatedProcess(simulation, clock, random, this);
         this.memory = new ArrayList<>(log);
@@ -169,7 +167,7 @@ final class SimulatedNode implements SimulatedProcess.Steps, RaftListener {
         Outcome outcome = started.start(nowNanos);
         mirror(outcome);
         simulation.observers().forEach(observer -> observer.started(replica));
-        return planted.tamper(outcome);
+        return outcome;
     }
 
     @Override
@@ -187,7 +185,7 @@ final class SimulatedNode implements SimulatedProcess.Steps, RaftListener {
         }
         Outcome outcome;
         try {
-            outcome = stepping.step(planted.tamper(replica, input));
+            outcome = stepping.step(input);
         } catch (IllegalStateException e) {
             throw new InvariantViolation("CoreHolds", replica.key() + " threw on " + input, e);
         }
@@ -207,7 +205,7 @@ final class SimulatedNode implements SimulatedProcess.Steps, RaftListener {
         for (Effect effect : outcome.effects()) {
             judge(effect);
         }
-        return planted.tamper(outcome);
+        return outcome;
     }
 
     /** Updates the copy of the core's log. */

@@ -261,7 +261,7 @@ final class SimulatedReplica {
         if (simulation.hasApplication()) {
             config = RunOptions.withVersion(config, simulation.application().versionOf(number, isForeign()));
         }
-        clock.boot(random, simulation.options().planted().startedAgoNanos());
+        clock.boot(random);
         List<Entry> log = afterCrash();
         trace("starts, life " + life + ", holds " + log.size() + " entries, " + disk.hardState());
         SimulatedNode started = new SimulatedNode(simulation, this, clock, random, log);
@@ -450,10 +450,8 @@ final class SimulatedReplica {
 
     /** Called when its node sends a message. */
     void leave(Effect.Send send) {
-        Message said = simulation.options().planted().said(this, send.message());
-        Effect.Send left = new Effect.Send(send.to(), send.lane(), send.correlation(), said, send.after());
-        simulation.observers().forEach(observer -> observer.sent(this, left));
-        simulation.network().send(this, left);
+        simulation.observers().forEach(observer -> observer.sent(this, send));
+        simulation.network().send(this, send);
     }
 
     HardState hardState() {

@@ -45,19 +45,11 @@ final class SimulatedStore implements RaftStore {
 
     @Override
     public StoredState recovered(long appliedIndex) {
-        return simulation.options().planted().tamper(disk.open(appliedIndex));
+        return disk.open(appliedIndex);
     }
 
     @Override
     public void write(List<Effect.Persist> batch) {
-        if (simulation.options().planted().reportsBeforeSync(replica)) {
-            simulation.agenda().in(disk.drawSyncNanos(), () -> {
-                if (!process.hasEnded()) {
-                    disk.write(batch);
-                }
-            });
-            return;
-        }
         disk.begin(batch);
         long done = simulation.now() + disk.drawSyncNanos();
         process.busyUntil(() -> Math.max(done, disk.stalledUntil()));

@@ -25,8 +25,7 @@ class SlowDiskScenariosTest {
                 bounds,
                 calm.weather(),
                 calm.harm(),
-                calm.faultyNanos(),
-                calm.planted()));
+                calm.faultyNanos()));
     }
 
     @Test
