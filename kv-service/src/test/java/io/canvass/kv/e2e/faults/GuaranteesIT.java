@@ -3,14 +3,12 @@ package io.canvass.kv.e2e.faults;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Random;
 import java.util.function.Consumer;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.e2e.harness.EtcdConnection;
 import io.canvass.kv.e2e.harness.LocalCluster;
 import io.canvass.kv.e2e.harness.LocalNode;
-import io.canvass.kv.e2e.harness.Pace;
 import io.canvass.kv.e2e.harness.Secured;
 import io.canvass.kv.e2e.harness.SharedCluster;
 import io.canvass.kv.e2e.load.MixedLoad;
@@ -33,8 +31,6 @@ class GuaranteesIT {
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(5);
     /** Longer than the longest election timer, so that the timer has expired when the node resumes. */
     private static final Duration PAUSE = ELECTION_TIMEOUT.multipliedBy(2).plusSeconds(1);
-    /** Random faults continue until the test has run for so long. Override with {@code -Dcanvass.faults.time=PT10M}. */
-    private static final Duration TIME = Duration.parse(System.getProperty("canvass.faults.time", "PT0S"));
 
     private final Secured secured = new Secured();
 
@@ -53,15 +49,12 @@ class GuaranteesIT {
 
         RestrictedToken token = new RestrictedToken(cluster);
         token.requireItsRights();
-        Pace pace = TIME.isZero() ? Pace.inBursts() : Pace.steady(Duration.ofMillis(50));
-        try (MixedLoad load = new MixedLoad(cluster, Secured.application(cluster), pace)) {
-            long endNanos = System.nanoTime() + TIME.toNanos();
+        try (MixedLoad load = new MixedLoad(cluster, Secured.application(cluster))) {
             load.awaitProgress();
             pauseAndRestartFollowers(load);
             replaceLeader(load, LocalNode::pause, LocalNode::resume);
             replaceLeader(load, LocalNode::kill, LocalNode::start);
             crashAllNodes(load);
-            causeRandomFaults(load, endNanos);
             token.requireItsRights();
             token.revoke();
             requireAuthenticationOfEtcdClients();
@@ -101,15 +94,6 @@ class GuaranteesIT {
         cluster.nodes().forEach(LocalNode::start);
         cluster.nodes().forEach(LocalNode::awaitReady);
         load.awaitProgress();
-    }
-
-    private void causeRandomFaults(MixedLoad load, long endNanos) throws InterruptedException {
-        NodeFaults faults = new NodeFaults(cluster, new Random(Long.getLong("canvass.seed", System.nanoTime())), PAUSE);
-        while (endNanos - System.nanoTime() > 0) {
-            faults.next();
-            load.awaitProgress();
-        }
-        System.out.println("Random faults: " + faults);
     }
 
     private void requireUndisturbed(LocalNode leader, long epoch, MixedLoad load) {

@@ -7,6 +7,7 @@ import java.util.Random;
 
 import io.canvass.kv.e2e.harness.Access;
 import io.canvass.kv.e2e.harness.Client;
+import io.canvass.kv.e2e.harness.ClientHistory;
 import io.canvass.kv.e2e.harness.EtcdConnection;
 import io.canvass.kv.e2e.harness.Http;
 import io.canvass.kv.e2e.harness.Keys;
@@ -21,7 +22,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * All loads at once, with one check of all their guarantees: durability, linearizability, idempotency, watches and locks.
  * Nodes with an etcd port also get etcd clients, on the same keys.
- * The long tier runs each load alone at full speed.
  */
 public final class MixedLoad implements AutoCloseable {
     /** A node's setting that makes idle streams report their revision soon. */
@@ -30,7 +30,7 @@ public final class MixedLoad implements AutoCloseable {
     private static final String COUNTER = "added";
     private static final int RANDOM_CLIENTS = 4;
     private static final int ETCD_CLIENTS = 4;
-    private static final int STREAMS = 10;
+    private static final int STREAMS = Integer.getInteger("canvass.streams", 10);
     /** Prefixes with many changes, few and none. */
     private static final List<String> ETCD_WATCHES = List.of("", "shared/", "plain-1/", "nobody/");
     private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -84,6 +84,11 @@ public final class MixedLoad implements AutoCloseable {
             }
         }));
         writes.awaitProgress();
+    }
+
+    /** The longest time without an acknowledged write, apart from these stops. Call it after {@link #verify}. */
+    public Duration longestPause(List<ClientHistory.Stop> stops) {
+        return registers.longestPause(stops);
     }
 
     /** Stops the clients and checks their results on every node. Then stops the nodes and compares their states. */
