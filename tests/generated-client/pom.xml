@@ -20,16 +20,10 @@
 
   <dependencies>
     <dependency>
-      <!-- Makes Maven build the server first. Its classes are not used. -->
       <groupId>io.canvass</groupId>
-      <artifactId>canvass-kv-service</artifactId>
+      <artifactId>canvass-test</artifactId>
+      <version>${project.version}</version>
       <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
 
     <!-- The dependencies of generated clients, in the versions that the generator specifies. -->
@@ -147,6 +141,10 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
+          <systemPropertyVariables>
+            <canvass.test.cache>${project.basedir}/../../test-support/target/canvass-test</canvass.test.cache>
+            <canvass.test.aot>false</canvass.test.aot>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
       <plugin>

@@ -22,6 +22,7 @@ import io.canvass.client.ReadOption;
 import io.canvass.client.RegisteredKey;
 import io.canvass.client.Transaction;
 import io.canvass.kv.replica.Replication.ClusterView;
+import io.canvass.raft.transport.SilentProxy;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,12 +39,15 @@ class JavaCacheTest extends ApiTest {
     private static final Duration WAIT = Duration.ofMinutes(1);
     private static final Duration HOUR = Duration.ofHours(1);
 
-    private final Cable cable = new Cable(server.port());
-    private final CanvassClient client = CanvassClient.builder().nodes(cable.url()).timeout(WAIT).build();
+    private final SilentProxy cable = new SilentProxy(server.port());
+    private final CanvassClient client =
+            CanvassClient.builder().nodes("http://127.0.0.1:" + cable.port()).timeout(WAIT).build();
     private final CanvassClient operator = CanvassClient.builder().nodes("http://localhost:" + server.port()).timeout(WAIT).build();
 
+    JavaCacheTest() throws IOException {}
+
     @AfterEach
-    void close() throws IOException {
+    void close() {
         client.close();
         operator.close();
         cable.close();

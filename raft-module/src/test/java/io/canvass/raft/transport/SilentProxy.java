@@ -8,6 +8,7 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -15,7 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** A proxy that can silently discard all data while its connections stay open. */
+/** A TCP proxy on loopback that can discard, delay or hold data while its connections stay open, or cut them. */
 public final class SilentProxy implements AutoCloseable {
     private static final int BUFFER_BYTES = 64 << 10;
 
@@ -26,17 +27,45 @@ public final class SilentProxy implements AutoCloseable {
     private final AtomicInteger abandoned = new AtomicInteger();
     private final AtomicLong bytesToTarget = new AtomicLong();
     private final AtomicLong bytesFromTarget = new AtomicLong();
+    private final long maxBytes;
+    private final CompletableFuture<Boolean> unbound = new CompletableFuture<>();
+    private boolean plugged = true;
+    private volatile boolean holding;
     private volatile boolean silent;
     private volatile Duration delay = Duration.ZERO;
 
     public SilentProxy(int targetPort) throws IOException {
+        this(0, targetPort, Long.MAX_VALUE);
+    }
+
+    /** @param maxBytes the proxy stops reading from a client that has sent this much, so that a test needs no timing */
+    public SilentProxy(int port, int targetPort, long maxBytes) throws IOException {
         this.targetPort = targetPort;
-        listening = new ServerSocket(0, 50, TestNode.LOOPBACK);
+        this.maxBytes = maxBytes;
+        listening = new ServerSocket(port, 50, TestNode.LOOPBACK);
         Thread.ofVirtual().start(this::accept);
     }
 
     public int port() {
         return listening.getLocalPort();
+    }
+
+    /** Whether a client has reached the limit of bytes. */
+    public boolean isHolding() {
+        return holding;
+    }
+
+    /** Closes all connections, and each new one until {@link #plug}. */
+    public synchronized void unplug() throws IOException {
+        plugged = false;
+        for (Socket socket : sockets) {
+            socket.close();
+        }
+        sockets.clear();
+    }
+
+    public synchronized void plug() {
+        plugged = true;
     }
 
     void goSilent() {
@@ -87,35 +116,50 @@ public final class SilentProxy implements AutoCloseable {
     private void accept() {
         while (!listening.isClosed()) {
             try {
-                Socket near = listening.accept();
-                sockets.add(near);
-                Consumer<Socket> fault = nextConnections.poll();
-                if (fault != null) {
-                    fault.accept(near);
-                    continue;
-                }
-                Socket far = new Socket(TestNode.LOOPBACK, targetPort);
-                sockets.add(far);
-                Thread.ofVirtual().start(() -> pump(near, far, bytesToTarget, () -> delay));
-                Thread.ofVirtual().start(() -> pump(far, near, bytesFromTarget, () -> Duration.ZERO));
+                connect(listening.accept());
             } catch (IOException e) {
                 // The proxy or its target is closed.
             }
         }
+        unbound.complete(true);
     }
 
-    private void pump(Socket from, Socket to, AtomicLong passed, Supplier<Duration> wait) {
+    private synchronized void connect(Socket near) throws IOException {
+        if (!plugged) {
+            near.close();
+            return;
+        }
+        sockets.add(near);
+        Consumer<Socket> fault = nextConnections.poll();
+        if (fault != null) {
+            fault.accept(near);
+            return;
+        }
+        Socket far = new Socket(TestNode.LOOPBACK, targetPort);
+        sockets.add(far);
+        Thread.ofVirtual().start(() -> pump(near, far, bytesToTarget, () -> delay, maxBytes));
+        Thread.ofVirtual().start(() -> pump(far, near, bytesFromTarget, () -> Duration.ZERO, Long.MAX_VALUE));
+    }
+
+    private void pump(Socket from, Socket to, AtomicLong passed, Supplier<Duration> wait, long limit) {
         byte[] buffer = new byte[BUFFER_BYTES];
         try (from;
                 to) {
-            for (int count = from.getInputStream().read(buffer); count >= 0; ) {
+            to.setTcpNoDelay(true);
+            for (long read = 0; read < limit; ) {
+                int count = from.getInputStream().read(buffer);
+                if (count < 0) {
+                    return;
+                }
+                read += count;
                 Thread.sleep(wait.get());
                 if (!silent) {
                     passed.addAndGet(count);
                     to.getOutputStream().write(buffer, 0, count);
                 }
-                count = from.getInputStream().read(buffer);
             }
+            holding = true;
+            unbound.join();
         } catch (IOException | InterruptedException e) {
             // One end was closed, so close the other too.
         }
@@ -125,9 +169,9 @@ public final class SilentProxy implements AutoCloseable {
     public void close() {
         try {
             listening.close();
-            for (Socket socket : sockets) {
-                socket.close();
-            }
+            // The port is free only when no thread waits in accept.
+            unbound.join();
+            unplug();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

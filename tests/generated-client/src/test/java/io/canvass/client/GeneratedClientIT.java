@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.Objects;
 import java.util.stream.Stream;
 
+import io.canvass.test.CanvassServer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -40,12 +41,12 @@ class GeneratedClientIT {
     @TempDir
     private static Path folder;
 
-    private static Node node;
+    private static CanvassServer node;
     private static ApiClient client;
 
     @BeforeAll
-    static void start() throws Exception {
-        node = Node.start(folder);
+    static void start() {
+        node = CanvassServer.start();
         client = new ApiClient().setBasePath(node.url());
     }
 

@@ -27,6 +27,7 @@ import io.canvass.kv.e2e.harness.LocalNode;
 import io.canvass.kv.e2e.harness.NodeSettings;
 import io.canvass.kv.e2e.harness.Secured;
 import io.canvass.raft.transport.Ports;
+import io.canvass.raft.transport.SilentProxy;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -91,7 +92,7 @@ class ScheduledBackupIT {
         JsonNode failing = awaitOverview(leader, overview -> overview.path("alarms").toString().contains("BACKUP_FAILED"));
         assertThat(failing.at("/backup/failure").asString()).contains(DESTINATION, "localhost:" + linkPort);
         long revision = write(leader, "while-unreachable", "written without a store");
-        try (StoreLink _ = new StoreLink(linkPort, store.tlsPort(), Long.MAX_VALUE)) {
+        try (SilentProxy _ = new SilentProxy(linkPort, store.tlsPort(), Long.MAX_VALUE)) {
             awaitOverview(leader, overview -> overview.at("/backup/last/revision").asLong(0) >= revision
                     && !overview.path("alarms").toString().contains("BACKUP_FAILED"));
             backUpThroughAFollower();
@@ -120,7 +121,7 @@ class ScheduledBackupIT {
             random.nextBytes(noise);
             write(leader, "large/" + i, Base64.getEncoder().encodeToString(noise));
         }
-        try (StoreLink link = new StoreLink(linkPort, store.tlsPort(), HELD_BYTES)) {
+        try (SilentProxy link = new SilentProxy(linkPort, store.tlsPort(), HELD_BYTES)) {
             await("an upload").atMost(LocalNode.START_LIMIT).until(link::isHolding);
             write(leader, "while-held", "written during an upload");
             assertThat(leader.http().send("HEAD", leader.url() + "/v1/snapshot", "").status()).as("an operator's snapshot").isEqualTo(200);

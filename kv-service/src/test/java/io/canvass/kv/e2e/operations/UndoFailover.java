@@ -11,6 +11,7 @@ import io.canvass.kv.e2e.harness.LocalCluster;
 import io.canvass.kv.e2e.harness.LocalNode;
 import io.canvass.kv.e2e.harness.SharedCluster;
 import io.canvass.raft.transport.Ports;
+import io.canvass.raft.transport.SilentProxy;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -50,8 +51,8 @@ public class UndoFailover {
 
         // Whichever URL kvctl chooses leads to the leader. After the kill, only the other one works again.
         int otherPort;
-        try (StoreLink first = new StoreLink(firstPort, leader.settings().httpPort(), HELD_BYTES);
-                StoreLink second = new StoreLink(secondPort, leader.settings().httpPort(), HELD_BYTES)) {
+        try (SilentProxy first = new SilentProxy(firstPort, leader.settings().httpPort(), HELD_BYTES);
+                SilentProxy second = new SilentProxy(secondPort, leader.settings().httpPort(), HELD_BYTES)) {
             Thread.startVirtualThread(undo);
             await("a held write").atMost(LocalNode.START_LIMIT).until(() -> first.isHolding() || second.isHolding() || undo.isDone());
             if (undo.isDone()) {
@@ -61,7 +62,7 @@ public class UndoFailover {
             assertThat(list(survivor).required("items").size()).isBetween(1, KEYS - 1);
             leader.kill();
         }
-        try (StoreLink _ = new StoreLink(otherPort, survivor.settings().httpPort(), Long.MAX_VALUE)) {
+        try (SilentProxy _ = new SilentProxy(otherPort, survivor.settings().httpPort(), Long.MAX_VALUE)) {
             assertThat(undo.get()).contains("Changed " + KEYS + " keys.");
         }
 
