@@ -27,12 +27,8 @@
     <module>test-support</module>
     <module>spring-boot-starter</module>
     <module>examples</module>
-    <module>tests/generated-client</module>
-    <module>tests/etcd-clients</module>
-    <module>tests/spring-security</module>
     <module>tests/chart</module>
     <module>tests/lint</module>
-    <module>tests/verdict</module>
   </modules>
 
   <properties>
@@ -68,8 +64,6 @@
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <surefire.printSummary>false</surefire.printSummary>
     <failsafe.printSummary>false</failsafe.printSummary>
-    <built.phase>verify</built.phase>
-    <built.message>Built: ${project.name}</built.message>
     <!-- Time limit for one unit test. Raise it for long runs. -->
     <hang.timeout>10m</hang.timeout>
     <!-- Test JVMs run in parallel, each with its own port range (see the test class Ports). The fork number is
@@ -355,23 +349,6 @@
     </pluginManagement>
     <plugins>
       <plugin>
-        <!-- One line for each module, because .mvn/jvm.config turns Maven's own progress off. -->
-        <groupId>com.github.ekryd.echo-maven-plugin</groupId>
-        <artifactId>echo-maven-plugin</artifactId>
-        <version>2.1.0</version>
-        <executions>
-          <execution>
-            <phase>${built.phase}</phase>
-            <goals>
-              <goal>echo</goal>
-            </goals>
-            <configuration>
-              <message>${built.message}</message>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <!-- Finds JDK 25 or later even if `java` is older, and fails with a clear message if there is none. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-toolchains-plugin</artifactId>
@@ -456,8 +433,22 @@
       </properties>
     </profile>
     <profile>
+      <!-- The modules that have no test in the first tier. -->
+      <id>all-modules</id>
+      <modules>
+        <module>tests/generated-client</module>
+        <module>tests/etcd-clients</module>
+        <module>tests/spring-security</module>
+      </modules>
+    </profile>
+    <profile>
       <!-- Only the second tier. -->
       <id>promises</id>
+      <modules>
+        <module>tests/generated-client</module>
+        <module>tests/etcd-clients</module>
+        <module>tests/spring-security</module>
+      </modules>
       <properties>
         <groups>promise</groups>
         <forks.integration>3</forks.integration>

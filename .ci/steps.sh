@@ -7,7 +7,7 @@
 # Tests that need what this script cannot install: a container engine, or the right to mount or to create namespaces.
 readonly MAY_SKIP='DockerIT|FullDiskIT|AgedClusterIT|LongAgedClusterIT|ReadOnlyDiskIT|PowerCutIT|NetworkFaultsIT|FaultTableIT|PreferredLeaderIT|TimedFaultTable|TimedStability'
 readonly TIER_BEGUN=target/tier-begun STEP_LOG=target/ci-step.log
-MAVEN=(mvn -B) RAM_DISK="" STRICT="" RESULTS="" PASSED="" FAILED="" PROVIDED=" "
+MAVEN=(mvn -B -ntp -Pall-modules) RAM_DISK="" STRICT="" RESULTS="" PASSED="" FAILED="" PROVIDED=" "
 
 # step COMMAND...: sets PASSED. A command reports what it left out in lines that begin with "SKIPPED:".
 step() {
@@ -95,7 +95,7 @@ with_reports() {
     fi
 }
 
-# tier [MAVEN OPTION]...: without options, this is the command of the README.
+# tier [MAVEN OPTION]...: without options, this is the command of the README, with the modules of the later tiers.
 tier() { with_reports "${MAVEN[@]}" verify "$@"; }
 
 # overload_tier PROFILE [MAVEN OPTION]...
