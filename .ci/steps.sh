@@ -98,22 +98,28 @@ with_reports() {
 # tier [MAVEN OPTION]...: without options, this is the command of the README, with the modules of the later tiers.
 tier() { with_reports "${MAVEN[@]}" verify "$@"; }
 
-# overload_tier PROFILE [MAVEN OPTION]...
-overload_tier() {
-    tier --fail-at-end "-P$1,overload,compiled" "${@:2}"
+# promises_tier [MAVEN OPTION]...
+promises_tier() {
+    tier --fail-at-end -Ppromises,overload,compiled "$@"
     [ kv-service/target/failsafe-reports/overload-summary.xml -nt "$TIER_BEGUN" ] || fail "the overload test did not run"
+}
+
+# The tests of the long tier whose verdict needs idle cores. Their names keep them out of every other run.
+timed_tests() {
+    tier -Plong,compiled -pl kv-service -am -Dforks.integration=1 '-Dit.test=Timed*,*Overload' \
+        -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false
 }
 
 # DockerIT needs Compose 2, and the image under the name that docker-compose.yml gives it.
 long_tier() {
     if ! docker version >/dev/null 2>&1 || ! docker compose version >/dev/null 2>&1; then
-        overload_tier long
+        tier --fail-at-end -Plong,compiled
         return
     fi
     docker build -q --build-arg "BUILD_BASE=${CANVASS_BUILD_BASE:-eclipse-temurin:25-jdk}" \
         --build-arg "JRE_BASE=${CANVASS_JRE_BASE:-eclipse-temurin:25-jre}" \
         --build-arg JAR=kv-service/target/canvass-kv-service.jar -t canvass:local .
-    overload_tier long -Ddocker=true
+    tier --fail-at-end -Plong,compiled -Ddocker=true
 }
 
 releases() { grep -v '^#' tests/releases.txt; }

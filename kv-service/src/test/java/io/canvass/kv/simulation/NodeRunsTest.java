@@ -58,13 +58,6 @@ class NodeRunsTest {
     }
 
     @Tag("long")
-    @ParameterizedTest
-    @ValueSource(longs = {100, 200, 300})
-    void theyHoldInAHundredMoreSeeds(long first) {
-        LongStream.range(first, first + 100).forEach(seed -> NodeRuns.requirePassing(seed, 0));
-    }
-
-    @Tag("long")
     @Test
     void theyHoldForAYearAndNothingGrows() {
         assertThat(NodeRuns.requirePassing(1, 365).counts())

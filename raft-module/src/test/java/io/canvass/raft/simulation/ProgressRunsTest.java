@@ -21,8 +21,17 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 class ProgressRunsTest {
     @Test
     void leadershipMovesIfThatHelpsAndStaysOtherwise() {
-        long seeds = Long.getLong("simulation.seeds", 10L * ProgressRun.KINDS);
-        assertAll(LongStream.rangeClosed(1, seeds).<Executable>mapToObj(seed -> () -> ProgressRun.run(seed)));
+        run(1, Long.getLong("simulation.seeds", 2L * ProgressRun.KINDS));
+    }
+
+    @Test
+    @Tag("promise")
+    void itDoesSoInMoreSeeds() {
+        run(2L * ProgressRun.KINDS + 1, 10L * ProgressRun.KINDS);
+    }
+
+    private static void run(long first, long last) {
+        assertAll(LongStream.rangeClosed(first, last).<Executable>mapToObj(seed -> () -> ProgressRun.run(seed)));
     }
 
     static List<Fault> faults() throws IOException {

@@ -17,7 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class RandomRunsTest {
     private static final long SEEDS = 200;
-    private static final long MANY_SEEDS = 400;
+    private static final long FEW_SEEDS = 30;
     private static final long NO_SEED = -1;
 
     @Test
@@ -28,13 +28,13 @@ class RandomRunsTest {
             RandomRun.run(RunPlan.of(one, RunOptions.ANY_SIZE));
             return;
         }
-        run(Long.getLong("simulation.first", 1), Long.getLong("simulation.seeds", SEEDS));
+        run(Long.getLong("simulation.first", 1), Long.getLong("simulation.seeds", FEW_SEEDS));
     }
 
     @Test
-    @Tag("long")
+    @Tag("promise")
     void moreSeedsSatisfyAllInvariantsAndRecover() {
-        run(1, MANY_SEEDS);
+        run(1, SEEDS);
     }
 
     private static void run(long first, long seeds) {

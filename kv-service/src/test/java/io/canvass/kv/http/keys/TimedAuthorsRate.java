@@ -20,7 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Compares the write rate with and without authors. Without a log and its syncs, their share is the largest. */
 @Tag("long")
-class AuthorsRateTest {
+class TimedAuthorsRate {
     private static final int WARM_UP_ROUNDS = 10;
     private static final int ROUNDS = 31;
     private static final int WRITES = 4000;
