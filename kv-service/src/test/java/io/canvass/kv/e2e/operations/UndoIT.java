@@ -3,7 +3,6 @@ package io.canvass.kv.e2e.operations;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -65,7 +64,6 @@ class UndoIT {
     private static LocalCluster withBackups(Secured secured, int nodes) {
         return LocalCluster.in(secured, nodes,
                 "--kv.backup.destination=" + DESTINATION,
-                "--kv.backup.schedule=15s",
                 "--kv.backup.keep=0",
                 "--kv.backup.recipients=" + KEY.recipient(),
                 "--kv.backup.s3.endpoint=" + store.settings().endpoint(),
@@ -89,9 +87,9 @@ class UndoIT {
         declareToken(leader);
         try (Http http = new Http(Backups.PATIENCE, leader.access())) {
             long revision = fill(http, url);
-            String backup = await("a backup").atMost(LocalNode.START_LIMIT).pollInterval(Duration.ofMillis(500))
-                    .until(() -> http.get(url + "/v1/cluster/status").json().at("/backup/last"), last -> last.path("revision").asLong(0) >= revision)
-                    .path("name").asString();
+            Http.Reply made = http.post(url + "/v1/backups");
+            assertThat(made.json().path("revision").asLong(0)).as(made.body()).isGreaterThanOrEqualTo(revision);
+            String backup = made.json().path("name").asString();
 
             delete(http, url);
             FutureTask<Shell.Result> undo = new FutureTask<>(() -> undo(leader, "--revision=" + revision));
