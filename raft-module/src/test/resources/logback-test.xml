@@ -4,6 +4,8 @@
       <pattern>%d{HH:mm:ss.SSS} %-5level [%thread] %logger{1} - %msg%n</pattern>
     </encoder>
   </appender>
+  <!-- Says why a connection was lost. -->
+  <logger name="io.canvass.raft.transport.PeerLink" level="INFO"/>
   <root level="WARN">
     <appender-ref ref="CONSOLE"/>
   </root>

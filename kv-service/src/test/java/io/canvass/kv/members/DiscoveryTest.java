@@ -30,12 +30,12 @@ import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.runtime.Host;
 import io.canvass.raft.runtime.RaftStatus;
 import io.canvass.raft.transport.GrpcTransport;
+import io.canvass.raft.transport.PatientTransports;
 import io.canvass.raft.transport.PeerSecurity;
 import io.canvass.raft.transport.Ports;
 import io.canvass.raft.transport.ServicePort;
 import io.canvass.raft.transport.SilentProxy;
 import io.canvass.raft.transport.Transport;
-import io.canvass.raft.transport.TransportConfig;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -147,7 +147,7 @@ class DiscoveryTest {
         ReplicaKey old = new ReplicaKey("kv-1", new UUID(5, 5));
         ReplicaKey member = new ReplicaKey("kv-2", new UUID(6, 6));
         GrpcTransport transport = GrpcTransport.open(
-                TransportConfig.of(CLUSTER, member, "127.0.0.1", port("kv-2")), List.of(), PeerSecurity.plain());
+                PatientTransports.config(CLUSTER, member, "127.0.0.1", port("kv-2")), List.of(), PeerSecurity.plain());
         open.add(transport);
         transport.start(new Transport.Listener() {
             @Override

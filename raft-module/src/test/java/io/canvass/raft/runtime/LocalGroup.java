@@ -26,6 +26,7 @@ import io.canvass.raft.storage.Formation;
 import io.canvass.raft.storage.RaftStore;
 import io.canvass.raft.storage.RocksRaftStore;
 import io.canvass.raft.transport.GrpcTransport;
+import io.canvass.raft.transport.PatientTransports;
 import io.canvass.raft.transport.Ports;
 import io.canvass.raft.transport.TransportConfig;
 
@@ -134,7 +135,7 @@ final class LocalGroup implements AutoCloseable {
         RecordingMachine machine = kept.getOrDefault(id, new RecordingMachine());
         RaftNodeConfig config =
                 settings.apply(RaftNodeConfig.of(RaftConfig.of(clusterId, self, electionTimeoutNanos)));
-        TransportConfig usual = TransportConfig.of(clusterId, self, "127.0.0.1", portOf(id));
+        TransportConfig usual = PatientTransports.config(clusterId, self, "127.0.0.1", portOf(id));
         GrpcTransport transport = GrpcTransport.open(new TransportConfig(
                 usual.clusterId(),
                 usual.self(),

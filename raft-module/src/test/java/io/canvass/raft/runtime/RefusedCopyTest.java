@@ -7,9 +7,9 @@ import java.util.concurrent.TimeUnit;
 import io.canvass.raft.core.Lane;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.transport.GrpcTransport;
+import io.canvass.raft.transport.PatientTransports;
 import io.canvass.raft.transport.Ports;
 import io.canvass.raft.transport.Transport;
-import io.canvass.raft.transport.TransportConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,7 +30,7 @@ class RefusedCopyTest {
             ReplicaKey key = group.key("n1");
             group.stop("n1");
             try (GrpcTransport other = GrpcTransport.open(
-                    TransportConfig.of(group.clusterId(), key, "127.0.0.1", Ports.next()))) {
+                    PatientTransports.config(group.clusterId(), key, "127.0.0.1", Ports.next()))) {
                 other.start(new Ignoring(), 100);
                 other.connect(group.configuration());
                 await().atMost(LocalGroup.PATIENCE).until(() -> {

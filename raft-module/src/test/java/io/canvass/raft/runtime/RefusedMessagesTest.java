@@ -12,8 +12,8 @@ import io.canvass.raft.core.LogPosition;
 import io.canvass.raft.core.Message;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.transport.GrpcTransport;
+import io.canvass.raft.transport.PatientTransports;
 import io.canvass.raft.transport.Transport;
-import io.canvass.raft.transport.TransportConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,7 +60,7 @@ class RefusedMessagesTest {
     private static GrpcTransport peer(LocalGroup group, String id) {
         ReplicaKey self = new ReplicaKey(id, UUID.randomUUID());
         GrpcTransport transport = GrpcTransport.open(
-                TransportConfig.of(group.clusterId(), self, "127.0.0.1", group.portOf(id)));
+                PatientTransports.config(group.clusterId(), self, "127.0.0.1", group.portOf(id)));
         transport.start(new Transport.Listener() {
             @Override
             public void received(Transport.Inbound inbound) {

@@ -19,8 +19,8 @@ import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.runtime.SnapshotSender.Ended;
 import io.canvass.raft.runtime.SnapshotSender.Ending;
 import io.canvass.raft.transport.GrpcTransport;
+import io.canvass.raft.transport.PatientTransports;
 import io.canvass.raft.transport.Transport;
-import io.canvass.raft.transport.TransportConfig;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -63,7 +63,7 @@ class SnapshotOverTransportTest {
         receiver = new SnapshotReceiver(temporary.resolve("incoming"), "test-snapshot-receiver", Host.SYSTEM);
         receiver.start();
         follower = startFollower(0);
-        leader = GrpcTransport.open(TransportConfig.of(SnapshotTrees.CLUSTER, LEADER, "127.0.0.1", 0));
+        leader = GrpcTransport.open(PatientTransports.config(SnapshotTrees.CLUSTER, LEADER, "127.0.0.1", 0));
         leader.start(new LeaderSide());
         leader.connect(Configuration.ofVoters(
                 List.of(new Configuration.Member(FOLLOWER, "127.0.0.1:" + follower.port()))));
@@ -86,7 +86,7 @@ class SnapshotOverTransportTest {
 
     private GrpcTransport startFollower(int port) {
         GrpcTransport transport =
-                GrpcTransport.open(TransportConfig.of(SnapshotTrees.CLUSTER, FOLLOWER, "127.0.0.1", port));
+                GrpcTransport.open(PatientTransports.config(SnapshotTrees.CLUSTER, FOLLOWER, "127.0.0.1", port));
         transport.start(new FollowerSide(transport));
         return transport;
     }

@@ -21,7 +21,7 @@ class DialledStreamTest {
     private static final ReplicaKey PEER = TestNode.key("n2");
     private static final Message ANSWER = Messages.voteResponse(ReplicaKey.NONE);
 
-    private final TestNode node = TestNode.start(TestNode.config("n1", 0));
+    private final TestNode node = TestNode.start("n1");
 
     @AfterEach
     void close() {
@@ -128,16 +128,17 @@ class DialledStreamTest {
 
     @Test
     void aHandshakeCountsOnlyWhenItIsAnswered() {
-        try (FakePeer silent = new FakePeer("n2", ack -> Frame.getDefaultInstance())) {
-            node.dial(silent.member());
+        try (FakePeer silent = new FakePeer("n2", ack -> Frame.getDefaultInstance());
+                TestNode hasty = TestNode.start(TestNode.withDefaultLimits("n1"))) {
+            hasty.dial(silent.member());
             silent.stream(CONTROL, 1);
-            ask(1);
-            assertThat(node.drops(DropReason.NOT_CONNECTED)).isEqualTo(1);
+            hasty.transport.send(PEER, Lane.CONTROL, 1, Messages.voteRequest(PEER));
+            assertThat(hasty.drops(DropReason.NOT_CONNECTED)).isEqualTo(1);
             // The handshake times out and the node reconnects.
             silent.stream(CONTROL, 2);
-            assertThat(node.isConnectedTo("n2")).isFalse();
-            await().until(() -> node.detail("n2").contains("No answer within"));
-            assertThat(node.lost).isEmpty();
+            assertThat(hasty.isConnectedTo("n2")).isFalse();
+            await().until(() -> hasty.detail("n2").contains("No answer within"));
+            assertThat(hasty.lost).isEmpty();
         }
     }
 

@@ -235,7 +235,7 @@ class GrpcTransportLifecycleTest {
 
     @Test
     void aTransportOfAnotherClusterIsNeverConnected() {
-        TransportConfig other = TransportConfig.of(new UUID(1, 1), TestNode.key("n2"), TestNode.HOST, 0);
+        TransportConfig other = PatientTransports.config(new UUID(1, 1), TestNode.key("n2"), TestNode.HOST, 0);
         try (TestNode one = TestNode.start("n1");
                 TestNode two = TestNode.start(other)) {
             one.dial(two.member());

@@ -19,7 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** The node refuses valid gRPC calls that violate the peer protocol, and keeps working. */
 class PeerPortRefusalsTest {
-    private final TestNode node = TestNode.start(TestNode.config("n1", 0));
+    private final TestNode node = TestNode.start("n1");
 
     @AfterEach
     void stillServesOthers() {
@@ -127,9 +127,10 @@ class PeerPortRefusalsTest {
 
     @Test
     void aStreamThatSendsNoHandshakeIsClosed() {
-        try (RawPeer peer = RawPeer.dial(node)) {
+        try (TestNode hasty = TestNode.start(TestNode.withDefaultLimits("n1"));
+                RawPeer peer = RawPeer.dial(hasty)) {
             assertThat(peer.end().getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
-            assertThat(node.refusals(RefusalReason.HELLO_OVERDUE)).isEqualTo(1);
+            assertThat(hasty.refusals(RefusalReason.HELLO_OVERDUE)).isEqualTo(1);
         }
     }
 

@@ -68,9 +68,8 @@ final class TestNode implements Transport.Listener, AutoCloseable {
         return new TestNode(config, starts);
     }
 
-    /** Its handshakes have a minute, so that a slow machine loses none. */
     static TestNode start(String nodeId) {
-        return start(config(nodeId, PATIENCE, TransportConfig.DEFAULT_KEEP_ALIVE_TIMEOUT));
+        return start(config(nodeId, 0));
     }
 
     static TestNode start(TransportConfig config) {
@@ -78,7 +77,7 @@ final class TestNode implements Transport.Listener, AutoCloseable {
     }
 
     static TestNode start(String nodeId, HostResolver resolver) {
-        return new TestNode(config(nodeId, 0), List.of(), resolver, true);
+        return new TestNode(withDefaultLimits(nodeId), List.of(), resolver, true);
     }
 
     static TestNode start(TransportConfig config, HostResolver resolver) {
@@ -94,7 +93,7 @@ final class TestNode implements Transport.Listener, AutoCloseable {
     }
 
     static TestNode start(String nodeId, PeerSecurity security, HostResolver resolver) {
-        TransportConfig config = config(nodeId, 0);
+        TransportConfig config = withDefaultLimits(nodeId);
         return new TestNode(config, GrpcTransport.open(config, List.of(), resolver, security), true);
     }
 
@@ -126,14 +125,16 @@ final class TestNode implements Transport.Listener, AutoCloseable {
     }
 
     static TransportConfig config(String nodeId, int port) {
-        return TransportConfig.of(CLUSTER, key(nodeId), HOST, port);
+        return PatientTransports.config(CLUSTER, key(nodeId), HOST, port);
+    }
+
+    /** For tests that wait for a time limit to end. */
+    static TransportConfig withDefaultLimits(String nodeId) {
+        return TransportConfig.of(CLUSTER, key(nodeId), HOST, 0);
     }
 
     static TransportConfig config(String nodeId, Duration connectTimeout, Duration keepAliveTimeout) {
-        TransportConfig usual = config(nodeId, 0);
-        return new TransportConfig(
-                CLUSTER, usual.self(), HOST, 0, usual.maxMessageBytes(), connectTimeout, usual.keepAliveInterval(), keepAliveTimeout,
-                usual.protocolVersion());
+        return PatientTransports.withLimits(config(nodeId, 0), connectTimeout, keepAliveTimeout);
     }
 
     /** Derives the key from the name, so that a restarted node keeps its identity. */

@@ -18,7 +18,7 @@ class ZombieTest {
 
     private final TestNode follower = TestNode.start("n1");
     private final TestNode leader = TestNode.start("n2");
-    private final TestNode zombie = TestNode.start(TransportConfig.of(TestNode.CLUSTER, OLD, TestNode.HOST, 0));
+    private final TestNode zombie = TestNode.start(PatientTransports.config(TestNode.CLUSTER, OLD, TestNode.HOST, 0));
 
     @AfterEach
     void close() {

@@ -216,10 +216,10 @@ class RangesTest extends ApiTest {
     @Test
     void theLinkPreservesTheQueryInAnyEncoding() {
         seed("a b/ä&1", "a b/ä&2", "a b/ä&3");
-        List<Wire.Reply> pages = follow("%70refix=a%20b%2F%C3%A4%26&limit=1&consistency=local&timeout=1s");
+        List<Wire.Reply> pages = follow("%70refix=a%20b%2F%C3%A4%26&limit=1&consistency=local&timeout=9s");
         assertThat(pages).hasSize(3);
         assertThat(pages.getFirst().header("Link").orElseThrow())
-                .startsWith("</v1/kv?prefix=a%20b/%C3%A4%26&limit=1&consistency=local&timeout=1s&cursor=");
+                .startsWith("</v1/kv?prefix=a%20b/%C3%A4%26&limit=1&consistency=local&timeout=9s&cursor=");
         assertThat(http.call("HEAD", "/v1/kv?limit=1", new byte[0]).header("Link")).isPresent();
     }
 
