@@ -246,9 +246,17 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
         }
     }
 
-    /** Does nothing while the previous one is unanswered. */
+    /**
+     * While the previous one is unanswered, sends only a small frame. A kernel that cannot deliver the answer drops the
+     * connection, and says so only when it gets another packet. Until then, a repaired link would still look broken.
+     */
     void probeLarge(Vitals vitals) {
-        if (acceptsProbes && !awaitsLargeProbe.getAndSet(true) && trySend(ProbeCodec.encodeLarge(vitals)).isPresent()) {
+        if (!acceptsProbes) {
+            return;
+        }
+        if (awaitsLargeProbe.getAndSet(true)) {
+            signal(IdentityChecks.ignored());
+        } else if (trySend(ProbeCodec.encodeLarge(vitals)).isPresent()) {
             awaitsLargeProbe.set(false);
         }
     }

@@ -21,6 +21,11 @@ final class IdentityChecks {
         return frame(IdentityCheck.Kind.WITHDRAWN, 0);
     }
 
+    /** A frame that every release accepts and ignores. */
+    static Frame ignored() {
+        return frame(IdentityCheck.Kind.KIND_UNSPECIFIED, 0);
+    }
+
     static void take(IdentityCheck check, PeerStream from, StreamTable<PeerStream> table) {
         switch (check.getKind()) {
             case ASKED -> from.signal(frame(IdentityCheck.Kind.ANSWERED, check.getClaimant()));

@@ -17,6 +17,7 @@ import io.canvass.raft.progress.Vitals;
 import org.junit.jupiter.api.Test;
 
 import static io.canvass.proto.raft.v1.Lane.CONTROL;
+import static io.canvass.proto.raft.v1.Lane.SNAPSHOT;
 import static io.canvass.raft.transport.TestNode.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -28,7 +29,7 @@ class ProbesTest {
 
     @Test
     void probeArrivesWholeAndBeforeTheNextRequest() {
-        try (FakePeer peer = new FakePeer("n2", ack -> ack.toBuilder().setHelloAck(ack.getHelloAck().toBuilder().setAcceptsProbes(true)).build())) {
+        try (FakePeer peer = acceptingProbes()) {
             Probe probe = firstFrameAfterAProbeAndARequest(peer).getProbe();
 
             assertThat(probe.getSentAtNanos()).isEqualTo(42);
@@ -70,6 +71,23 @@ class ProbesTest {
         }
     }
 
+    /** Only a packet shows that the peer's kernel has dropped the connection. */
+    @Test
+    void anUnansweredLargeProbeIsFollowedBySmallFramesThatThePeerIgnores() {
+        try (FakePeer mute = acceptingProbes();
+                TestNode one = TestNode.start("n1")) {
+            one.dial(mute.member());
+            await().until(() -> one.transport.prepare(PEER, Lane.SNAPSHOT));
+            FakePeer.Stream stream = mute.stream(SNAPSHOT, 1).read(2);
+
+            assertThat(one.transport.probeLarge(PEER, VITALS)).isTrue();
+            assertThat(one.transport.probeLarge(PEER, VITALS)).isTrue();
+
+            await().until(() -> stream.received.size() == 2);
+            assertThat(stream.received).containsExactly(ProbeCodec.encodeLarge(VITALS), IdentityChecks.ignored());
+        }
+    }
+
     /** Such a release takes it for an ordinary probe. */
     @Test
     void aLargeProbeHasTrueVitalsForAnEarlierRelease() {
@@ -83,6 +101,12 @@ class ProbesTest {
         assertThat(vitals.impairment()).contains(Impairment.DECLARED);
         assertThat(vitals.priority()).isEqualTo(HandoverSettings.MAX_PRIORITY);
         assertThat(vitals.unansweredNanos()).isZero();
+    }
+
+    private static FakePeer acceptingProbes() {
+        return new FakePeer("n2", ack -> ack.toBuilder()
+                .setHelloAck(ack.getHelloAck().toBuilder().setAcceptsProbes(true))
+                .build());
     }
 
     private static Frame firstFrameAfterAProbeAndARequest(FakePeer peer) {
