@@ -10,9 +10,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * A short {@link OverloadRun}. Its timeouts are long, because on a busy machine the overloaded leader can hand
- * over as slow. {@link TimedOverload} has the defaults. Its name keeps it out of the parallel test runs, where other
- * clusters would starve its leader. {@code .ci/run} runs it by itself.
+ * A short {@link OverloadRun}. Its request timeout is long, so that a slow machine still serves every probe.
+ * {@link TimedOverload} has the default. Its name keeps it out of the parallel test runs, where other clusters would
+ * starve its leader. {@code .ci/run} runs it by itself.
  */
 @Tag("promise")
 @Timeout(900)
