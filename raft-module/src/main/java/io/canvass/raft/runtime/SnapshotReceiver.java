@@ -1,6 +1,7 @@
 package io.canvass.raft.runtime;
 
 import java.io.IOException;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -33,6 +34,7 @@ final class SnapshotReceiver implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotReceiver.class);
 
     private final Path directory;
+    private final FileStore volume;
     private final Admission admission;
     private final Thread thread;
     private final Wakeup wakeup;
@@ -105,6 +107,7 @@ final class SnapshotReceiver implements AutoCloseable {
         this.admission = admission;
         this.directory = directory;
         SnapshotFiles.prepareEmpty(directory);
+        volume = Files.getFileStore(directory);
         wakeup = new Wakeup(host);
         thread = host.newThread(threadName, this::run);
     }
@@ -272,7 +275,7 @@ final class SnapshotReceiver implements AutoCloseable {
     private void requireRoom(long bytes) throws BrokenSnapshotException {
         try {
             admission.admit(bytes);
-            long room = directory.toFile().getUsableSpace();
+            long room = volume.getUsableSpace();
             if (bytes > room) {
                 throw new IOException("The snapshot needs " + bytes + " bytes, but the disk that holds " + directory
                         + " has only " + room + " bytes available. Free some disk space");
