@@ -13,9 +13,9 @@ import io.canvass.proto.kv.v1.DiskSpace;
 
 /**
  * Decides how much history must go before its time. A member's disk is short when its free space above the reserve is
- * less than twice the history, which rewrites and snapshots need. Then twice the needed space is freed: what writes
- * have taken since, or what the disk has lacked for a while. So a delete, which takes no space, and a dip, which
- * passes, cost no history.
+ * less than three times the history, which rewrites and snapshots need. Then twice the needed space is freed: what
+ * writes have taken since, or what the disk has lacked for a while. So a delete, which takes no space, and a dip,
+ * which passes, cost no history.
  *
  * <p>Nothing goes if the history is small, or if all of it would not end the shortage. All sizes are after compression.
  * Not thread-safe.

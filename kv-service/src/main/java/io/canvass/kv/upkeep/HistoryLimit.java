@@ -62,6 +62,6 @@ public final class HistoryLimit {
 
     /** How many times a disk's spare space the history may take. A configured size is lowered only as a last resort. */
     double timesSpare() {
-        return maxSize.isPresent() ? 2 : 0.5;
+        return maxSize.isPresent() ? 2 : 1.0 / 3;
     }
 }
