@@ -156,12 +156,20 @@ final class RandomRun {
         Entry written = null;
         SimulatedReplica through = null;
         long life = 0;
+        long deadline = end + HEALED_WITHIN_NANOS;
+        long applied = 0;
         while (written == null || !simulation.clients().isAcknowledged(written.index()) || !areEqual(written)) {
-            if (simulation.now() >= end + HEALED_WITHIN_NANOS) {
+            if (simulation.now() >= deadline) {
                 throw new InvariantViolation(
                         "HealsInTime", HEALED_WITHIN_NANOS + " ns after the faults ended; written: " + written);
             }
             SimulatedReplica leader = simulation.leader();
+            // A steady load can leave more entries than small appends carry in that time. They must keep moving.
+            if (options.pace().hasSteadyLoad() && committedAfterNanos == 0 && leader != null && leader == through
+                    && leader.applied() > applied) {
+                applied = leader.applied();
+                deadline = Math.max(deadline, simulation.now() + 2 * RunOptions.TIMEOUT_NANOS);
+            }
             // The previous leader may never learn the outcome, because it may have been removed or restarted.
             if (leader != null
                     && (written == null || leader != through || leader.life() != life || !leader.memory().contains(written))) {
