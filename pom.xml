@@ -60,10 +60,8 @@
 
     <!-- The tags of the second and third tier (docs/design/testing.md). -Dexcluded.tags=none runs all three tiers. -->
     <excluded.tags>promise,long</excluded.tags>
-    <!-- Only failures reach the console. Each class's output is in target/*-reports/CLASS-output.txt. -->
+    <!-- Only results reach the console. Each class's output is in target/*-reports/CLASS-output.txt. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
-    <surefire.printSummary>false</surefire.printSummary>
-    <failsafe.printSummary>false</failsafe.printSummary>
     <!-- Time limit for one unit test. Raise it for long runs. -->
     <hang.timeout>10m</hang.timeout>
     <!-- Test JVMs run in parallel, each with its own port range (see the test class Ports). The fork number is
@@ -416,7 +414,6 @@
       <properties>
         <excluded.tags>long</excluded.tags>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
-        <surefire.printSummary>true</surefire.printSummary>
       </properties>
     </profile>
     <profile>
@@ -429,7 +426,6 @@
       <properties>
         <excluded.tags>long</excluded.tags>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
-        <failsafe.printSummary>true</failsafe.printSummary>
       </properties>
     </profile>
     <profile>
