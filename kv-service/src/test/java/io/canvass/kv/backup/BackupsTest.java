@@ -52,7 +52,7 @@ class BackupsTest {
 
             @Override
             public long spareBytes() {
-                return snapshot.length - 1;
+                return snapshot.length - 1L;
             }
         };
         Path scratch = temporary.resolve("unpacked");

@@ -2,12 +2,14 @@ package io.canvass.kv.node;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 
 import io.canvass.kv.config.ConfigConfiguration;
 import io.canvass.kv.config.DataPaths;
 import io.canvass.kv.config.InvalidSettingException;
 import io.canvass.kv.store.KvStore;
+import io.canvass.kv.tls.TlsLimits;
 import io.canvass.raft.runtime.Host;
 import io.canvass.raft.runtime.RaftListener;
 import io.canvass.raft.transport.PeerSecurity;
@@ -35,6 +37,7 @@ class UnfinishedRestoreTest {
                 .withBean(Bootstrapper.class, () -> () -> {
                     throw new AssertionError("Startup must fail before bootstrap");
                 })
+                .withBean(TlsLimits.class, () -> new TlsLimits(Arrays::stream))
                 .withInitializer(context -> ((GenericApplicationContext) context).registerBean(KvStore.class, () -> context
                         .getBean(ReplicaOpener.class).open(List.of(), RaftListener.NONE, _ -> {}).store()))
                 .withPropertyValues("kv.data-dir=" + dataDir, "server.address=127.0.0.1")

@@ -77,7 +77,7 @@ class GrpcTransportLifecycleTest {
     void pingsDetectASilentLink() throws IOException {
         try (TestNode two = TestNode.start("n2");
                 SilentProxy link = new SilentProxy(two.port());
-                TestNode one = TestNode.start("n1")) {
+                TestNode one = TestNode.start(TestNode.withDefaultLimits("n1"))) {
             one.dial(new Member(two.key, TestNode.HOST + ":" + link.port()));
             one.awaitConnectedTo(two);
             link.goSilent();

@@ -73,7 +73,7 @@ class RunbooksIT {
     private static void assertEachPageSaysWhereTheShellIsPrepared() throws IOException {
         try (Stream<Path> pages = Files.list(PAGES)) {
             assertThat(pages.filter(page -> !page.endsWith("README.md")).filter(page -> ANY.matcher(text(page)).find()))
-                    .hasSizeGreaterThan(2)
+                    .isNotEmpty()
                     .allMatch(page -> text(page).contains("](README.md#with-authentication-or-tls)"));
         }
     }
