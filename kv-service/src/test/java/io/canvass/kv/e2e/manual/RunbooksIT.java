@@ -73,7 +73,7 @@ class RunbooksIT {
     private static void assertEachPageSaysWhereTheShellIsPrepared() throws IOException {
         try (Stream<Path> pages = Files.list(PAGES)) {
             assertThat(pages.filter(page -> !page.endsWith("README.md")).filter(page -> ANY.matcher(text(page)).find()))
-                    .isNotEmpty()
+                    .hasSizeGreaterThan(1)
                     .allMatch(page -> text(page).contains("](README.md#with-authentication-or-tls)"));
         }
     }
