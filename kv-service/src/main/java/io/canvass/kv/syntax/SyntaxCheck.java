@@ -113,7 +113,7 @@ public final class SyntaxCheck {
             check.run();
             return Optional.empty();
         } catch (InvalidFileException e) {
-            return Optional.of(new Finding(e.line, e.column, introduction + e.getMessage()));
+            return Optional.of(new Finding(e.finding.line(), e.finding.column(), introduction + e.finding.reason()));
         }
     }
 
@@ -243,13 +243,11 @@ public final class SyntaxCheck {
 
     private static void requireImportable(List<PropertySource<?>> documents) {
         require(documents.size() <= MAX_DOCUMENTS, null, "it has more than " + MAX_DOCUMENTS + " documents");
-        long count = 0;
         for (PropertySource<?> document : documents) {
-            count += ((MapPropertySource) document).getSource().size();
             require(!document.containsProperty("spring.profiles") && !document.containsProperty("spring.profiles[0]"),
                     null, "it has the property spring.profiles. Use spring.config.activate.on-profile");
         }
-        requireExpansion(count, 0);
+        requireExpansion(documents.stream().mapToLong(one -> ((MapPropertySource) one).getSource().size()).sum(), 0);
     }
 
     private static void requireExpansion(long values, long chars) {
@@ -265,17 +263,14 @@ public final class SyntaxCheck {
 
     private static final class InvalidFileException extends RuntimeException {
         private static final long serialVersionUID = 1L;
-        private final int line;
-        private final int column;
+        private final transient Finding finding;
 
         InvalidFileException(@Nullable Mark place, String problem) {
             this(place == null ? 0 : place.getLine() + 1, place == null ? 0 : place.getColumn() + 1, problem);
         }
 
         InvalidFileException(int line, int column, String problem) {
-            super(problem);
-            this.line = line;
-            this.column = column;
+            finding = new Finding(line, column, problem);
         }
     }
 }

@@ -136,9 +136,9 @@ final class PushAndPull {
                 .forEach((round, count) -> seenByApplication.add(count + " " + round));
     }
 
-    /** Each file is always whole, and never returns to an earlier round. A pruned file shows the last round. */
+    /** Once one file has shown a round, no file may show an earlier one. A pruned file shows the last round. */
     private void readFiles() throws IOException {
-        int[] newest = new int[FILES];
+        int newest = 0;
         for (int i = 0; i < 2 * FILES; i++) {
             int round;
             try {
@@ -147,8 +147,8 @@ final class PushAndPull {
                 assertThat(i % FILES).as("%s", e).isGreaterThanOrEqualTo(FILES_AFTER_PRUNING);
                 round = LAST_ROUND;
             }
-            assertThat(round).as("file %d", i % FILES).isGreaterThanOrEqualTo(newest[i % FILES]);
-            newest[i % FILES] = round;
+            assertThat(round).as("file %d", i % FILES).isGreaterThanOrEqualTo(newest);
+            newest = round;
         }
     }
 

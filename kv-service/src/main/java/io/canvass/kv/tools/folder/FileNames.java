@@ -3,9 +3,9 @@ package io.canvass.kv.tools.folder;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.canvass.kv.tools.cli.Arguments;
@@ -52,11 +52,8 @@ final class FileNames {
 
     /** The folders above the name, outermost first. */
     static List<String> parents(String name) {
-        List<String> parents = new ArrayList<>();
-        for (int slash = name.indexOf('/'); slash >= 0; slash = name.indexOf('/', slash + 1)) {
-            parents.add(name.substring(0, slash));
-        }
-        return parents;
+        return IntStream.range(0, name.length()).filter(at -> name.charAt(at) == '/')
+                .mapToObj(slash -> name.substring(0, slash)).toList();
     }
 
     /** @param name must have no {@link #problem} */
@@ -71,11 +68,7 @@ final class FileNames {
     }
 
     static byte[] bytes(Path folder, Path file) {
-        String escaped = uriPath(file).substring(uriPath(folder).length() + 1);
+        String escaped = folder.toUri().relativize(file.toUri()).getRawPath().replaceFirst("/$", "");
         return URLDecoder.decode(escaped.replace("+", "%2B"), ISO_8859_1).getBytes(ISO_8859_1);
-    }
-
-    private static String uriPath(Path path) {
-        return path.toUri().getRawPath().replaceFirst("/$", "");
     }
 }

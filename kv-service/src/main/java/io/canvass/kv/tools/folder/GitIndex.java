@@ -19,7 +19,7 @@ final class GitIndex {
     private GitIndex() {}
 
     /** H is a tracked file. It has another tag, or a second line, if it is modified or Git does not look at it. */
-    static Set<String> unmodified(Path folder) throws InterruptedException {
+    static Set<String> unmodified(Path folder) {
         Set<String> tracked = new HashSet<>();
         Set<String> others = new HashSet<>();
         list(folder, "-v --cached --modified")
@@ -28,11 +28,11 @@ final class GitIndex {
         return tracked;
     }
 
-    static Stream<String> ignored(Path folder) throws InterruptedException {
+    static Stream<String> ignored(Path folder) {
         return list(folder, "--others --ignored --exclude-standard");
     }
 
-    private static Stream<String> list(Path folder, String options) throws InterruptedException {
+    private static Stream<String> list(Path folder, String options) {
         try {
             Process git = new ProcessBuilder(("git ls-files -z " + options).split(" ", -1))
                     .directory(folder.toFile())
@@ -43,7 +43,7 @@ final class GitIndex {
             try (InputStream in = git.getInputStream()) {
                 output = in.readNBytes(MAX_OUTPUT_BYTES);
             }
-            return git.waitFor() == 0 && output.length > 0 && output.length < MAX_OUTPUT_BYTES
+            return git.onExit().join().exitValue() == 0 && output.length > 0 && output.length < MAX_OUTPUT_BYTES
                     ? Stream.of(new String(output, StandardCharsets.UTF_8).split("\0", 0))
                     : Stream.empty();
         } catch (IOException _) {

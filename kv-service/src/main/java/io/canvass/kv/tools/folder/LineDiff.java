@@ -1,6 +1,7 @@
 package io.canvass.kv.tools.folder;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 import io.canvass.kv.syntax.FileText;
@@ -32,49 +33,34 @@ final class LineDiff {
 
     /** Keeps a longest common subsequence, and lists the other lines with their numbers. */
     private static List<String> compare(List<String> from, List<String> to) {
-        int start = 0;
+        int start = Arrays.mismatch(from.toArray(), to.toArray());
         int fromEnd = from.size();
         int toEnd = to.size();
-        while (start < fromEnd && start < toEnd && from.get(start).equals(to.get(start))) {
-            start++;
-        }
         while (start < fromEnd && start < toEnd && from.get(fromEnd - 1).equals(to.get(toEnd - 1))) {
             fromEnd--;
             toEnd--;
         }
-        int[][] common = commonLengths(from.subList(start, fromEnd), to.subList(start, toEnd));
+        boolean search = (fromEnd - start + 1L) * (toEnd - start + 1L) <= MAX_TABLE_CELLS;
+        // The length of that subsequence, by the numbers of lines that are left on each side.
+        int[][] common = new int[search ? fromEnd - start + 1 : 0][toEnd - start + 1];
+        for (int i = 1; i < common.length; i++) {
+            for (int j = 1; j < common[i].length; j++) {
+                common[i][j] = from.get(fromEnd - i).equals(to.get(toEnd - j))
+                        ? common[i - 1][j - 1] + 1 : Math.max(common[i - 1][j], common[i][j - 1]);
+            }
+        }
         List<String> lines = new ArrayList<>();
-        int i = start;
-        int j = start;
-        while (i < fromEnd || j < toEnd) {
-            boolean choice = i < fromEnd && j < toEnd && common.length > 0;
-            if (choice && from.get(i).equals(to.get(j))) {
-                i++;
-                j++;
-            } else if (choice ? common[i - start + 1][j - start] >= common[i - start][j - start + 1] : i < fromEnd) {
-                lines.add("-" + (i + 1) + ": " + from.get(i));
-                i++;
+        for (int i = fromEnd - start, j = toEnd - start; i > 0 || j > 0; ) {
+            boolean choice = search && i > 0 && j > 0;
+            if (choice && from.get(fromEnd - i).equals(to.get(toEnd - j))) {
+                i--;
+                j--;
+            } else if (choice ? common[i - 1][j] >= common[i][j - 1] : i > 0) {
+                lines.add("-" + (fromEnd - i + 1) + ": " + from.get(fromEnd - i--));
             } else {
-                lines.add("+" + (j + 1) + ": " + to.get(j));
-                j++;
+                lines.add("+" + (toEnd - j + 1) + ": " + to.get(toEnd - j--));
             }
         }
         return lines;
-    }
-
-    /** The length of the longest common subsequence for each pair of suffixes. Empty if there are too many pairs. */
-    private static int[][] commonLengths(List<String> from, List<String> to) {
-        if ((from.size() + 1L) * (to.size() + 1L) > MAX_TABLE_CELLS) {
-            return new int[0][];
-        }
-        int[][] common = new int[from.size() + 1][to.size() + 1];
-        for (int i = from.size() - 1; i >= 0; i--) {
-            for (int j = to.size() - 1; j >= 0; j--) {
-                common[i][j] = from.get(i).equals(to.get(j))
-                        ? common[i + 1][j + 1] + 1
-                        : Math.max(common[i + 1][j], common[i][j + 1]);
-            }
-        }
-        return common;
     }
 }

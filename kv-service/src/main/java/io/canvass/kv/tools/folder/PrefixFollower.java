@@ -20,29 +20,16 @@ import io.canvass.kv.tools.cli.ToolException;
  * Repeats a pull whenever its prefix changes. The watch only gives the signal, and each pull reads the whole prefix. So
  * a slow pull queues nothing, and a watch that has missed changes, as after a compaction, is simply started again.
  */
-final class PrefixFollower {
+record PrefixFollower(String prefix, Pull pull, Consumer<String> warnings) {
     static final long RETRY_MILLIS = 2000;
     static final long UNTIL_A_CHANGE = Long.MAX_VALUE;
 
     /** Limits the load on the cluster while the prefix changes all the time. */
     private static final long PAUSE_MILLIS = 100;
 
-    private final String prefix;
-    private final Pull pull;
-    private final Consumer<String> warnings;
-    private boolean begun;
-    /** Whether the cluster has accepted the credentials of the current client. */
-    private boolean accepted;
-
     interface Pull {
         /** Returns the milliseconds after which to pull again, even without a change. */
         long run(CanvassClient client) throws InterruptedException;
-    }
-
-    PrefixFollower(String prefix, Pull pull, Consumer<String> warnings) {
-        this.prefix = prefix;
-        this.pull = pull;
-        this.warnings = warnings;
     }
 
     /**
@@ -51,23 +38,12 @@ final class PrefixFollower {
      * @param clients reads the files of the credentials at each call, so that a rotated token is picked up
      */
     void follow(Supplier<CanvassClient> clients) throws InterruptedException {
+        boolean begun = false;
         while (true) {
-            accepted = false;
-            try (CanvassClient client = clients.get()) {
-                follow(client);
-            } catch (DeniedException e) {
-                if (!accepted) {
-                    throw e;
-                }
-                Thread.sleep(RETRY_MILLIS);
-            }
-        }
-    }
-
-    private void follow(CanvassClient client) throws InterruptedException {
-        while (true) {
+            // Whether the cluster has accepted the credentials of this client.
+            boolean accepted = false;
             Signals signals = new Signals();
-            try (Watch _ = client.watch(prefix, signals)) {
+            try (CanvassClient client = clients.get(); Watch _ = client.watch(prefix, signals)) {
                 do {
                     long waitMillis = pull.run(client);
                     begun = true;
@@ -78,7 +54,7 @@ final class PrefixFollower {
                 } while (!signals.ended);
             } catch (CanvassException | ToolException e) {
                 boolean outage = e instanceof UnavailableException down && !down.type().equals("untrusted-certificate");
-                if (e instanceof DeniedException || !(begun || outage)) {
+                if (e instanceof DeniedException ? !accepted : !(begun || outage)) {
                     throw e;
                 }
                 Exception explained = e instanceof CanvassException failure ? ClientFailures.explain(failure) : e;

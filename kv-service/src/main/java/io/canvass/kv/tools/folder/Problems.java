@@ -35,6 +35,12 @@ final class Problems {
         }
     }
 
+    static void requireUsage(boolean condition, String message) {
+        if (!condition) {
+            throw new ToolException(ExitStatus.USAGE, message);
+        }
+    }
+
     /** Names the file, which the reason alone may lack. */
     static String describe(IOException failure) {
         if (failure instanceof FileSystemException file && file.getReason() == null) {

@@ -1,12 +1,12 @@
 package io.canvass.kv.tools.folder;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -35,8 +35,8 @@ import picocli.CommandLine.Spec;
 /** {@code kvctl pull}. */
 @Command(
         name = "pull",
-        description = "Write the keys under PREFIX to the files of a folder. Each file is replaced in one"
-                + " step. Leased and hidden keys and ShedLock's are skipped. A file is replaced or deleted only"
+        description = "Write the keys under PREFIX to the files of a folder. All files change to one revision at the"
+                + " same instant. Leased and hidden keys and ShedLock's are skipped. A file is replaced or deleted only"
                 + " if an earlier pull wrote it, or if Git can restore it. A folder follows only one prefix.")
 public final class PullCommand implements Callable<Integer> {
     static final int COMMAND_FAILED = 5;
@@ -44,7 +44,6 @@ public final class PullCommand implements Callable<Integer> {
     private static final long MAX_RETRY_MILLIS = 30_000;
     /** Each attempt puts the rejected files in place for a moment, and may restart the program. */
     private static final long MAX_REJECTED_RETRY_MILLIS = 600_000;
-    private static final long EXIT_WAIT_SECONDS = 5;
     private static final String ACCEPTED = "accepted";
 
     @Spec
@@ -56,12 +55,10 @@ public final class PullCommand implements Callable<Integer> {
     @Parameters(index = "1", paramLabel = "DIR")
     private Path path = Path.of("");
 
-    @Parameters(
-            index = "2..*",
-            paramLabel = "COMMAND",
+    @Parameters(index = "2..*", paramLabel = "COMMAND",
             description = "Runs after the first pull, and after each that changes a file. Put '--' before it. The"
-                    + " revision is in CANVASS_REVISION. If it fails, the exit status is 5. With --watch, the"
-                    + " previous files are put back, and the pull is repeated.")
+                    + " revision is in CANVASS_REVISION. If it fails, the previous files are put back, and the exit"
+                    + " status is 5. With --watch, the pull is repeated.")
     private List<String> command = List.of();
 
     @Option(names = "--watch", description = "Follow the changes until interrupted.")
@@ -73,11 +70,7 @@ public final class PullCommand implements Callable<Integer> {
     @Option(names = "--prune", description = "Also delete the other files that have no key, if Git can restore them.")
     private boolean prune;
 
-    @Option(
-            names = "--command-timeout",
-            paramLabel = "TIME",
-            converter = TimeSpan.class,
-            defaultValue = "60s",
+    @Option(names = "--command-timeout", paramLabel = "TIME", converter = TimeSpan.class, defaultValue = "60s",
             description = "End the command after this time. Default: ${DEFAULT-VALUE}.")
     private Duration commandTimeout = Duration.ZERO;
 
@@ -87,12 +80,14 @@ public final class PullCommand implements Callable<Integer> {
     @Option(names = "--hidden", paramLabel = "NAME", description = "Include this name, such as .env. Can be repeated.")
     private List<String> hidden = new ArrayList<>();
 
+    @Option(names = "--copies", paramLabel = "DIR", description = "Keep the copies for .kvctl/current here, or 'none'.")
+    private String copies = "";
+
     @Mixin
     private ClusterOptions.WithJson cluster = new ClusterOptions.WithJson();
 
     /** Opened by the first pull that has files, so that a refusal creates nothing. */
     private volatile @Nullable PulledFolder folder;
-    private volatile CompletableFuture<Boolean> attempt = CompletableFuture.completedFuture(true);
     /** Whether the command has succeeded since the start, and since its last failure. */
     private boolean settled;
     private Map<Bytes, Long> tried = Map.of();
@@ -104,12 +99,13 @@ public final class PullCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         String prefix = StoredFiles.prefix(prefixArgument);
         checkArguments();
-        // On Ctrl-C or SIGTERM, an update ends first, and a command gets a moment to reject it.
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
-            attempt.completeOnTimeout(true, EXIT_WAIT_SECONDS, TimeUnit.SECONDS).join();
-            closeFolder();
-        }));
+        // On Ctrl-C or SIGTERM, files that the command has not accepted yet are taken back.
+        Runtime.getRuntime().addShutdownHook(new Thread(this::closeFolder));
         try {
+            // The files of a killed pull are taken back even while the store is down.
+            if (Files.exists(path.resolve(PulledFolder.STATE + "/undo"))) {
+                open();
+            }
             if (watch) {
                 new PrefixFollower(prefix, client -> pull(client, prefix), this::warn).follow(cluster::keyClient);
             } else {
@@ -117,90 +113,94 @@ public final class PullCommand implements Callable<Integer> {
                     pull(client, prefix);
                 }
             }
-            return ExitStatus.DONE;
+            return settled ? ExitStatus.DONE : COMMAND_FAILED;
         } catch (CanvassException e) {
             throw ClientFailures.explain(e);
+        } catch (IOException e) {
+            throw new ToolException(ExitStatus.REFUSED, Problems.describe(e) + ". The pull failed.");
         } finally {
             closeFolder();
         }
     }
 
     private void checkArguments() {
-        if (path.toString().isEmpty()) {
-            throw new ToolException(ExitStatus.USAGE, "DIR is empty. Write '.' for the current folder.");
-        }
+        Problems.requireUsage(!path.toString().isEmpty(), "DIR is empty. Write '.' for the current folder.");
         List<String> all = spec.commandLine().getParseResult().originalArgs();
         int afterSeparator = all.contains("--") ? all.size() - all.indexOf("--") - 1 : 0;
         // A pattern that the shell has expanded must not run as a command.
-        if (afterSeparator < command.size()) {
-            throw new ToolException(ExitStatus.USAGE, "Put '--' before the command: kvctl pull PREFIX DIR -- COMMAND.");
-        }
-        if (!commandTimeout.isPositive()) {
-            throw new ToolException(ExitStatus.USAGE, "--command-timeout must be more than 0.");
-        }
+        Problems.requireUsage(afterSeparator >= command.size(),
+                "Put '--' before the command: kvctl pull PREFIX DIR -- COMMAND.");
+        Problems.requireUsage(commandTimeout.isPositive(), "--command-timeout must be more than 0.");
+        Problems.requireUsage(copies.isEmpty() || copies.equals(CurrentCopy.NONE) || Files.isDirectory(Path.of(copies)),
+                "--copies must be an existing folder, or 'none'.");
+    }
+
+    private PulledFolder open() throws IOException {
+        folder = folder == null ? new PulledFolder(path, new CurrentCopy(copies, this::warn)) : folder;
+        return folder;
     }
 
     private long pull(CanvassClient client, String prefix) throws InterruptedException {
         StoredFiles stored = StoredFiles.read(client, prefix, hidden);
         Map<String, Bytes> files = stored.files();
         if (files.isEmpty() && !allowEmpty) {
-            fail(ExitStatus.REFUSED, "There are no files under " + Printable.key(prefix) + ". Nothing was written."
-                    + " --allow-empty would delete the pulled files.");
+            String message = "There are no files under " + Printable.key(prefix) + ". Nothing was written."
+                    + " --allow-empty would delete the pulled files.";
+            if (!watch) {
+                throw new ToolException(ExitStatus.REFUSED, message);
+            }
+            warn(message);
             return PrefixFollower.UNTIL_A_CHANGE;
         }
         // A write to a skipped key is no reason to try rejected files early.
         if (!settled && !tried.isEmpty() && stored.revisions().equals(tried) && retryAtNanos - System.nanoTime() > 0) {
             return TimeUnit.NANOSECONDS.toMillis(retryAtNanos - System.nanoTime());
         }
-        attempt = new CompletableFuture<>();
         try {
-            PulledFolder open = folder == null ? new PulledFolder(path) : folder;
-            folder = open;
-            return update(open, stored, files);
+            return update(open(), stored, files);
         } catch (IOException e) {
             // The next attempt opens the folder again, in case it was deleted.
             closeFolder();
-            folder = null;
             throw new ToolException(ExitStatus.REFUSED, Problems.describe(e) + ". The pull failed.");
-        } finally {
-            attempt.complete(true);
         }
     }
 
     private long update(PulledFolder open, StoredFiles stored, Map<String, Bytes> files)
             throws IOException, InterruptedException {
         String followed = open.note("prefix");
-        if (!followed.isEmpty() && !followed.equals(stored.prefix()) && open.names().findAny().isPresent()) {
+        boolean first = open.names().isEmpty();
+        if (!followed.isEmpty() && !followed.equals(stored.prefix()) && !first) {
             throw new ToolException(ExitStatus.REFUSED, path + " has the files of the prefix " + Printable.key(followed)
                     + ". Nothing was written. Use another folder. To replace those files, first delete .kvctl/prefix.");
         }
-        PullPlan plan = new PullPlan(open, files, new PullPlan.Options(force, prune, watch, hidden));
-        open.note("prefix", stored.prefix());
-        String accepted = open.note(ACCEPTED);
-        PulledFolder.Version before = open.update(files, plan);
-        boolean changed = !before.files().isEmpty();
-        if (changed || !settled) {
-            open.note(ACCEPTED, changed ? "" : accepted);
-            report(stored, plan.writes.size(), plan.deletions.size());
+        PullPlan.Options options = new PullPlan.Options(force, prune, watch, hidden);
+        PullPlan plan = new PullPlan(open, files, options);
+        open.update(files, plan.changed);
+        if (!plan.changed.isEmpty() || !settled) {
+            open.note("prefix", stored.prefix());
+            report(stored, plan.changed.size() - plan.deletions.size(), plan.deletions.size());
             settled = command.isEmpty() || runCommand(open, Long.toString(stored.revision()));
         }
-        if (settled) {
-            warn(plan.edited.isEmpty() ? "" : "These files keep their local changes: " + plan.edited);
-            return plan.edited.isEmpty() ? PrefixFollower.UNTIL_A_CHANGE : PrefixFollower.RETRY_MILLIS;
-        }
         boolean rejected = false;
-        if (changed) {
-            open.write(before);
-            open.note(ACCEPTED, accepted);
+        if (!settled && !plan.changed.isEmpty() && (watch || !first)) {
+            String accepted = open.note(ACCEPTED);
+            open.undo();
             warn("The previous files are back in place.");
             rejected = runCommand(open, accepted.isEmpty() ? "0" : accepted);
             // The program may be waiting for its first valid files.
             if (!rejected && accepted.isEmpty()) {
-                open.update(files, plan);
+                open.update(files, new PullPlan(open, files, options).changed);
                 warn("The command has never accepted the previous files, so the new ones were written again.");
             }
+        } else if (command.isEmpty() && !plan.changed.isEmpty()) {
+            open.note(ACCEPTED, "");
         }
-        return backOff(stored, rejected ? MAX_REJECTED_RETRY_MILLIS : MAX_RETRY_MILLIS);
+        open.keep(files);
+        if (settled) {
+            warn(plan.edited.isEmpty() ? "" : "These files keep their local changes: " + plan.edited);
+            return plan.edited.isEmpty() ? PrefixFollower.UNTIL_A_CHANGE : PrefixFollower.RETRY_MILLIS;
+        }
+        return watch ? backOff(stored, rejected ? MAX_REJECTED_RETRY_MILLIS : MAX_RETRY_MILLIS) : 0;
     }
 
     private long backOff(StoredFiles stored, long maxMillis) {
@@ -225,39 +225,27 @@ public final class PullCommand implements Callable<Integer> {
 
     /** Returns whether the command has accepted the files. */
     private boolean runCommand(PulledFolder open, String revision) throws IOException, InterruptedException {
-        Optional<String> problem = problemOfCommand(revision);
-        problem.ifPresent(text -> fail(COMMAND_FAILED, "The files were written, but the command " + text + "."));
-        if (problem.isEmpty()) {
-            open.note(ACCEPTED, revision);
-        }
-        return problem.isEmpty();
-    }
-
-    private Optional<String> problemOfCommand(String revision) throws InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(NativeCommand.of(command)).inheritIO();
         builder.environment().put("CANVASS_REVISION", revision);
         ProcessTree tree = new ProcessTree(builder);
         CompletableFuture<Boolean> overdue = new CompletableFuture<Boolean>()
                 .completeOnTimeout(true, commandTimeout.toMillis(), TimeUnit.MILLISECONDS);
         CompletableFuture<Void> _ = overdue.thenRunAsync(tree::terminate);
+        String problem;
         try {
-            Optional<Integer> status = tree.run();
-            return status.isEmpty()
-                    ? Optional.of("exceeded --command-timeout, and was ended")
-                    : status.filter(code -> code != 0).map(code -> "exited with status " + code);
+            problem = tree.run().map(status -> status == 0 ? "" : "exited with status " + status)
+                    .orElse("exceeded --command-timeout, and was ended");
         } catch (IOException e) {
-            return Optional.of("could not be started: " + e.getMessage());
+            problem = "could not be started: " + e.getMessage();
         } finally {
             overdue.cancel(false);
         }
-    }
-
-    /** With {@code --watch}, this only warns. */
-    private void fail(int status, String message) {
-        if (!watch) {
-            throw new ToolException(status, message);
+        if (problem.isEmpty()) {
+            open.note(ACCEPTED, revision);
+        } else {
+            warn("The files were written, but the command " + problem + ".");
         }
-        warn(message);
+        return problem.isEmpty();
     }
 
     /** Does not repeat the last message. An empty one says that its problem is over. */
@@ -270,13 +258,10 @@ public final class PullCommand implements Callable<Integer> {
     }
 
     private void closeFolder() {
-        PulledFolder open = folder;
-        if (open != null) {
-            try {
-                open.close();
-            } catch (IOException e) {
-                warn(Problems.describe(e));
-            }
+        try (PulledFolder _ = folder) {
+            folder = null;
+        } catch (IOException e) {
+            warn(Problems.describe(e));
         }
     }
 }

@@ -3,19 +3,19 @@ package io.canvass.kv.tools.folder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.canvass.kv.tools.cli.Printable;
 import io.canvass.kv.tools.cli.ToolException;
 import io.canvass.raft.core.Bytes;
-import org.jspecify.annotations.Nullable;
+import org.springframework.util.function.SingletonSupplier;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
@@ -27,7 +27,7 @@ final class PullPlan {
     /** The options of {@link PullCommand} with these names. */
     record Options(boolean force, boolean prune, boolean watch, List<String> hidden) {}
 
-    final SortedSet<String> writes = new TreeSet<>();
+    final SortedSet<String> changed = new TreeSet<>();
     final SortedSet<String> deletions = new TreeSet<>();
     /** The files that were edited by hand, while their keys stayed the same. They do not stop a watch. */
     final SortedSet<String> edited = new TreeSet<>();
@@ -35,19 +35,22 @@ final class PullPlan {
     private final PulledFolder folder;
     private final Map<String, Bytes> files;
     private final Options options;
-    private @Nullable Set<String> inGit;
+    private final Supplier<Set<String>> inGit;
 
     /** @throws ToolException if something in the folder is in the way */
-    PullPlan(PulledFolder folder, Map<String, Bytes> files, Options options) throws IOException, InterruptedException {
+    PullPlan(PulledFolder folder, Map<String, Bytes> files, Options options) throws IOException {
         this.folder = folder;
         this.files = files;
         this.options = options;
-        for (String name : Stream.concat(folder.names(), options.prune() ? inGit().stream() : Stream.of()).toList()) {
+        this.inGit = SingletonSupplier.of(() -> GitIndex.unmodified(folder.root))::obtain;
+        Stream<String> pruned = options.prune() ? inGit.get().stream() : Stream.of();
+        for (String name : Stream.concat(folder.names().stream(), pruned).toList()) {
             if (!FileNames.isHidden(name, options.hidden()) && FileNames.problem("", name).isEmpty()
                     && !files.containsKey(name) && folder.isFile(name) && isRestorable(name)) {
                 deletions.add(name);
             }
         }
+        changed.addAll(deletions);
         Problems problems = new Problems();
         for (Map.Entry<String, Bytes> file : files.entrySet()) {
             planWrite(file.getKey(), file.getValue()).ifPresent(problem -> problems.add(file.getKey(), problem));
@@ -56,7 +59,7 @@ final class PullPlan {
     }
 
     /** Returns what is in the way. */
-    private Optional<String> planWrite(String name, Bytes content) throws IOException, InterruptedException {
+    private Optional<String> planWrite(String name, Bytes content) throws IOException {
         Optional<String> found = folder.firstNonFolder(name);
         if (found.isEmpty()) {
             if (Files.exists(folder.path(name), NOFOLLOW_LINKS) && !isEmptied(name)) {
@@ -81,17 +84,14 @@ final class PullPlan {
             }
             return Optional.of("it has content that pull did not write. --force replaces it");
         }
-        writes.add(name);
+        changed.add(name);
         return Optional.empty();
     }
 
     /** Whether the deletions leave nothing of this folder. */
     private boolean isEmptied(String name) throws IOException {
-        Set<Path> removed = new HashSet<>();
-        for (String deleted : deletions.subSet(name + "/", name + "0")) {
-            removed.add(folder.path(deleted));
-            FileNames.parents(deleted).forEach(parent -> removed.add(folder.path(parent)));
-        }
+        Set<Path> removed = Set.copyOf(deletions.subSet(name + "/", name + "0").stream()
+                .flatMap(deleted -> FileNames.parents(deleted + "/").stream()).map(folder::path).toList());
         try (Stream<Path> entries = Files.walk(folder.path(name))) {
             return entries.allMatch(removed::contains);
         }
@@ -99,22 +99,12 @@ final class PullPlan {
 
     /** Push follows links within the folder. Such a link can stay while its target gets the same content. */
     private boolean isAlias(String name, Bytes content) throws IOException {
-        if (!Files.isRegularFile(folder.path(name))) {
-            return false;
-        }
-        Path target = folder.path(name).toRealPath();
-        return target.startsWith(folder.root())
-                && FileNames.of(folder.root(), target).map(files::get).filter(content::equals).isPresent();
+        Path target = Files.isRegularFile(folder.path(name)) ? folder.path(name).toRealPath() : folder.root;
+        return target.startsWith(folder.root)
+                && FileNames.of(folder.root, target).map(files::get).filter(content::equals).isPresent();
     }
 
-    private boolean isRestorable(String name) throws IOException, InterruptedException {
-        return folder.read(name).filter(content -> folder.wrote(name, content)).isPresent() || inGit().contains(name);
-    }
-
-    private Set<String> inGit() throws InterruptedException {
-        if (inGit == null) {
-            inGit = GitIndex.unmodified(folder.root());
-        }
-        return inGit;
+    private boolean isRestorable(String name) throws IOException {
+        return folder.read(name).filter(found -> folder.wrote(name, found)).isPresent() || inGit.get().contains(name);
     }
 }

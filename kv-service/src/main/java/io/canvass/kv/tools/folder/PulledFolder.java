@@ -4,14 +4,9 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.DirectoryNotEmptyException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFileAttributes;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -20,38 +15,51 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 import io.canvass.kv.backup.SnapshotFormat;
+import io.canvass.kv.files.PrivateFiles;
+import io.canvass.kv.tools.folder.FileTree.Access;
 import io.canvass.raft.core.Bytes;
-import org.jspecify.annotations.Nullable;
-import org.springframework.util.FileSystemUtils;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.WRITE;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 /**
- * A folder of ordinary files that follows one prefix. It can be a mount point or a Git checkout, and can hold other
- * files. Many programs read all subfolders, so {@code .kvctl} has no copy of a file. docs/reference/kvctl-rules.md
- * lists what it has. Like Git, this does not sync the files to disk. Not thread-safe, except for {@link #close}.
+ * A folder of ordinary files, any number of which change at one instant. It can be a mount point or a Git checkout, and
+ * can hold other files. An update is taken back unless it is {@linkplain #keep kept}, even if the process is killed.
+ * Like Git, this does not sync the files to disk. Not thread-safe, except for {@link #close}.
  */
 final class PulledFolder implements AutoCloseable {
     static final String STATE = ".kvctl";
 
-    private final Path root;
+    /** Time for a reader that has just read a link to open its target. */
+    private static final long LINK_GRACE_MILLIS = 200;
+    private static final String STAGED = "switch|old|new|ready|next";
+
+    final Path root;
     private final Path state;
     private final FileChannel lock;
-    /** The lines of {@code .kvctl/files}. During an update it has both versions, so a killed pull can continue. */
+    private final CurrentCopy copy;
+    /** The lines of {@code .kvctl/files}. */
     private Set<String> written = Set.of();
 
-    /** The content of some files, where an empty one is deleted, and the bookkeeping that goes with it. */
-    record Version(Map<String, Optional<Bytes>> files, Map<String, PosixFileAttributes> access, Set<String> written) {}
+    /** The names that an update changes, and the state before it. */
+    record Undo(Set<String> names, Map<String, byte[]> files, Access access, Set<String> written) {}
 
     /** Creates the folder if it is missing, and locks it against other pulls. */
-    PulledFolder(Path folder) throws IOException {
+    PulledFolder(Path folder, CurrentCopy copy) throws IOException {
+        this.copy = copy;
         if (Files.exists(folder) && !Files.isDirectory(folder)) {
             throw new IOException(folder + " is not a folder");
         }
@@ -66,22 +74,19 @@ final class PulledFolder implements AutoCloseable {
                 throw new OverlappingFileLockException();
             }
             recover();
-        } catch (IOException | OverlappingFileLockException e) {
+        } catch (IOException | OverlappingFileLockException | JacksonException e) {
             lock.close();
-            throw e instanceof IOException failure ? failure : new IOException("Another pull is writing to " + folder);
+            throw e instanceof IOException failure ? failure : new IOException(e instanceof JacksonException
+                    ? state + "/undo is damaged. Delete it" : "Another pull is writing to " + folder);
         }
-    }
-
-    Path root() {
-        return root;
     }
 
     Path path(String name) {
         return FileNames.resolve(root, name);
     }
 
-    Stream<String> names() {
-        return written.stream().map(line -> line.replaceFirst("^\\w+  ", ""));
+    Set<String> names() {
+        return Set.copyOf(written.stream().map(line -> line.replaceFirst("^\\w+  ", "")).toList());
     }
 
     boolean wrote(String name, Bytes content) {
@@ -98,17 +103,32 @@ final class PulledFolder implements AutoCloseable {
                 ? Optional.of(Bytes.wrap(Files.readAllBytes(path(name)))) : Optional.empty();
     }
 
+    private Map<String, Bytes> read(Set<String> names) throws IOException {
+        Map<String, Bytes> files = new HashMap<>();
+        for (String name : names.stream().filter(PulledFolder::isWritable).toList()) {
+            read(name).ifPresent(content -> files.put(name, content));
+        }
+        return files;
+    }
+
+    /** The bookkeeping may have come with a checkout, so its names are checked too. */
+    private static boolean isWritable(String name) {
+        return FileNames.problem("", name).isEmpty() && !FileNames.isHidden(name, List.of(name.split("/", -1)));
+    }
+
     /** The text of a file in {@code .kvctl}. It is empty if the file is missing. */
     String note(String name) throws IOException {
         return read(STATE + "/" + name).map(Bytes::toUtf8).orElse("");
     }
 
-    /** The hashes are private, because a short secret can be guessed from its hash. */
+    /** The hashes are private too, because a short secret can be guessed from its hash. */
     void note(String name, String text) throws IOException {
-        if (!note(name).equals(text)) {
-            Path staged = stage(Bytes.ofUtf8(text));
-            Files.move(name.equals("files") ? staged : grant(staged, null), state.resolve(name), ATOMIC_MOVE);
+        if (name.matches("files|undo")) {
+            PrivateFiles.create(state.resolve("next"), Bytes.ofUtf8(text).array());
+        } else {
+            Files.writeString(state.resolve("next"), text, CREATE_NEW);
         }
+        Files.move(state.resolve("next"), state.resolve(name), ATOMIC_MOVE);
     }
 
     /** The name itself or one of its parents, whichever is the first to exist as a link, a file or the like. */
@@ -124,93 +144,104 @@ final class PulledFolder implements AutoCloseable {
         return firstNonFolder(name).equals(Optional.of(name)) && Files.isRegularFile(path(name), NOFOLLOW_LINKS);
     }
 
-    /** Carries out the plan, and returns the version that takes it back. */
-    synchronized Version update(Map<String, Bytes> files, PullPlan plan) throws IOException {
-        Version before = new Version(new HashMap<>(), new HashMap<>(), written);
-        Version after = new Version(new HashMap<>(), before.access(), new HashSet<>());
-        files.forEach((name, content) -> after.written().add(line(name, content)));
-        for (String name : Stream.concat(plan.deletions.stream(), plan.writes.stream()).toList()) {
-            before.files().put(name, read(name));
-            after.files().put(name, Optional.ofNullable(files.get(name)));
-            for (String part : FileNames.parents(name + "/")) {
-                if (Files.exists(path(part), NOFOLLOW_LINKS)) {
-                    before.access().put(part, Files.readAttributes(path(part), PosixFileAttributes.class));
-                }
-            }
-        }
-        try {
-            write(after);
-            for (String name : plan.writes) {
-                if (!read(name).equals(after.files().get(name))) {
-                    throw new IOException(name + " was overwritten. The file system may take two names for the same");
-                }
-            }
-        } catch (IOException e) {
-            write(before);
-            throw e;
-        }
-        return before;
-    }
-
-    /** Writes all content first, so that a full disk changes nothing, and the renames follow each other closely. */
-    synchronized void write(Version version) throws IOException {
+    /** Writes or deletes the changed names, so that the folder has these files. */
+    synchronized void update(Map<String, Bytes> files, Set<String> changed) throws IOException {
         if (!lock.isOpen() || !Files.isDirectory(state, NOFOLLOW_LINKS)) {
             throw new IOException(state + " was removed, or the pull is ending");
         }
-        try {
-            Map<String, Path> staged = new HashMap<>();
-            for (Map.Entry<String, Optional<Bytes>> file : version.files().entrySet()) {
-                if (file.getValue().isPresent() && !file.getValue().equals(read(file.getKey()))) {
-                    staged.put(file.getKey(), stage(file.getValue().get()));
-                }
-            }
-            remember(Stream.concat(written.stream(), version.written().stream()));
-            for (Map.Entry<String, Optional<Bytes>> file : version.files().entrySet()) {
-                if (file.getValue().isEmpty() && read(file.getKey()).isPresent()) {
-                    delete(file.getKey());
-                }
-            }
-            for (String name : staged.keySet()) {
-                for (String parent : FileNames.parents(name)) {
-                    if (!Files.isDirectory(path(parent), NOFOLLOW_LINKS)) {
-                        grant(Files.createDirectory(path(parent)), version.access().get(parent));
-                    }
-                }
-                Files.move(grant(staged.get(name), version.access().get(name)), path(name), ATOMIC_MOVE);
-            }
-            remember(version.written().stream());
-        } finally {
-            remove("new\\d+");
+        Undo undo = new Undo(changed, new HashMap<>(), Access.of(root, changed), written);
+        read(changed).forEach((name, content) -> undo.files().put(name, content.array()));
+        if (!changed.isEmpty()) {
+            note("undo", JsonMapper.shared().writeValueAsString(undo));
         }
+        remember(files.entrySet().stream().map(file -> line(file.getKey(), file.getValue())));
+        replace(changed, files, undo.access());
+        copy.publish(root, files);
+    }
+
+    /** Ends an update. The copy gets the permissions that a command has set. */
+    synchronized void keep(Map<String, Bytes> files) throws IOException {
+        if (Files.deleteIfExists(state.resolve("undo"))) {
+            copy.publish(root, files);
+        }
+    }
+
+    /** Takes back the update that has not been kept, if there is one. A file that was edited since then stays. */
+    synchronized void undo() throws IOException {
+        if (!lock.isOpen() || !isFile(STATE + "/undo")) {
+            return;
+        }
+        Undo undo = JsonMapper.shared().readValue(state.resolve("undo"), Undo.class);
+        Set<String> names = new HashSet<>();
+        for (String name : undo.names().stream().filter(PulledFolder::isWritable).toList()) {
+            settle(name);
+            if (read(name).map(content -> wrote(name, content)).orElse(undo.files().containsKey(name))) {
+                names.add(name);
+            }
+        }
+        Map<String, Bytes> files = new HashMap<>();
+        undo.files().forEach((name, content) -> files.put(name, Bytes.wrap(content)));
+        replace(names, files, undo.access());
+        remember(undo.written().stream());
+        copy.publish(root, read(names()));
+        Files.delete(state.resolve("undo"));
+    }
+
+    /**
+     * Each name becomes a link through {@code switch}, which one rename turns from the old content to the new. Then it
+     * becomes a file again. A file that replaces a folder, or the reverse, appears only then.
+     */
+    private void replace(Set<String> names, Map<String, Bytes> all, Access access) throws IOException {
+        FileTree.remove(state, STAGED);
+        if (names.isEmpty()) {
+            return;
+        }
+        Map<String, Bytes> files = new HashMap<>(all);
+        files.keySet().retainAll(names);
+        FileTree.write(state.resolve("ready"), files, access, PulledFolder::staged);
+        if (names.size() > 1) {
+            FileTree.write(state.resolve("old"), read(names), access, PulledFolder::staged);
+            FileTree.write(state.resolve("new"), files, access, PulledFolder::staged);
+            FileTree.link(state, state.resolve("switch"), state.resolve("old"));
+            for (String name : names) {
+                if (isFile(name) || (firstNonFolder(name).isEmpty() && !Files.exists(path(name)))) {
+                    FileTree.createParents(root, name, access);
+                    FileTree.link(state, path(name), path(STATE + "/switch/" + staged(name)));
+                }
+            }
+            FileTree.link(state, state.resolve("switch"), state.resolve("new"));
+        }
+        for (String name : names.stream().filter(name -> !files.containsKey(name)).toList()) {
+            delete(name);
+        }
+        for (String name : files.keySet()) {
+            FileTree.createParents(root, name, access);
+            Files.move(path(STATE + "/ready/" + staged(name)), path(name), ATOMIC_MOVE);
+        }
+        if (!read(files.keySet()).equals(files)) {
+            throw new IOException("A file was overwritten. The file system may take two names for the same");
+        }
+        new CompletableFuture<>().completeOnTimeout(0, names.size() > 1 ? LINK_GRACE_MILLIS : 0, MILLISECONDS).join();
+        clear(STAGED);
+    }
+
+    /** No program takes a file with this name for its configuration. Its folders stay, for their permissions. */
+    private static String staged(String name) {
+        return name.substring(0, name.lastIndexOf('/') + 1) + UUID.nameUUIDFromBytes(Bytes.ofUtf8(name).array());
+    }
+
+    /** A program that has stumbled over the bookkeeping, such as Traefik, may watch only the folder's own entries. */
+    private void clear(String pattern) throws IOException {
+        FileTree.remove(state, pattern);
+        Files.setLastModifiedTime(state, FileTime.fromMillis(System.currentTimeMillis()));
     }
 
     private void remember(Stream<String> lines) throws IOException {
-        written = new TreeSet<>(lines.toList());
-        note("files", String.join("\n", written) + "\n");
-    }
-
-    /** The file is private, and has no extension, so that no program takes it for its configuration. */
-    private Path stage(Bytes content) throws IOException {
-        return Files.write(Files.createTempFile(state, "new", ""), content.array());
-    }
-
-    /** A private file stays private, and a script stays executable. A new file follows the umask. */
-    private Path grant(Path entry, @Nullable PosixFileAttributes access) throws IOException {
-        PosixFileAttributeView view = Files.getFileAttributeView(entry, PosixFileAttributeView.class);
-        if (access != null && access.isDirectory() == Files.isDirectory(entry)) {
-            view.setPermissions(access.permissions());
-            try {
-                view.setGroup(access.group());
-                view.setOwner(access.owner());
-            } catch (FileSystemException _) {
-                // Only root can give a file away.
-            }
-        } else if (!Files.isDirectory(entry)) {
-            Path sample = Files.createFile(state.resolve("new0"));
-            view.setPermissions(Files.getPosixFilePermissions(sample));
-            Files.delete(sample);
+        Set<String> next = new TreeSet<>(lines.toList());
+        if (!next.equals(written)) {
+            note("files", String.join("\n", next) + "\n");
+            written = next;
         }
-        return entry;
     }
 
     private void delete(String name) throws IOException {
@@ -225,64 +256,47 @@ final class PulledFolder implements AutoCloseable {
 
     /** Also converts the folder of an earlier release, which kept numbered copies of all files. */
     private void recover() throws IOException {
-        remove("new\\d+");
+        FileTree.remove(state, "next");
+        // Always written, because its owner tells CurrentCopy who is pulling.
         note(".gitignore", "*\n");
-        List<String> lines = new ArrayList<>(note("files").lines().filter(line -> !line.isEmpty()).toList());
-        List<Path> trees = entries("\\d+(\\.before)?");
+        written = Set.copyOf(note("files").lines().filter(line -> !line.isEmpty()).toList());
+        List<Path> trees = FileTree.list(state, "\\d+(\\.before)?");
+        Set<String> lines = new HashSet<>(written);
         for (Path tree : trees) {
-            try (Stream<Path> all = Files.walk(tree).skip(1)) {
-                for (Path copy : all.filter(entry -> Files.isRegularFile(entry, NOFOLLOW_LINKS)).toList()) {
-                    String name = FileNames.of(tree, copy).orElse(STATE);
-                    if (Stream.of("current", "switch").anyMatch(
-                            link -> Files.exists(FileNames.resolve(state.resolve(link), name)))) {
-                        lines.add(line(name, Bytes.wrap(Files.readAllBytes(copy))));
-                    }
-                    settle(name);
+            for (Map.Entry<String, Bytes> file : FileTree.read(tree).entrySet()) {
+                if (Stream.of("/current/", "/switch/").anyMatch(by -> Files.exists(path(STATE + by + file.getKey())))) {
+                    lines.add(line(file.getKey(), file.getValue()));
                 }
+                settle(file.getKey());
             }
         }
-        if (!trees.isEmpty() || note("files").isEmpty()) {
-            Path link = Files.createSymbolicLink(state.resolve("new0"), Path.of(".."));
-            Files.move(link, state.resolve("current"), ATOMIC_MOVE);
-        }
-        remember(lines.stream());
-        remove("switch|scratch|\\d+(\\.before)?");
         if (!trees.isEmpty()) {
-            // A program that has read the copies, such as Traefik, may watch only the entries of the folder itself.
-            Files.setLastModifiedTime(state, FileTime.from(Instant.now()));
+            remember(lines.stream());
+            copy.publish(root, read(names()));
+            clear("switch|scratch|\\d+(\\.before)?");
         }
+        undo();
     }
 
-    /** If an earlier release was killed during an update, it left links to its copies. */
+    /** An update that was killed may have left a link. */
     private void settle(String name) throws IOException {
         Path file = path(name);
         if (firstNonFolder(name).equals(Optional.of(name)) && Files.isSymbolicLink(file)
                 && Files.readSymbolicLink(file).toString().contains(STATE + "/switch/")) {
             if (Files.isRegularFile(file) && file.toRealPath().startsWith(state)) {
-                Files.move(Files.copy(file, state.resolve("new0"), COPY_ATTRIBUTES), file, ATOMIC_MOVE);
+                Path next = Files.copy(file, state.resolve("next"), COPY_ATTRIBUTES, REPLACE_EXISTING);
+                Files.move(next, file, ATOMIC_MOVE);
             } else {
                 delete(name);
             }
         }
     }
 
-    private List<Path> entries(String pattern) throws IOException {
-        try (Stream<Path> entries = Files.list(state)) {
-            return entries.filter(entry -> String.valueOf(entry.getFileName()).matches(pattern)).toList();
-        }
-    }
-
-    private void remove(String pattern) throws IOException {
-        for (Path entry : entries(pattern)) {
-            FileSystemUtils.deleteRecursively(entry);
-            // That call skips a link without a target.
-            Files.deleteIfExists(entry);
-        }
-    }
-
-    /** Waits for an update that is in progress. */
+    /** Waits for a write that is in progress. */
     @Override
     public synchronized void close() throws IOException {
-        lock.close();
+        try (lock) {
+            undo();
+        }
     }
 }

@@ -8,7 +8,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 
 import io.canvass.client.AuthoredVersion;
 import io.canvass.client.CanvassClient;
@@ -62,15 +61,12 @@ public final class PushCommand implements Callable<Integer> {
     @Option(names = "--check", description = "Like --dry-run, but the exit status is 6 if there are differences.")
     private boolean check;
 
-    @Option(
-            names = "--prune",
+    @Option(names = "--prune",
             description = "Delete the keys that have no file, except leased and hidden keys and ShedLock's. Refuses an"
                     + " empty folder.")
     private boolean prune;
 
-    @Option(
-            names = "--diff",
-            paramLabel = "DETAIL",
+    @Option(names = "--diff", paramLabel = "DETAIL",
             description = "'full' shows the changed lines, which may have secrets. 'none' and 'masked' show only the"
                     + " keys. Default: none.")
     private String detail = "none";
@@ -78,9 +74,7 @@ public final class PushCommand implements Callable<Integer> {
     @Option(names = "--strict", description = "Also refuse a changed file whose syntax gets a warning.")
     private boolean strict;
 
-    @Option(
-            names = "--unchecked",
-            paramLabel = "PATTERN",
+    @Option(names = "--unchecked", paramLabel = "PATTERN",
             description = "Do not check the syntax of these files, such as 'templates/*'. Can be repeated.")
     private List<String> unchecked = new ArrayList<>();
 
@@ -91,15 +85,11 @@ public final class PushCommand implements Callable<Integer> {
     private ClusterOptions.WithJson cluster = new ClusterOptions.WithJson();
 
     @Override
-    public Integer call() throws InterruptedException {
+    public Integer call() {
         String prefix = StoredFiles.prefix(prefixArgument);
-        if (folder.toString().isEmpty()) {
-            throw new ToolException(ExitStatus.USAGE, "DIR is empty. Write '.' for the current folder.");
-        }
-        if (!detail.matches("(?i)masked|full|none")) {
-            throw new ToolException(ExitStatus.USAGE, "--diff must be masked, full or none.");
-        }
-        NavigableMap<String, Bytes> files = SourceFolder.read(folder, prefix, hidden, this::note);
+        Problems.requireUsage(!folder.toString().isEmpty(), "DIR is empty. Write '.' for the current folder.");
+        Problems.requireUsage(detail.matches("(?i)masked|full|none"), "--diff must be masked, full or none.");
+        NavigableMap<String, Bytes> files = new SourceFolder(prefix, hidden, this::note).read(folder);
         GitIndex.ignored(folder).filter(files::containsKey)
                 .forEach(name -> note("Warning: Git ignores " + Printable.key(name) + ", but push includes it."));
         if (prune && files.isEmpty()) {
@@ -120,26 +110,24 @@ public final class PushCommand implements Callable<Integer> {
         }
         plan.requirePullable();
         checkSyntax(files, stored.prefix(), plan);
-        plan.changes().forEach(change -> print(change, replaced(client, change)));
+        plan.changes.forEach(change -> print(change, replaced(client, change)));
         long unchanged = files.size() - plan.count(Action.CREATE) - plan.count(Action.UPDATE);
         PrintWriter out = Output.of(spec);
         if (!cluster.json()) {
             out.println("Compared with revision " + stored.revision() + ": " + plan.count(Action.CREATE)
                     + " to create, " + plan.count(Action.UPDATE) + " to update, " + plan.count(Action.DELETE)
                     + " to delete, " + unchanged + " unchanged."
-                    + (plan.extraKeys() == 0 ? "" : " Keys without a file, kept: " + plan.extraKeys() + "."));
+                    + (plan.extra.isEmpty() ? "" : " Keys without a file, kept: " + plan.extra.size() + "."));
         }
         Output.require(out);
-        boolean differs = !plan.changes().isEmpty();
+        boolean differs = !plan.changes.isEmpty();
         boolean writes = differs && !dryRun && !check;
         if (differs && !writes) {
             plan.requireFit(client);
         }
         long revision = writes ? plan.commit(client) : stored.revision();
         ObjectNode totals = ApiJson.object().put("revision", revision).put("pushed", writes);
-        for (Action action : Action.values()) {
-            totals.put(action.word(), plan.count(action));
-        }
+        List.of(Action.values()).forEach(action -> totals.put(action.word(), plan.count(action)));
         cluster.print(out, totals.put("unchanged", unchanged),
                 writes ? "Pushed as revision " + revision + "." : "Nothing was changed.");
         return check && differs ? DIFFERS : ExitStatus.DONE;
@@ -147,7 +135,7 @@ public final class PushCommand implements Callable<Integer> {
 
     /** A file that is stored already gets only a warning, so that a push after a pull succeeds. */
     private void checkSyntax(NavigableMap<String, Bytes> files, String prefix, PushPlan plan) {
-        Set<Bytes> written = plan.changes().stream().map(Change::key).collect(Collectors.toSet());
+        Set<Bytes> written = Set.copyOf(plan.changes.stream().map(Change::key).toList());
         Problems problems = new Problems();
         files.forEach((name, content) -> {
             if (unchecked.stream().noneMatch(pattern -> PatternMatchUtils.simpleMatch(pattern, name))) {

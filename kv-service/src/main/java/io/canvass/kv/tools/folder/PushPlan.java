@@ -27,8 +27,6 @@ import io.canvass.kv.tools.cli.Printable;
 import io.canvass.kv.tools.cli.ToolException;
 import io.canvass.raft.core.Bytes;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 /**
  * The differences between a folder and a prefix, and the transaction that removes them.
  *
@@ -47,9 +45,9 @@ final class PushPlan {
     private static final Set<String> TOO_LARGE = Set.of("too-many-operations", "value-too-large", "body-too-large");
 
     private final StoredFiles stored;
-    private final List<Change> changes = new ArrayList<>();
+    final List<Change> changes = new ArrayList<>();
     /** The managed keys that have no file, and are not deleted. */
-    private final List<Entry> extra = new ArrayList<>();
+    final List<Entry> extra = new ArrayList<>();
 
     enum Action {
         CREATE, UPDATE, DELETE;
@@ -100,11 +98,9 @@ final class PushPlan {
 
     /** @throws ToolException if a new key would be the folder of an existing one, or the reverse, which stops pull */
     void requirePullable() {
-        Set<String> created = new HashSet<>();
-        changes.stream().filter(change -> change.action() == Action.CREATE)
-                .forEach(change -> created.add(change.key().toUtf8()));
-        Set<String> folders = new HashSet<>();
-        created.forEach(key -> folders.addAll(FileNames.parents(key)));
+        Set<String> created = Set.copyOf(changes.stream().filter(change -> change.action() == Action.CREATE)
+                .map(change -> change.key().toUtf8()).toList());
+        Set<String> folders = Set.copyOf(created.stream().flatMap(key -> FileNames.parents(key).stream()).toList());
         Problems problems = new Problems();
         for (Entry entry : extra) {
             if (folders.contains(entry.key()) || FileNames.parents(entry.key()).stream().anyMatch(created::contains)) {
@@ -114,16 +110,8 @@ final class PushPlan {
         problems.requireNone("Nothing was pushed. Delete these keys, or add --prune.");
     }
 
-    List<Change> changes() {
-        return changes;
-    }
-
     long count(Action action) {
         return changes.stream().filter(change -> change.action() == action).count();
-    }
-
-    int extraKeys() {
-        return extra.size();
     }
 
     /**
@@ -133,9 +121,8 @@ final class PushPlan {
      * @throws ToolException if the push exceeds a limit
      */
     void requireFit(CanvassClient client) {
-        List<KeyRange> ranges = comparedRanges();
         long bytes = changes.stream().mapToLong(change -> 2L * change.key().size() + change.after().size()).sum();
-        if (ranges.size() + changes.size() + updated().size() > USUAL_OPERATIONS || bytes > USUAL_BYTES) {
+        if (comparedRanges().size() + changes.size() + updated().size() > USUAL_OPERATIONS || bytes > USUAL_BYTES) {
             try {
                 transaction(client, updated(), Is.LESS, 0).commit();
             } catch (CanvassException e) {
@@ -154,19 +141,16 @@ final class PushPlan {
         List<Bytes> existing = List.copyOf(read.keySet());
         long revision = stored.revision();
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-            TransactionResult result;
             try {
-                result = transaction(client, existing, Is.LESS_OR_EQUAL, revision).commit();
+                TransactionResult result = transaction(client, existing, Is.LESS_OR_EQUAL, revision).commit();
+                if (result.succeeded()) {
+                    return result.revision();
+                }
             } catch (CanvassException e) {
                 if (!isTooLarge(e) || existing.size() == updated().size()) {
                     throw explain(e);
                 }
                 existing = updated();
-                requireUnchanged(read, StoredFiles.read(client, stored.prefix(), stored.hidden()));
-                continue;
-            }
-            if (result.succeeded()) {
-                return result.revision();
             }
             // The write may have been to a spared key, such as the registration of an instance.
             StoredFiles now = StoredFiles.read(client, stored.prefix(), stored.hidden());
@@ -182,9 +166,8 @@ final class PushPlan {
         Set<Bytes> changed = new HashSet<>(read.keySet());
         changed.addAll(current.keySet());
         changed.removeIf(key -> read.getOrDefault(key, 0L).equals(current.getOrDefault(key, 0L)));
-        Set<Bytes> spared = new HashSet<>();
-        now.spared().forEach(entry -> spared.add(Bytes.wrap(entry.keyBytes())));
-        changes.stream().map(Change::key).filter(spared::contains).forEach(changed::add);
+        Set<Bytes> keys = Set.copyOf(changes.stream().map(Change::key).toList());
+        now.spared().stream().map(entry -> Bytes.wrap(entry.keyBytes())).filter(keys::contains).forEach(changed::add);
         if (!changed.isEmpty()) {
             List<String> names = changed.stream().map(key -> Printable.key(key.array())).sorted().limit(10).toList();
             throw new ToolException(CONFLICT, "Changed by others since revision " + stored.revision() + ": "
@@ -211,27 +194,20 @@ final class PushPlan {
         return transaction;
     }
 
-    /** The prefix without ShedLock's folders, which each run of a job writes to. */
+    /** The prefix without ShedLock's folders, which each run of a job writes to. A zero sorts right after a slash. */
     private List<KeyRange> comparedRanges() {
         List<String> folders = stored.spared().stream()
                 .flatMap(entry -> Arguments.utf8(entry.keyBytes()).flatMap(StoredFiles::shedLockFolder).stream())
                 .distinct()
                 .toList();
         List<KeyRange> ranges = new ArrayList<>();
-        byte[] start = stored.prefix().getBytes(UTF_8);
+        String start = stored.prefix();
         for (String folder : folders) {
-            ranges.add(KeyRange.between(start, folder.getBytes(UTF_8)));
-            start = after(folder);
+            ranges.add(KeyRange.between(start, folder));
+            start = folder.replaceFirst("/\\z", "0");
         }
-        ranges.add(KeyRange.between(start, after(stored.prefix())));
+        ranges.add(KeyRange.between(start, stored.prefix().replaceFirst("/\\z", "0")));
         return ranges;
-    }
-
-    /** The first key after all that are in the folder. */
-    private static byte[] after(String folder) {
-        byte[] end = folder.getBytes(UTF_8);
-        end[end.length - 1]++;
-        return end;
     }
 
     private static boolean isTooLarge(CanvassException failure) {

@@ -39,9 +39,7 @@ record StoredFiles(String prefix, List<String> hidden, long revision, List<Entry
     /** Adds the slash, so that {@code app} does not select {@code apple}. */
     static String prefix(String argument) {
         // An unset shell variable must not select the whole store.
-        if (argument.isEmpty()) {
-            throw new ToolException(ExitStatus.USAGE, "PREFIX is empty.");
-        }
+        Problems.requireUsage(!argument.isEmpty(), "PREFIX is empty.");
         return Arguments.text("PREFIX", argument) + (argument.endsWith("/") ? "" : "/");
     }
 
@@ -50,9 +48,7 @@ record StoredFiles(String prefix, List<String> hidden, long revision, List<Entry
         List<Entry> managed = new ArrayList<>();
         List<Entry> spared = new ArrayList<>();
         long bytes = 0;
-        Optional<String> cursor = Optional.empty();
-        while (true) {
-            Page page = page(client, prefix, cursor);
+        for (Page page = page(client, prefix, Optional.empty()); ; page = page(client, prefix, page.next())) {
             for (Entry entry : page.entries()) {
                 (isSpared(prefix, hidden, entry) ? spared : managed).add(entry);
                 bytes += entry.size();
@@ -61,8 +57,7 @@ record StoredFiles(String prefix, List<String> hidden, long revision, List<Entry
                 throw new ToolException(ExitStatus.REFUSED, Printable.key(prefix) + " has more than " + LIMITS
                         + ". Nothing was changed. Use a longer prefix.");
             }
-            cursor = page.next();
-            if (cursor.isEmpty()) {
+            if (page.next().isEmpty()) {
                 return new StoredFiles(prefix, hidden, page.revision(), managed, spared);
             }
         }

@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.watch.Hubs;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Put;
@@ -182,13 +183,46 @@ class PullCommandTest extends FolderCommands {
     }
 
     @Test
-    void theCommandsFailureIsReported() {
+    void theCommandsFailureIsReported() throws IOException {
         put("1", "app/a");
         assertThat(pull(PullCommand.COMMAND_FAILED, "--", "sh", "-c", "exit 7")).contains("status 7");
         assertThat(pull(PullCommand.COMMAND_FAILED, "--", top + "/none")).contains("could not be started");
         assertThat(pull(PullCommand.COMMAND_FAILED, "--command-timeout=1s", "--", "sleep", "600")).contains("exceeded");
+        assertThat(files()).isEqualTo(Map.of("a", "1"));
         pull(USAGE, "true");
+        pull(USAGE, "--copies", top + "/missing");
         kvctl(USAGE, Stream.of("pull", "app", ""));
+    }
+
+    @Test
+    void aSinglePullPutsThePreviousFilesAndTheirCopyBack() throws IOException {
+        put("1", "app/a", "app/secret");
+        pull(DONE, "--", "chmod", "600", folder + "/secret");
+        Path copy = folder.resolve(".kvctl/current").toRealPath();
+        assertThat(Files.getPosixFilePermissions(copy.resolve("secret")))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        put("bad", "app/a", "app/b");
+        pull(PullCommand.COMMAND_FAILED, "--", "grep", "-qv", "bad", folder + "/.kvctl/current/a");
+        assertThat(files()).isEqualTo(Map.of("a", "1", "secret", "1"));
+        assertThat(folder.resolve(".kvctl/current").toRealPath()).isEqualTo(copy);
+    }
+
+    /** The command saves the folder as a kill would leave it. */
+    @Test
+    void theUpdateOfAKilledPullIsTakenBackEvenWhileTheStoreIsDown() throws IOException {
+        put("1", "app/a", "app/deleted", "app/repaired");
+        pull(DONE);
+        store.remove("app/deleted");
+        put("bad", "app/a", "app/new/b", "app/repaired");
+        pull(DONE, "--", "cp", "-a", folder.toString(), top + "/killed");
+        folder = top.resolve("killed");
+        write("repaired", "mine");
+        CompletableFuture<Void> outage = new CompletableFuture<>();
+        store.answerReadsBy(outage::copy);
+        pull(ExitStatus.UNAVAILABLE, "--timeout=1");
+        outage.complete(null);
+        assertThat(files()).isEqualTo(Map.of("a", "1", "deleted", "1", "repaired", "mine"));
+        assertThat(folder.resolve(".kvctl/undo")).doesNotExist();
     }
 
     @Test

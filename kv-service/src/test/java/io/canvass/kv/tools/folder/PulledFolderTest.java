@@ -1,17 +1,22 @@
 package io.canvass.kv.tools.folder;
 
 import java.io.IOException;
+import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardWatchEventKinds;
 import java.nio.file.WatchService;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 import io.canvass.raft.core.Bytes;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,22 +24,100 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.contentOf;
 
 class PulledFolderTest {
     private static final PullPlan.Options OPTIONS = new PullPlan.Options(false, false, false, List.of());
+    private static final int FILES = 20;
 
     @TempDir
+    private Path top;
+
     private Path root;
+    private final List<String> warnings = new ArrayList<>();
+    private String copies = "";
+
+    @BeforeEach
+    void create() throws IOException {
+        root = Files.createDirectory(top.resolve("config"));
+    }
+
+    @Test
+    void aReaderNeverGetsAnOlderFileAfterANewerOne() throws Exception {
+        pull(round(0));
+        FutureTask<Boolean> writer = new FutureTask<>(() -> {
+            for (int round = 1; round <= 10; round++) {
+                pull(round(round));
+            }
+            return true;
+        });
+        Thread.ofPlatform().start(writer);
+        int newest = 0;
+        for (int i = 0; !writer.isDone(); i++) {
+            int round = Integer.parseInt(Files.readString(root.resolve("d" + i % 3 + "/f" + i % FILES)));
+            assertThat(round).isGreaterThanOrEqualTo(newest);
+            newest = round;
+            // A round's own file exists from its instant until that of the next round.
+            if (!Files.exists(root.resolve("only-" + round))) {
+                assertThat(Integer.parseInt(Files.readString(root.resolve("d0/f0")))).isGreaterThan(round);
+            }
+        }
+        assertThat(writer.get()).isTrue();
+    }
+
+    private static Map<String, String> round(int round) {
+        Map<String, String> files = new HashMap<>(Map.of("only-" + round, ""));
+        for (int i = 0; i < 3 * FILES; i++) {
+            files.put("d" + i % 3 + "/f" + i % FILES, Integer.toString(round));
+        }
+        return files;
+    }
+
+    @Test
+    void aResolvedCopyStaysUntilTheSecondUpdateAfterIt() throws Exception {
+        pull(Map.of("a", "1", "b", "1"));
+        Path copy = root.resolve(".kvctl/current").toRealPath();
+        pull(Map.of("a", "2"));
+        pull(Map.of("a", "2"));
+        assertThat(copy.resolve("a")).hasContent("1");
+        assertThat(copy.resolve("b")).hasContent("1");
+        assertThat(followingLinks("a")).containsExactly("2", "2");
+        pull(Map.of("a", "3"));
+        assertThat(copy).doesNotExist();
+    }
+
+    @Test
+    void theCopiesCanBeElsewhereOrNowhere() throws Exception {
+        copies = Files.createDirectory(top.resolve("volume")).toString();
+        pull(Map.of("a", "1"));
+        assertThat(root.resolve(".kvctl/current")).startsWith(Path.of(copies));
+        copies = CurrentCopy.NONE;
+        pull(Map.of("a", "2"));
+        assertThat(followingLinks("a")).containsExactly("2");
+        assertThat(top.toFile().list()).containsOnly("config", "volume");
+        assertThat(warnings).isEmpty();
+    }
+
+    @Test
+    void aCopyThatCannotBeWrittenStopsNoUpdateAndLeavesNoOldLink() throws Exception {
+        pull(Map.of("a", "1"));
+        copies = Files.createFile(top.resolve("file")).toString();
+        pull(Map.of("a", "2"));
+        assertThat(followingLinks("a")).containsExactly("2");
+        assertThat(warnings.getFirst()).contains("There is no .kvctl/current");
+    }
+
+    private List<String> followingLinks(String name) throws IOException {
+        try (Stream<Path> all = Files.walk(root, FileVisitOption.FOLLOW_LINKS)) {
+            return all.filter(file -> file.endsWith(name)).map(file -> contentOf(file.toFile())).toList();
+        }
+    }
 
     @Test
     void aWalkFindsEachFileOnceAndNoOldContent() throws Exception {
         pull(Map.of("a", "value 1", "eu/secret", "value 1"));
         pull(Map.of("a", "value 2"));
         assertOnly("a", "value 2");
-
-        Files.delete(root.resolve(".kvctl/current"));
-        pull(Map.of("a", "value 3"));
-        assertThat(root.resolve(".kvctl/current")).doesNotExist();
     }
 
     /** The earlier release was killed just before or after its switch. */
@@ -70,11 +153,11 @@ class PulledFolderTest {
     @Test
     void anUpdateThatFailsHalfwayIsTakenBack() throws Exception {
         pull(Map.of("a", "value 1"));
-        try (PulledFolder folder = new PulledFolder(root)) {
+        try (PulledFolder folder = new PulledFolder(root, new CurrentCopy(copies, warnings::add))) {
             Map<String, Bytes> files = Map.of("b", Bytes.ofUtf8("value 2"), "c/d", Bytes.ofUtf8("value 2"));
             PullPlan plan = new PullPlan(folder, files, OPTIONS);
             Path obstacle = Files.createFile(root.resolve("c"));
-            assertThatThrownBy(() -> folder.update(files, plan)).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> folder.update(files, plan.changed)).isInstanceOf(IOException.class);
             Files.delete(obstacle);
         }
         assertOnly("a", "value 1");
@@ -94,11 +177,12 @@ class PulledFolderTest {
         Files.createSymbolicLink(root.resolve(name), Path.of(target));
     }
 
-    private void pull(Map<String, String> texts) throws IOException, InterruptedException {
+    private void pull(Map<String, String> texts) throws IOException {
         Map<String, Bytes> files = new HashMap<>();
         texts.forEach((name, text) -> files.put(name, Bytes.ofUtf8(text)));
-        try (PulledFolder folder = new PulledFolder(root)) {
-            folder.update(files, new PullPlan(folder, files, OPTIONS));
+        try (PulledFolder folder = new PulledFolder(root, new CurrentCopy(copies, warnings::add))) {
+            folder.update(files, new PullPlan(folder, files, OPTIONS).changed);
+            folder.keep(files);
         }
     }
 }
