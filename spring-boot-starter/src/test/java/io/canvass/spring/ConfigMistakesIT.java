@@ -61,7 +61,7 @@ class ConfigMistakesIT {
     }
 
     @ConfigurationProperties("shop")
-    record Shop(@Nullable String color, Map<String, String> items) {}
+    record Shop(@Nullable String color, Map<String, String> items, @Nullable Integer size) {}
 
     @EnableConfigurationProperties(Shop.class)
     static class App {
@@ -148,6 +148,41 @@ class ConfigMistakesIT {
         client.put(prefix + "application.yml", mistake);
         try (var app = start("*")) {
             assertThat(app.getBean(Shop.class).color()).isEqualTo("newer than the copy");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {
+        "a.yaml|'shop: {color: red, size: 7o}'", "a.yaml|logging.level.shop: lound", "b/shop/size|7o"})
+    void aStartFromTheHistorySkipsValuesOfTheWrongType(String key, String mistake) throws Exception {
+        client.put(prefix + "a.yaml", "shop.color: grey");
+        client.put(prefix + "a.yaml", "shop.size: 7\n---\nshop.color: green");
+        client.put(prefix + key, mistake);
+        client.put(prefix + "a.yaml", "shop: [");
+        try (var app = start("a.yaml,canvass:" + prefix + "b/")) {
+            assertThat(app.getBean(Shop.class).color()).isEqualTo("green");
+            assertThat(shop(app).size()).isEqualTo(7);
+            awaitHealth(app, "STALE", "from the history");
+
+            client.transaction().delete(prefix + "b/shop/size").put(prefix + "a.yaml", "shop.color: blue").commit();
+            assertThat(app.getBean(App.class).seen.take().color()).isEqualTo("blue");
+            awaitHealth(app, "UP");
+        }
+    }
+
+    @Test
+    void theCopyIsUsedIfTheHistoryHasOnlyValuesOfTheWrongType() throws Exception {
+        client.put(prefix + "a.yaml", "shop.color: grey");
+        try (var running = start("a.yaml")) {
+            client.put(prefix + "a.yaml", "shop.color: green");
+            assertThat(running.getBean(App.class).seen.take().color()).isEqualTo("green");
+        }
+        client.put(prefix + "a.yaml", "shop.color: beyond the search");
+        IntStream.range(0, 100).forEach(i -> client.put(prefix + "a.yaml", "shop: [" + i));
+        client.put(prefix + "a.yaml", "shop.size: 7o");
+        client.put(prefix + "a.yaml", "shop: [");
+        try (var app = start("a.yaml")) {
+            assertThat(app.getBean(Shop.class).color()).isEqualTo("green");
         }
     }
 

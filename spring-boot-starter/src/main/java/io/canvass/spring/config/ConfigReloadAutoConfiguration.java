@@ -53,6 +53,11 @@ public final class ConfigReloadAutoConfiguration {
         return new RandomValues(context.getEnvironment(), imports(context));
     }
 
+    @Bean
+    static HistoryCheck canvassHistoryCheck(ConfigurableApplicationContext context) {
+        return new HistoryCheck(context.getBeanFactory(), context.getEnvironment());
+    }
+
     private static Imports imports(ConfigurableApplicationContext context) {
         return Imports.of(context.getBeanFactory());
     }

@@ -1,13 +1,17 @@
 package io.canvass.spring.config;
 
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 import io.canvass.client.CanvassClient;
 import io.canvass.client.CanvassException;
+import io.canvass.client.Entry;
 import io.canvass.client.KeyRange;
 import io.canvass.client.ReadOption;
 import io.canvass.client.RevisionCompactedException;
@@ -28,6 +32,7 @@ final class ImportReader {
     private final Log log;
     private final CanvassProperties settings;
     private final Fallback fallback;
+    private int versionsRead;
 
     ImportReader(Binder binder, Activation activation, Log log) {
         this.binder = binder;
@@ -82,6 +87,7 @@ final class ImportReader {
                     .or(() -> saved).orElseThrow(() -> e);
             log.warn("Starting with " + valid.map(found -> "revision " + found.number()).orElse("the fallback copy")
                     + " of the configuration " + imports + ". " + e.getMessage());
+            valid.ifPresent(found -> earlier.offerEarlier(before(found, imports, snapshot, saved)));
             return warnOfIgnored(earlier);
         }
         imports.forEach(entry -> report(entry, read, snapshot));
@@ -98,14 +104,32 @@ final class ImportReader {
         if (imports.stream().anyMatch(entry -> entry.isMissingIn(now)) || tryParse(imports, now).isPresent()) {
             return Optional.empty();
         }
+        return lastValidBefore(client, imports, current, now);
+    }
+
+    /** The revisions before this one, and then the copy. Each is read only when {@link HistoryCheck} asks for it. */
+    private Iterator<Imports.Earlier> before(
+            Feed.Revision start, List<Import> imports, Snapshot now, Optional<Imports> saved) {
+        Stream<Imports.Earlier> history = Stream.iterate(Optional.of(start), Optional::isPresent, later -> {
+            try (CanvassClient client = settings.clientBuilder(binder).build()) {
+                return lastValidBefore(client, imports, later.orElseThrow(), now);
+            }
+        }).skip(1).map(Optional::orElseThrow).map(found -> new Imports.Earlier(
+                "revision " + found.number(), parse(imports, Provenance.Kind.HISTORY, found.snapshot()).visible()));
+        return Stream.concat(history, saved.stream()
+                .map(copy -> new Imports.Earlier("the fallback copy", copy.visible()))).iterator();
+    }
+
+    private Optional<Feed.Revision> lastValidBefore(
+            CanvassClient client, List<Import> imports, Feed.Revision later, Snapshot now) {
         try {
-            Feed.Revision revision = current;
-            for (int step = 0; step < MAX_EARLIER_VERSIONS && revision.number() > 0; step++) {
-                revision = readAt(client, Imports.locations(imports), beforeLastSuspect(client, revision));
+            Feed.Revision revision = later;
+            while (revision.number() > 0 && versionsRead++ < MAX_EARLIER_VERSIONS) {
+                revision = readAt(client, Imports.locations(imports), beforeLastSuspect(client, imports, revision));
                 Snapshot then = revision.snapshot();
                 List<Import> changed = imports.stream().filter(entry -> !entry.entry().isOptional() && entry.needsKeys()
                         && entry.locations().stream().anyMatch(file -> !then.of(file).equals(now.of(file)))).toList();
-                if (tryParse(imports, then)
+                if (tryParse(imports, then).filter(LogLevels::areValid)
                         .filter(read -> changed.stream().noneMatch(entry -> entry.isEmptyIn(read.visible())))
                         .isPresent()) {
                     return then.isEmpty() ? Optional.empty() : Optional.of(revision);
@@ -117,15 +141,21 @@ final class ImportReader {
         return Optional.empty();
     }
 
-    /** The revision before the last write of a malformed file, or of any file if each is valid by itself. */
-    private static long beforeLastSuspect(CanvassClient client, Feed.Revision revision) {
+    /** The revision before the last write of a malformed file, or else of any file. If all parse, of any key. */
+    private long beforeLastSuspect(CanvassClient client, List<Import> imports, Feed.Revision revision) {
         List<Location> files = revision.snapshot().texts().keySet().stream()
                 .filter(location -> location.format() != Location.Format.KEYS).toList();
         List<Location> malformed = files.stream().filter(file -> isMalformed(file, revision.snapshot())).toList();
         ReadOption[] last = {ReadOption.before(revision.number() + 1), ReadOption.limit(1)};
-        return (malformed.isEmpty() ? files : malformed).stream()
-                .flatMap(file -> client.history(file.key(), last).stream())
-                .mapToLong(version -> version.revision() - 1).max().orElse(0);
+        LongStream ofFiles = (malformed.isEmpty() ? files : malformed).stream()
+                .flatMap(file -> client.history(file.key(), last).stream()).mapToLong(version -> version.revision());
+        boolean parses = tryParse(imports, revision.snapshot()).isPresent();
+        LongStream ofKeys = revision.snapshot().texts().keySet().stream()
+                .filter(location -> parses && !files.contains(location))
+                .flatMap(prefix -> prefix.read(client, ReadOption.atRevision(revision.number())).stream()
+                        .filter(entry -> revision.snapshot().of(prefix).containsKey(entry.key())))
+                .mapToLong(Entry::revision);
+        return LongStream.concat(ofFiles, ofKeys).max().orElse(1) - 1;
     }
 
     private static boolean isMalformed(Location file, Snapshot snapshot) {

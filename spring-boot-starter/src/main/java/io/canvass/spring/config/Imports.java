@@ -1,10 +1,12 @@
 package io.canvass.spring.config;
 
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -23,6 +25,10 @@ final class Imports {
     @SuppressWarnings("ThreadLocalUsage")
     private final ThreadLocal<Map<Location, Content>> candidate = new ThreadLocal<>();
     private volatile Map<Location, Content> current = Map.of();
+    private final AtomicReference<Optional<Iterator<Earlier>>> earlier = new AtomicReference<>(Optional.empty());
+
+    /** Values that a start from the history can go back to, with their name for the log. */
+    record Earlier(String name, Map<Location, Content> contents) {}
 
     /** Where the values came from at startup. */
     record Provenance(Kind kind, List<String> nodes, Optional<String> cluster) {
@@ -66,6 +72,15 @@ final class Imports {
 
     Provenance provenance() {
         return provenance;
+    }
+
+    void offerEarlier(Iterator<Earlier> newestFirst) {
+        earlier.set(Optional.of(newestFirst));
+    }
+
+    /** Present only once, and only at a start from the history. */
+    Optional<Iterator<Earlier>> takeEarlier() {
+        return earlier.getAndSet(Optional.empty());
     }
 
     LogLevels logLevels() {

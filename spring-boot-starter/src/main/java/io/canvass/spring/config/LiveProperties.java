@@ -146,6 +146,20 @@ public final class LiveProperties {
         return new Change(affected, valid, undecided);
     }
 
+    /** The number of properties beans that cannot be bound to these values. It creates no other bean. */
+    synchronized long refusals(Map<Location, Content> contents) {
+        Set<String> all = Set.copyOf(beans.reloadable());
+        return all.stream().filter(bean -> {
+            StandIns standIns = new StandIns(factory, imports, all);
+            try {
+                trial(bean, all, standIns, contents);
+                return false;
+            } catch (BeansException e) {
+                return !standIns.mayHaveCaused(e, () -> true);
+            }
+        }).count();
+    }
+
     private Object trial(String bean, Set<String> affected, StandIns standIns, Map<Location, Content> contents) {
         return standIns.during(() -> create(Copies.trial(factory, imports, affected, standIns), bean, contents));
     }

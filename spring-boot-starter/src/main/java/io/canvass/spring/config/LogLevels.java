@@ -1,5 +1,6 @@
 package io.canvass.spring.config;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -7,13 +8,16 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggerConfiguration;
 import org.springframework.boot.logging.LoggerGroups;
 import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.core.env.Environment;
+import org.springframework.core.env.PropertySource;
 
 /**
  * Keeps the loggers at {@code logging.level}. A logger whose level is removed returns to the level that it would have had, which may
@@ -65,6 +69,23 @@ final class LogLevels {
             }
         });
         return levels;
+    }
+
+    /** Whether the store's own levels can be bound. A placeholder counts as valid, because it needs other sources. */
+    static boolean areValid(Imports imports) {
+        List<PropertySource<?>> sources = new ArrayList<>();
+        for (Location location : imports.activation().order(imports.entries())) {
+            for (int index = imports.content(location).sourceCount() - 1; index >= 0; index--) {
+                sources.add(new CanvassPropertySource(location, index, imports, Optional.empty()));
+            }
+        }
+        try {
+            new Binder(ConfigurationPropertySources.from(sources), value -> ("" + value).contains("${") ? "off" : value)
+                    .bind("logging.level", Bindable.mapOf(String.class, LogLevel.class));
+            return true;
+        } catch (BindException e) {
+            return false;
+        }
     }
 
     /** Sets only the levels that changed, so that those set through Actuator remain. */

@@ -56,7 +56,7 @@ final class Updater {
             Content after = Objects.requireNonNull(next.get(location));
             Set<String> names = before.equals(after) ? Set.of() : before.differences(after);
             if (!names.isEmpty()) {
-                checkReloadable(location, names, before, after);
+                checkReloadable(location, names, after, next);
                 events.add(new ConfigChangedEvent(location.key(), revision.number(), names));
             }
             names.stream().filter(name -> imports.activation().wasNeededEarly(name) && !Objects.equals(before.value(name), after.value(name)))
@@ -82,13 +82,17 @@ final class Updater {
         return events;
     }
 
-    private void checkReloadable(Location location, Set<String> names, Content before, Content after) {
+    private void checkReloadable(Location location, Set<String> names, Content after, Map<Location, Content> next) {
         if (!sources.isLive(location) || !sources.extend(location, after)) {
             throw new InvalidConfigException(location, NOT_LIVE);
         }
+        // The decrypted values outrank all imports, so a change in one file concerns the encrypted value of another.
+        List<Location> order = scoped.isPresent() ? imports.activation().order(imports.entries()) : List.of();
         for (String name : names) {
-            if (scoped.isPresent() && !Objects.equals(before.value(name), after.value(name))
-                    && Stream.of(before, after).anyMatch(content -> SpringCloud.isEncrypted(content.value(name)))) {
+            List<Object> winners = Stream.of(applied, next).map(contents -> order.stream()
+                    .flatMap(file -> Stream.ofNullable(Objects.requireNonNull(contents.get(file)).value(name)))
+                    .findFirst().orElse("")).distinct().toList();
+            if (winners.size() > 1 && winners.stream().anyMatch(SpringCloud::isEncrypted)) {
                 throw new InvalidConfigException(
                         location, "has changed " + name + ", which Spring Cloud decrypts only at startup. Restart the application");
             }

@@ -1,0 +1,71 @@
+package io.canvass.spring.config;
+
+import java.util.Iterator;
+import java.util.Map;
+
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactoryInitializer;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.InstantiationAwareBeanPostProcessor;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyCaching;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.env.ConfigurableEnvironment;
+
+/**
+ * Goes further back if a start from the history has values that the properties beans refuse. The import cannot know
+ * that, because it is read before the beans are defined. The check runs once, before the first of them or the ordinary
+ * singletons are created.
+ */
+final class HistoryCheck implements InstantiationAwareBeanPostProcessor, BeanFactoryInitializer<ListableBeanFactory> {
+    private static final Log LOG = LogFactory.getLog(HistoryCheck.class);
+
+    private final ConfigurableListableBeanFactory factory;
+    private final ConfigurableEnvironment environment;
+    private final Imports imports;
+
+    HistoryCheck(ConfigurableListableBeanFactory factory, ConfigurableEnvironment environment) {
+        this.factory = factory;
+        this.environment = environment;
+        this.imports = Imports.of(factory);
+    }
+
+    @Override
+    public @Nullable Object postProcessBeforeInstantiation(Class<?> type, String bean) {
+        if (imports.provenance().kind() == Imports.Provenance.Kind.HISTORY
+                && AnnotatedElementUtils.hasAnnotation(type, ConfigurationProperties.class)) {
+            initialize(factory);
+        }
+        return null;
+    }
+
+    @Override
+    public void initialize(ListableBeanFactory ignored) {
+        imports.takeEarlier().ifPresent(this::choose);
+    }
+
+    /** Takes the newest values that the fewest beans refuse, because a lazy bean may never have been valid. */
+    private void choose(Iterator<Imports.Earlier> earlier) {
+        ConfigurationPropertyCaching.get(environment).disable();
+        LiveProperties properties = new LiveProperties(factory, imports);
+        Sources sources = new Sources(imports, environment);
+        long fewest = properties.refusals(imports.visible());
+        while (fewest > 0 && earlier.hasNext()) {
+            Imports.Earlier next = earlier.next();
+            Map<Location, Content> contents = next.contents();
+            if (contents.entrySet().stream().allMatch(file -> sources.extend(file.getKey(), file.getValue()))) {
+                long refusals = properties.refusals(contents);
+                if (refusals < fewest) {
+                    fewest = refusals;
+                    imports.publish(contents);
+                    imports.logLevels().apply(imports.logLevels().bind(environment));
+                    LOG.warn("Going back to " + next.name() + " of the configuration " + imports.entries()
+                            + ", because the later values cannot be bound");
+                }
+            }
+        }
+    }
+}
