@@ -134,3 +134,18 @@ test('a file of the largest size is edited, checked and saved whole', async ({ c
     assert.equal(saved?.bytes.length, 1536 * 1024);
     assert.ok(saved.text === `${file}:x`);
 });
+
+test('nothing can be entered during the check before a save, which would lose it', async ({ open, prefix }) => {
+    const page = await open(`#/keys/${prefix}`);
+    await page.getByRole('link', { name: 'New key' }).click();
+    let answer = () => {};
+    const held = new Promise((resolve) => { answer = () => resolve(undefined); });
+    await page.route(/ui\/check/, (route) => held.then(() => route.fallback()));
+    await page.getByLabel('Key', { exact: true }).fill(`${prefix}a.yaml`);
+    await page.locator(FIELD).fill('a: 1');
+    await press(page, 'Create');
+    await page.locator('.editor:has([name=key][readonly]):has([type=file]:disabled)')
+        .getByRole('button', { name: 'Create' }).waitFor();
+    answer();
+    await page.getByText(`Saved ${prefix}a.yaml`).waitFor();
+});

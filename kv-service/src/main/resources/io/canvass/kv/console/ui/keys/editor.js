@@ -129,7 +129,8 @@ export class Editor {
                             <button type="button" class="button quiet" @click=${search}>Find</button>` : nothing}
                     </div>
                     <label class="button quiet upload">${icon('file')}Upload a file
-                        <input type="file" class="visually-hidden" ?disabled=${this.#saving} @change=${(/** @type {Event} */ event) => this.#upload(event)}>
+                        <input type="file" class="visually-hidden" ?disabled=${this.#saving || this.#checking}
+                            @change=${(/** @type {Event} */ event) => this.#upload(event)}>
                     </label>
                 </div>
             </form>`;
@@ -199,7 +200,8 @@ export class Editor {
         return html`
             <label class="field">
                 <span>Key</span>
-                <input class="input mono" name="key" autocomplete="off" autocapitalize="off" spellcheck="false" ?readonly=${this.#saving}
+                <input class="input mono" name="key" autocomplete="off" autocapitalize="off" spellcheck="false"
+                    ?readonly=${this.#saving || this.#checking}
                     .value=${guard([this], () => typed.text)} @input=${(/** @type {Event} */ event) => {
                         this.#taken = this.#error = undefined;
                         this.#change({ name: { ...typed, text: valueOf(event) }, revision: 0, clusterId: '', lease: undefined });
@@ -215,7 +217,8 @@ export class Editor {
             return html`
                 <div class="value-text row spread">
                     <span>${icon('file')} ${text(file.name)} <span class="muted">${bytes(file.value.length)}</span></span>
-                    <button type="button" class="button small" ?disabled=${this.#saving} @click=${() => this.#change({ file: undefined })}>Remove file</button>
+                    <button type="button" class="button small" ?disabled=${this.#saving || this.#checking}
+                        @click=${() => this.#change({ file: undefined })}>Remove file</button>
                 </div>`;
         }
         const label = conflict ? 'Your text' : 'Value';
