@@ -135,6 +135,12 @@
       <artifactId>spring-security-crypto</artifactId>
     </dependency>
     <dependency>
+      <!-- Parses and verifies JWTs and their keys. -->
+      <groupId>com.nimbusds</groupId>
+      <artifactId>nimbus-jose-jwt</artifactId>
+      <version>10.10</version>
+    </dependency>
+    <dependency>
       <!-- For kv.request.max-rate: thread-safe token buckets, and a bounded cache of them by client address. -->
       <groupId>com.bucket4j</groupId>
       <artifactId>bucket4j_jdk17-core</artifactId>

@@ -40,7 +40,7 @@ tags:
   - name: operations
     description: Snapshots, compaction, version
   - name: security
-    description: Roles, tokens, client certificates and the audit log
+    description: Roles, tokens, client certificates, identities and the audit log
 paths:
   /v1/kv/{key}:
     parameters:
@@ -704,10 +704,74 @@ paths:
           content:
             application/json: {schema: {type: object}}
         default: {$ref: '#/components/responses/Problem'}
+  /v1/auth/identities:
+    get:
+      tags: [security]
+      summary: List identities
+      operationId: getIdentities
+      parameters:
+        - {$ref: '#/components/parameters/limit'}
+        - {name: after, in: query, description: Return only names after this one, schema: {type: string}}
+      responses:
+        "200":
+          description: A page
+          content:
+            application/json: {schema: {type: object}}
+        default: {$ref: '#/components/responses/Problem'}
+  /v1/auth/identities/{name}:
+    get:
+      tags: [security]
+      summary: Read an identity
+      operationId: getIdentity
+      parameters:
+        - {name: name, in: path, required: true, schema: {type: string, pattern: "^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$"}}
+      responses:
+        "200":
+          description: The identity
+          content:
+            application/json: {schema: {type: object}}
+        default: {$ref: '#/components/responses/Problem'}
+    put:
+      tags: [security]
+      summary: Give roles to the JWTs that have certain claims
+      operationId: putIdentity
+      parameters:
+        - {name: name, in: path, required: true, schema: {type: string, pattern: "^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$"}}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [issuer, claims, roles]
+              additionalProperties: false
+              properties:
+                issuer: {type: string, description: A name in kv.security.issuers}
+                claims: {type: object, minProperties: 1, maxProperties: 16, additionalProperties: {type: string}}
+                roles: {type: array, minItems: 1, maxItems: 16, items: {type: string}}
+                ttl: {type: string}
+      responses:
+        "200":
+          description: Changed; 201 if it is new
+          content:
+            application/json: {schema: {type: object}}
+        default: {$ref: '#/components/responses/Problem'}
+    delete:
+      tags: [security]
+      summary: Delete an identity
+      operationId: deleteIdentity
+      parameters:
+        - {name: name, in: path, required: true, schema: {type: string, pattern: "^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$"}}
+      responses:
+        "200":
+          description: Done
+          content:
+            application/json: {schema: {type: object}}
+        default: {$ref: '#/components/responses/Problem'}
   /v1/auth/apply:
     post:
       tags: [security]
-      summary: Make the roles, tokens and certificates match a declaration
+      summary: Make the roles and principals match a declaration
       operationId: applyAccess
       parameters:
         - {$ref: '#/components/parameters/dryRun'}
@@ -723,6 +787,10 @@ paths:
               properties:
                 roles: {type: array, maxItems: 1000, items: {type: object, required: [name, rights], additionalProperties: false, properties: {name: {type: string}, rights: {description: As in putRole, type: array, minItems: 1, maxItems: 64, items: {type: object}}}}}
                 tokens: {type: array, maxItems: 10000, items: {type: object, required: [name, token, roles], additionalProperties: false, properties: {name: {type: string}, token: {type: string, minLength: 32, maxLength: 512}, roles: {type: array, minItems: 1, maxItems: 16, items: {type: string}}, expiresAt: {type: string, format: date-time}}}}
+                identities:
+                  type: array
+                  maxItems: 10000
+                  items: {type: object, description: "As in putIdentity, with name, and expiresAt in place of ttl"}
                 certificates: {type: array, maxItems: 10000, items: {type: object, required: [name, certificate, roles], additionalProperties: false, properties: {name: {type: string}, certificate: {type: string}, roles: {type: array, minItems: 1, maxItems: 16, items: {type: string}}, expiresAt: {type: string, format: date-time}}}}
       responses:
         "200":
@@ -1915,7 +1983,7 @@ components:
         key64: {type: string, contentEncoding: base64url}
         revision: {type: integer, format: int64}
         version: {type: integer, format: int64, description: 'Only for a put, and 1 if it created the key'}
-        author: {type: string, description: "The principal's name. Absent without authentication, and for an expiry"}
+        author: {type: string, description: "The caller's name. Absent without authentication, and for an expiry"}
         time:
           type: string
           description: >-

@@ -1,9 +1,11 @@
 package io.canvass.kv.assembly;
 
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 
 import io.canvass.kv.admin.Administration;
 import io.canvass.kv.admin.AlarmService;
@@ -15,6 +17,7 @@ import io.canvass.kv.backup.schedule.BackupPlan;
 import io.canvass.kv.backup.schedule.ScheduledBackups;
 import io.canvass.kv.config.Capacity;
 import io.canvass.kv.config.ClusterPlan;
+import io.canvass.kv.config.DataPaths;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.disk.FreeSpace;
 import io.canvass.kv.health.NodeHealth;
@@ -37,6 +40,8 @@ import io.canvass.kv.replica.SpaceGuard;
 import io.canvass.kv.replica.WriteOutcomes;
 import io.canvass.kv.security.AdminFile;
 import io.canvass.kv.security.AuditLog;
+import io.canvass.kv.security.Issuer;
+import io.canvass.kv.security.JwtVerifier;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.store.KvStore;
 import io.canvass.kv.tasks.GuardedScheduler;
@@ -103,6 +108,7 @@ public final class Node implements AutoCloseable {
         Capacity capacity = settings.capacity();
         // Wrong settings must fail before the node takes part in an election.
         AdminFile adminFile = AdminFile.of(kv.security());
+        List<Issuer> issuers = Issuer.all(kv.security());
         BackupPlan backupPlan = BackupPlan.check(kv);
         try {
             // What the replica needs when it opens. The peer port refuses calls until each part has started.
@@ -159,7 +165,11 @@ public final class Node implements AutoCloseable {
 
             // What the APIs call.
             audit = new AuditLog(kv.security().auditEntries(), kv.security().auditWrites(), host::currentTimeMillis);
-            security = Security.of(kv.security(), store::auth, adminFile, host::currentTimeMillis, audit);
+            Path savedKeys = DataPaths.issuers(Path.of(kv.dataDir()));
+            Optional<JwtVerifier> jwts = issuers.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(own(new JwtVerifier(issuers, savedKeys, host::currentTimeMillis)));
+            security = Security.of(kv.security(), store::auth, adminFile, jwts, host::currentTimeMillis, audit);
             GuardedScheduler timers = new GuardedScheduler(host, "kv-waits");
             started.push(timers::shutdownNow);
             services = new ServiceLayer(timers, kv, capacity, new ServiceLayer.Sources(

@@ -40,6 +40,11 @@ public final class DataPaths {
         return dataDir.resolve("FORMED-EMPTY");
     }
 
+    /** The last public keys of each issuer, for a start while the issuer is down. */
+    public static Path issuers(Path dataDir) {
+        return dataDir.resolve("issuers");
+    }
+
     /** Marks a running or interrupted restore. A node refuses to start while this directory exists. */
     public static Path restoring(Path dataDir) {
         return dataDir.resolve("restoring");

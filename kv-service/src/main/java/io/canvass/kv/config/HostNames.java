@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  * Validates hosts in settings. A host is a name (underscores and a trailing dot are allowed), an IPv4 address, or an
  * IPv6 address in brackets.
  */
-final class HostNames {
+public final class HostNames {
     private static final int MOST_CHARACTERS = 253;
     private static final Pattern LABELS = Pattern.compile("[A-Za-z0-9_-]{1,63}(\\.[A-Za-z0-9_-]{1,63})*\\.?");
     private static final Pattern NUMBERS = Pattern.compile("[0-9.]+");
@@ -38,7 +38,7 @@ final class HostNames {
     }
 
     /** Decides from the text alone, without a DNS lookup. */
-    static boolean isLoopback(String host) {
+    public static boolean isLoopback(String host) {
         String name = host.toLowerCase(Locale.ROOT);
         return name.equals("localhost")
                 || name.equals("localhost.")

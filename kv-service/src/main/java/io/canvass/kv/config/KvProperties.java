@@ -4,7 +4,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.UUID;
 
 import io.canvass.raft.transport.PeerIdentity;
@@ -292,7 +294,8 @@ public record KvProperties(
             @Min(value = 0, message = "must be from 0 to 100") @Max(value = 100, message = "must be from 0 to 100") @DefaultValue("0")
                     int priority,
             @DefaultValue("true") boolean handOverWhenSlow,
-            @Min(value = 0, message = "must be from 0 to 13") @Max(value = 13, message = "must be from 0 to 13") @DefaultValue("13")
+            @Min(value = 0, message = "must be from 0 to 14") @Max(value = 14, message = "must be from 0 to 14")
+                    @DefaultValue("14")
                     int protocolVersion,
             @DataSizeBetween(min = "1KB", max = "64MB") @DefaultValue("1MB") DataSize maxAppendSize,
             @Min(value = 1, message = "must be from 1 to 65536") @Max(value = 65_536, message = "must be from 1 to 65536")
@@ -679,6 +682,7 @@ public record KvProperties(
      * @param auditEntries Number of recent audit entries kept in memory for GET /v1/audit
      * @param auditWrites Whether to also audit changes to keys, leases and locks
      * @param trustedOrigins Origins of other sites whose web pages may send writes, such as https://app.example
+     * @param issuers The [issuers](../operate/sign-in.md#issuers) whose JWTs this node accepts, by name
      */
     public record Security(
             @DefaultValue("false") boolean authentication,
@@ -687,12 +691,36 @@ public record KvProperties(
             @Min(value = 1, message = AUDIT_RANGE) @Max(value = 100_000, message = AUDIT_RANGE) @DefaultValue("1000")
                     int auditEntries,
             @DefaultValue("false") boolean auditWrites,
-            @DefaultValue List<@Pattern(regexp = "https?://[^/?#@*\\s]+", message = ORIGIN_FORM) String> trustedOrigins) {
+            @DefaultValue List<@Pattern(regexp = "https?://[^/?#@*\\s]+", message = ORIGIN_FORM) String> trustedOrigins,
+            @DefaultValue Map<String, Issuer> issuers) {
         private static final String AUDIT_RANGE = "must be from 1 to 100000";
         static final String ORIGIN_FORM = "must be a scheme, a host and an optional port, such as https://app.example";
 
         public Security {
             trustedOrigins = List.copyOf(trustedOrigins);
+            issuers = Collections.unmodifiableMap(new TreeMap<>(issuers));
         }
+    }
+
+    /**
+     * @param url The tokens' iss claim, where the node discovers the keys
+     * @param audience What the tokens' aud claim must contain
+     * @param nameClaim The claim that names the caller in the history and the audit log
+     * @param caFile PEM file with the CAs of the issuer's HTTPS
+     * @param keysFile File with the issuer's public keys as a JWK set. The node then never calls the issuer
+     * @param kubernetesTokenFile File with the node's own service account token. The URL is then the API server's
+     * @param signIn Whether the console and kvctl sign people in here, with the audience as their client ID
+     * @param scope The scopes that they request, separated by spaces
+     */
+    public record Issuer(
+            @DefaultValue("") String url,
+            @DefaultValue("") String audience,
+            @DefaultValue("sub") String nameClaim,
+            @DefaultValue("") String caFile,
+            @DefaultValue("") String keysFile,
+            @DefaultValue("") String kubernetesTokenFile,
+            @DefaultValue("false") boolean signIn,
+            @DefaultValue("openid profile email") String scope) {
+        public static final String PREFIX = "kv.security.issuers";
     }
 }

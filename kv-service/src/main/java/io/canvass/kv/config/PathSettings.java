@@ -45,7 +45,10 @@ final class PathSettings implements EnvironmentPostProcessor {
     static void resolve(ConfigurableEnvironment environment, Path home) {
         Binder binder = Binder.get(environment);
         Map<String, Object> resolved = new HashMap<>(Map.of("kv.data-dir", home.resolve("data").toString()));
-        for (String name : new SettingNames().all()) {
+        Map<String, KvProperties.Issuer> issuers = binder
+                .bind(KvProperties.Issuer.PREFIX, Bindable.mapOf(String.class, KvProperties.Issuer.class))
+                .orElseGet(Map::of);
+        for (String name : new SettingNames().all(issuers.keySet())) {
             String path = isPath(name) ? binder.bind(name, String.class).orElse("") : "";
             if (path != null && !path.isEmpty() && !NO_PATH.matcher(path).find()) {
                 resolved.put(name, home.resolve(path).normalize().toString());

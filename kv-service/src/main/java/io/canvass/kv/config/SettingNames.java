@@ -10,14 +10,20 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 
 /** The names of all settings under {@code kv.}, in the forms in which Spring Boot reads them. */
 final class SettingNames {
     /** Edit cost of an omitted character. It is low because names are often shortened, as in KV_AUTHENTICATION. */
     private static final int OMITTED = 1;
     private static final int SUPERFLUOUS = 2;
+    /** Stands for the name of an issuer, which the operator chooses. */
+    private static final String ANY_NAME = "name";
+    private static final Pattern ISSUER =
+            Pattern.compile("(?i)(?<=^kv\\.security\\.issuers\\.)[^.]+|(?<=^kv_security_issuers_)[^_]+");
 
     /** Maps the result of {@link #uniform} to the documented name. */
     private final Map<String, String> properties = new LinkedHashMap<>();
@@ -41,6 +47,8 @@ final class SettingNames {
             String name = prefix + "." + DataObjectPropertyName.toDashedForm(component.getName());
             if (component.getType().isRecord()) {
                 collect(name, component.getType(), names);
+            } else if (name.equals(KvProperties.Issuer.PREFIX)) {
+                collect(name + "." + ANY_NAME, KvProperties.Issuer.class, names);
             } else {
                 names.add(name);
                 if (component.getType() == List.class) {
@@ -55,13 +63,20 @@ final class SettingNames {
         return List.copyOf(properties.values());
     }
 
+    /** Like {@link #all()}, with the settings of each of these issuers. */
+    List<String> all(Set<String> issuers) {
+        List<String> names = new ArrayList<>(all());
+        issuers.forEach(issuer -> collect(KvProperties.Issuer.PREFIX + "." + issuer, KvProperties.Issuer.class, names));
+        return names.stream().filter(ConfigurationPropertyName::isValid).toList();
+    }
+
     /** Finds the setting for a property from a file or the command line. A list item maps to its list. */
     Optional<String> ofProperty(String name) {
         return Optional.ofNullable(properties.get(uniform(name.replaceFirst("\\[[0-9]+]$", ""))));
     }
 
     Optional<String> ofVariable(String name) {
-        String upper = name.toUpperCase(Locale.ROOT);
+        String upper = general(name).toUpperCase(Locale.ROOT);
         return Optional.ofNullable(variables.get(upper))
                 .or(() -> Optional.ofNullable(variables.get(upper.replaceFirst("_[0-9]+_?$", ""))).filter(lists::contains))
                 .or(() -> ofProperty(name));
@@ -80,8 +95,12 @@ final class SettingNames {
                 .orElseThrow();
     }
 
+    private static String general(String name) {
+        return ISSUER.matcher(name).replaceFirst(ANY_NAME);
+    }
+
     private static String uniform(String name) {
-        return name.replace("-", "").replace("_", "").toLowerCase(Locale.ROOT);
+        return general(name).replace("-", "").replace("_", "").toLowerCase(Locale.ROOT);
     }
 
     private static String flat(String name) {

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 public final class DataPermissions {
     /** The subdirectories that hold keys and values. */
     private static final Pattern DATA = Pattern.compile("raft|state([.-].+)?|snapshots|restoring|replacement|before-restore-\\d+");
-    private static final Pattern MARKERS = Pattern.compile("[A-Z-]+(\\.writing)?|lost\\+found");
+    private static final Pattern MARKERS = Pattern.compile("[A-Z-]+(\\.writing)?|issuers|lost\\+found");
     private static final String MODE = "unix:mode";
     private static final int ALL = 07777;
     private static final int STICKY = 01000;

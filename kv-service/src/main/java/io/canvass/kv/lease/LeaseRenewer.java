@@ -102,7 +102,7 @@ final class LeaseRenewer implements UnloggedRenewals {
         if (!command.hasAuthority()) {
             return _ -> !auth.isRequired() || command.getTrusted();
         }
-        Optional<Principal> author = auth.author(command.getAuthority().getPrincipal(), command.getAuthority().getAuthRevision())
+        Optional<Principal> author = auth.author(command.getAuthority())
                 .filter(principal -> CommandNeeds.of(command).stream().allMatch(need -> auth.grants(principal, need)));
         if (author.isEmpty()) {
             return _ -> false;

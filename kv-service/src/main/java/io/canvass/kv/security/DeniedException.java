@@ -22,6 +22,15 @@ public final class DeniedException extends RuntimeException {
         /** The credentials are missing or invalid. */
         UNAUTHENTICATED,
         /** The caller lacks a permission. */
-        FORBIDDEN
+        FORBIDDEN,
+        /** Too many JWTs are waiting for their check. */
+        BUSY,
+        /** A JWT has a key that this node does not know, and its issuer does not answer. */
+        ISSUER_DOWN;
+
+        /** Whether the credentials may be valid, and the client should try again. */
+        public boolean isTemporary() {
+            return this == BUSY || this == ISSUER_DOWN;
+        }
     }
 }

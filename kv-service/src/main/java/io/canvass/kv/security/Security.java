@@ -3,9 +3,9 @@ package io.canvass.kv.security;
 import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.security.DeniedException.Why;
 import io.canvass.kv.store.model.AuthState;
+import io.canvass.kv.store.model.AuthValidity;
 import io.canvass.kv.store.model.CommandNeeds;
 import io.canvass.kv.store.model.Commands;
 import io.canvass.kv.store.model.EndedLogins;
@@ -33,30 +34,36 @@ import io.canvass.raft.core.Bytes;
 public final class Security {
     private static final String BEARER = "bearer ";
     private static final String UNDONE = " Nothing was done.";
+    private static final String UNCHECKED = "This node has not checked the token yet. Try again.";
+    private static final Caller.Nobody UNKNOWN_TOKEN = new Caller.Nobody(
+            "The token is not known on this node: it is invalid, revoked, or not yet replicated here.");
     private static final Caller.Nobody OTHER_SCHEME = new Caller.Nobody(
             "The Authorization header must use the Bearer scheme. If a proxy needs that header, send the token in Kv-Token.");
 
     private final boolean alwaysOn;
     private final Supplier<AuthState> auth;
     private final AdminFile file;
+    private final Optional<JwtVerifier> jwts;
     private final LongSupplier clockMillis;
     private final AuditLog audit;
     private final AtomicReference<TokenIndex> tokens = new AtomicReference<>(new TokenIndex(AuthState.EMPTY));
 
     private Security(
-            boolean alwaysOn, Supplier<AuthState> auth, AdminFile file, LongSupplier clockMillis, AuditLog audit) {
+            boolean alwaysOn, Supplier<AuthState> auth, AdminFile file, Optional<JwtVerifier> jwts,
+            LongSupplier clockMillis, AuditLog audit) {
         this.alwaysOn = alwaysOn;
         this.auth = auth;
         this.file = file;
+        this.jwts = jwts;
         this.clockMillis = clockMillis;
         this.audit = audit;
     }
 
     /** Authentication as the settings ask for it. */
     public static Security of(
-            KvProperties.Security settings, Supplier<AuthState> auth, AdminFile file, LongSupplier clockMillis,
-            AuditLog audit) {
-        return new Security(settings.authentication(), auth, file, clockMillis, audit);
+            KvProperties.Security settings, Supplier<AuthState> auth, AdminFile file, Optional<JwtVerifier> jwts,
+            LongSupplier clockMillis, AuditLog audit) {
+        return new Security(settings.authentication(), auth, file, jwts, clockMillis, audit);
     }
 
     /**
@@ -65,7 +72,7 @@ public final class Security {
      * @param auth the applied roles and principals, which can be set up before authentication is enabled
      */
     public static Security off(Supplier<AuthState> auth, AdminFile file, AuditLog audit) {
-        return new Security(false, auth, file, System::currentTimeMillis, audit);
+        return new Security(false, auth, file, Optional.empty(), System::currentTimeMillis, audit);
     }
 
     /**
@@ -74,7 +81,7 @@ public final class Security {
      */
     public static Security on(
             Supplier<AuthState> auth, AdminFile file, LongSupplier clockMillis, AuditLog audit) {
-        return new Security(true, auth, file, clockMillis, audit);
+        return new Security(true, auth, file, Optional.empty(), clockMillis, audit);
     }
 
     public boolean isOn() {
@@ -86,6 +93,11 @@ public final class Security {
         return alwaysOn;
     }
 
+    /** The issuers whose JWTs this node accepts. */
+    public List<Issuer> issuers() {
+        return jwts.isPresent() ? jwts.get().issuers() : List.of();
+    }
+
     /** The roles and principals that this node has applied. */
     public AuthState auth() {
         return auth.get();
@@ -93,22 +105,24 @@ public final class Security {
 
     /**
      * Identifies the caller. A token takes precedence, so an invalid token is rejected even with a valid certificate.
+     * Never blocks: a caller with a new JWT has no rights, and is {@link Caller#pending}.
      *
      * @param authorization the Authorization header
      * @param certificates the client's chain, leaf first
+     * @param remote the client's address
      */
-    public Caller identify(Optional<String> authorization, List<X509Certificate> certificates) {
+    public Caller identify(Optional<String> authorization, List<X509Certificate> certificates, String remote) {
         if (!isOn()) {
             return new Caller.Anybody();
         }
         if (authorization.isPresent()) {
-            return ofToken(authorization.get());
+            return ofToken(authorization.get(), remote);
         }
         return certificates.isEmpty() ? Caller.Nobody.SILENT : ofCertificate(certificates.getFirst());
     }
 
-    private Caller ofToken(String header) {
-        if (!header.toLowerCase(Locale.ROOT).startsWith(BEARER)) {
+    private Caller ofToken(String header, String remote) {
+        if (!header.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
             return OTHER_SCHEME;
         }
         String token = header.substring(BEARER.length()).strip();
@@ -119,7 +133,30 @@ public final class Security {
         if (principal.isPresent() && hash.isPresent()) {
             return known(principal.get(), hash);
         }
-        return isInAdminFile(token) ? new Caller.FileAdmin() : ofUnnamed(token);
+        if (jwts.isEmpty() || !Jwt.resembles(token)) {
+            return ofUnnamed(token);
+        }
+        Optional<Jwt> verified = jwts.get().cached(token);
+        if (verified.isPresent()) {
+            return ofJwt(verified.get());
+        }
+        // A declared token may look like a JWT.
+        Caller declared = ofUnnamed(token);
+        return declared.equals(UNKNOWN_TOKEN) ? pending(jwts.get().verify(token, remote)) : declared;
+    }
+
+    private Caller pending(CompletableFuture<Jwt> check) {
+        CompletableFuture<Caller> caller = check.thenApply(this::ofJwt)
+                .exceptionally(failure -> failure.getCause() instanceof DeniedException denied
+                        ? new Caller.Nobody(denied.why(), String.valueOf(denied.getMessage()), Optional.empty())
+                        : new Caller.Nobody(Why.BUSY, UNCHECKED, Optional.empty()));
+        return new Caller.Nobody(Why.BUSY, UNCHECKED, Optional.of(caller));
+    }
+
+    /** A public issuer signs tokens for anyone, so a JWT that matches no identity counts as no credential. */
+    private Caller ofJwt(Jwt jwt) {
+        Caller.Known known = new Caller.Known(jwt.subject(), 0, Optional.empty(), jwt.label(), false, Optional.of(jwt));
+        return principal(auth.get(), known).isPresent() ? known : jwt.refusal(clockMillis.getAsLong());
     }
 
     /** Whether this is the token in this node's admin token file. */
@@ -128,11 +165,14 @@ public final class Security {
     }
 
     private Caller ofUnnamed(String token) {
+        if (isInAdminFile(token)) {
+            return new Caller.FileAdmin();
+        }
         Bytes hash = Tokens.hashOfUnnamed(token);
         List<Principal> holders = tokens.updateAndGet(index -> index.at(auth.get())).holders(hash, clockMillis.getAsLong());
         return holders.size() == 1
                 ? known(holders.getFirst(), Optional.of(hash))
-                : new Caller.Nobody("The token is not known on this node: it is invalid, revoked, or not yet replicated here.");
+                : UNKNOWN_TOKEN;
     }
 
     private Caller ofCertificate(X509Certificate certificate) {
@@ -159,6 +199,7 @@ public final class Security {
     private boolean accepts(Principal principal, Optional<Bytes> hash) {
         return switch (principal.credential()) {
             case Principal.Credential.Certificate _ -> hash.isEmpty();
+            case Principal.Credential.Claims _ -> false;
             case Principal.Credential.User user -> hash.isEmpty() || MessageDigest.isEqual(hash.get().array(), user.sha256().array());
             case Principal.Credential.Token token ->
                 hash.filter(shown -> token.accepts(shown, clockMillis.getAsLong())).isPresent();
@@ -170,10 +211,12 @@ public final class Security {
             case Principal.Credential.Certificate _ -> "certificate:";
             case Principal.Credential.User _ -> "user:";
             case Principal.Credential.Token _ -> "token:";
+            case Principal.Credential.Claims _ -> throw new IllegalArgumentException("An identity is not a caller");
         };
         return principal.isExpired(clockMillis.getAsLong())
                 ? new Caller.Nobody("The principal '" + principal.name() + "' has expired.")
-                : new Caller.Known(principal.name(), principal.since(), hash, kind + principal.name(), false);
+                : new Caller.Known(
+                        principal.name(), principal.since(), hash, kind + principal.name(), false, Optional.empty());
     }
 
     /** Whether the caller currently has the permission. */
@@ -195,9 +238,27 @@ public final class Security {
 
     /** Returns the current principal, unless it was replaced or has expired. */
     public Optional<Principal> principal(AuthState state, Caller.Known known) {
+        if (known.jwt().isPresent()) {
+            Jwt jwt = known.jwt().get();
+            long nowMillis = clockMillis.getAsLong();
+            return jwt.hasEnded(nowMillis) ? Optional.empty() : jwt.match(state, nowMillis).principal();
+        }
         return state.principal(known.principal())
                 .filter(principal -> principal.since() == known.since() && accepts(principal, known.secret()))
                 .filter(principal -> !principal.isExpired(clockMillis.getAsLong()));
+    }
+
+    /** The stored principals that give the caller its roles. Only a caller with a JWT can have several. */
+    public List<Principal> sources(AuthState state, Caller caller) {
+        if (caller.jwt().isPresent()) {
+            return caller.jwt().get().match(state, clockMillis.getAsLong()).identities();
+        }
+        return caller instanceof Caller.Known known ? state.principal(known.principal()).stream().toList() : List.of();
+    }
+
+    /** Whether the caller's JWT has ended, so that it is expected to return with a new one. */
+    public boolean needsNewJwt(Caller caller) {
+        return caller.jwt().filter(jwt -> jwt.hasEnded(clockMillis.getAsLong())).isPresent();
     }
 
     /** @throws DeniedException if the caller lacks the permission; the denial is audited */
@@ -236,19 +297,26 @@ public final class Security {
             requireKnown(call);
             return Optional.empty();
         } catch (DeniedException e) {
+            if (e.why().isTemporary()) {
+                throw e;
+            }
             return Optional.of(String.valueOf(e.getMessage()).replace(UNDONE, ""));
         }
     }
 
     private DeniedException denied(Call call, Optional<RequiredPermission> need) {
         return switch (call.caller()) {
-            case Caller.Nobody(String why) -> denied(call, Why.UNAUTHENTICATED, why);
+            case Caller.Nobody nobody -> denied(call, nobody.kind(), nobody.why());
+            case Caller.Known known when known.jwt().isPresent() && principal(auth.get(), known).isEmpty() -> {
+                Caller.Nobody refusal = known.jwt().get().refusal(clockMillis.getAsLong());
+                yield denied(call, refusal.kind(), refusal.why());
+            }
             case Caller.Known known when principal(auth.get(), known).isEmpty() ->
                 denied(call, Why.UNAUTHENTICATED, "The principal '" + known.principal() + "' was revoked or has expired.");
             case Caller.FileAdmin _ -> denied(call, Why.UNAUTHENTICATED, "The admin token file was removed.");
             case Caller.Anybody _ -> denied(call, Why.UNAUTHENTICATED, "Authentication is now required.");
             case Caller.Known known ->
-                denied(call, Why.FORBIDDEN, "The principal '" + known.principal() + "' lacks "
+                denied(call, Why.FORBIDDEN, "The principal '" + author(known) + "' lacks "
                         + need.map(RequiredPermission::describe).orElse("any right") + ".");
         };
     }
@@ -293,9 +361,7 @@ public final class Security {
         Call call = current();
         Command signed = call.caller() instanceof Caller.Known known
                 ? command.toBuilder()
-                        .setAuthority(Authority.newBuilder()
-                                .setPrincipal(known.principal())
-                                .setAuthRevision(known.since())
+                        .setAuthority(authority(call, known)
                                 .setSharesLeases(known.sharesLeases() && supported.test(Commands.ETCD_USERS_VERSION))
                                 .setJoinsGrants(joinsGrants(known, command)
                                         && supported.test(Commands.JOINED_GRANTS_VERSION)))
@@ -305,16 +371,30 @@ public final class Security {
         return signed;
     }
 
+    private Authority.Builder authority(Call call, Caller.Known known) {
+        Authority.Builder authority = Authority.newBuilder().setPrincipal(known.principal());
+        if (known.jwt().isEmpty()) {
+            return authority.setAuthRevision(known.since());
+        }
+        Jwt.Match match = known.jwt().get().match(auth.get(), clockMillis.getAsLong());
+        match.identities().forEach(identity -> authority.addIdentity(identity.name()));
+        return authority.setAuthRevision(match.principal().orElseThrow(() -> denied(call, Optional.empty())).since());
+    }
+
+    private static String author(Caller.Known known) {
+        return known.jwt().isPresent() ? known.name() : known.principal();
+    }
+
     /** Where to report the keys that the current request writes; empty unless writes are audited. */
     public Optional<WrittenKeys> writtenKeys() {
         return audit.tellsWrites() ? Optional.of(current().written()) : Optional.empty();
     }
 
-    /** The current caller and time. */
-    public Authorship authorship() {
+    /** The current caller and time. A {@link #trusted} command has less room for the label of a JWT. */
+    public Authorship authorship(Command command) {
         Caller caller = current().caller();
         String author = switch (caller) {
-            case Caller.Known known -> known.principal();
+            case Caller.Known known -> Jwt.cut(author(known), AuthValidity.maxAuthorBytes(command.getAuthority()));
             case Caller.FileAdmin _ -> caller.name();
             case Caller.Anybody _, Caller.Nobody _ -> "";
         };

@@ -92,7 +92,7 @@ public final class Tokens {
         return sha256("declared " + text);
     }
 
-    static Bytes sha256(String text) {
+    public static Bytes sha256(String text) {
         try {
             return Bytes.wrap(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
         } catch (NoSuchAlgorithmException e) {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 import io.canvass.kv.console.ConsoleRequests;
@@ -114,6 +115,11 @@ final class KvRoutes implements Routes {
                 }
             }
         };
+    }
+
+    @Override
+    public Optional<? extends CompletableFuture<?>> prepare(HttpServletRequest request) {
+        return gate.pending(request);
     }
 
     @Override

@@ -44,7 +44,7 @@ public final class KeysInFlight {
     }
 
     private Hold hold(ByteString key) {
-        Held held = new Held(security.current().caller().name(), key);
+        Held held = new Held(security.current().caller().id(), key);
         if (!room.tryAcquire()) {
             throw Budgets.overloaded(
                     bound + " requests with an idempotency key are in progress on this node", "kv.request.max-in-flight", bound);

@@ -45,7 +45,7 @@ public final class Logins {
 
     /**
      * Returns the token for a user's password. A principal's token also counts as its password. The token in the admin token file
-     * has no principal, so it accepts any name. Call this inside a request.
+     * and a JWT have no such name, so they accept any. Call this inside a request.
      *
      * @throws DeniedException if the login fails; the denial is audited
      * @throws Refusal if there are too many logins, or if no leader confirms that the password is current
@@ -100,7 +100,12 @@ public final class Logins {
     }
 
     private boolean isTokenOf(String name, String token) {
-        Caller caller = security.identify(Optional.of("Bearer " + token), List.of());
-        return caller instanceof Caller.FileAdmin || (caller instanceof Caller.Known known && known.principal().equals(name));
+        String remote = security.current().remote();
+        Caller caller = security.identify(Optional.of("Bearer " + token), List.of(), remote).awaited();
+        if (caller instanceof Caller.Nobody nobody && nobody.kind().isTemporary()) {
+            throw Refusal.from(new DeniedException(nobody.kind(), nobody.why())).orElseThrow();
+        }
+        return caller instanceof Caller.FileAdmin || caller.jwt().isPresent()
+                || (caller instanceof Caller.Known known && known.principal().equals(name));
     }
 }

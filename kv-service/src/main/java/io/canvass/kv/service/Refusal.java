@@ -95,8 +95,12 @@ public final class Refusal extends RuntimeException {
         String message = String.valueOf(failure.getMessage());
         return Optional.ofNullable(switch (failure) {
             case Refusal refusal -> refusal;
-            case DeniedException denied ->
-                of(denied.why() == DeniedException.Why.FORBIDDEN ? Kind.FORBIDDEN : Kind.UNAUTHENTICATED, message);
+            case DeniedException denied -> of(switch (denied.why()) {
+                case UNAUTHENTICATED -> Kind.UNAUTHENTICATED;
+                case FORBIDDEN -> Kind.FORBIDDEN;
+                case BUSY -> Kind.OVERLOADED;
+                case ISSUER_DOWN -> Kind.OUT_OF_SERVICE;
+            }, message);
             case DamagedStateException _ -> ClusterRefusals.of(ClusterRefusals.Attempt.READ, Reason.DAMAGED, message);
             case BusyStoreException _ ->
                 of(Kind.OVERLOADED, message + " Nothing was done. Use another node, or retry after a second.")

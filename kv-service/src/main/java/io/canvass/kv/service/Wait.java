@@ -124,6 +124,11 @@ public final class Wait implements AutoCloseable {
         return true;
     }
 
+    /** Whether the caller's JWT has ended. That is routine, so a waiter keeps its place for the next token. */
+    public boolean needsNewJwt() {
+        return waits.security.needsNewJwt(request.call().caller());
+    }
+
     public Refusal refusal(End end) {
         return switch (end) {
             case NODE_STOPS -> Refusal.of(Refusal.Kind.DRAINING, "This node is stopping, so the wait was cancelled. Send"

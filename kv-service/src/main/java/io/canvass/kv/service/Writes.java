@@ -274,7 +274,7 @@ public final class Writes {
             return send(command, within);
         }
         // During an upgrade, the leader may know of an older member although this node does not.
-        return send(command.toBuilder().setAuthorship(security.authorship()).build(), within)
+        return send(command.toBuilder().setAuthorship(security.authorship(command)).build(), within)
                 .exceptionallyCompose(failure -> isUnsupported(failure)
                         ? send(command, within)
                         : CompletableFuture.failedFuture(failure));

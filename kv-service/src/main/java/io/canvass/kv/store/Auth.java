@@ -21,7 +21,6 @@ import io.canvass.kv.store.model.RequiredPermission;
 import io.canvass.kv.store.model.Right;
 import io.canvass.kv.store.model.Role;
 import io.canvass.proto.kv.v1.AuthChanged;
-import io.canvass.proto.kv.v1.Authority;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Operation;
 import io.canvass.proto.kv.v1.PrincipalPut;
@@ -59,7 +58,7 @@ final class Auth {
                     ? Optional.empty()
                     : Optional.of(forbidden(EndedLogins.NOW_REQUIRED));
         }
-        Optional<Principal> author = author(command.getAuthority());
+        Optional<Principal> author = state.author(command.getAuthority());
         if (author.isEmpty()) {
             return Optional.of(forbidden(EndedLogins.replaced(command.getAuthority().getPrincipal())));
         }
@@ -105,16 +104,12 @@ final class Auth {
         return leases;
     }
 
-    private Optional<Principal> author(Authority authority) {
-        return state.author(authority.getPrincipal(), authority.getAuthRevision());
-    }
-
     /** @param command a command that passed {@link #problem} */
     Leases.Author leaseAuthor(Command command) {
         if (!command.hasAuthority()) {
             return Leases.Author.ANYBODY;
         }
-        Principal author = author(command.getAuthority()).orElseThrow();
+        Principal author = state.author(command.getAuthority()).orElseThrow();
         boolean shares = command.getAuthority().getSharesLeases();
         return new Leases.Author(author.leaseOwner(), (id, lease) -> state.grants(author, RequiredPermission.of(Right.ADMIN))
                 || (shares ? mayShare(author, id, lease) : author.owns(lease.owner())));
@@ -198,16 +193,17 @@ final class Auth {
         }
         Optional<Principal> before = state.principal(put.getName());
         long revision = state.revision() + 1;
+        Credential credential = Credential.of(put);
+        // An identity that keeps its claims admits the same callers, so their writes in flight stay valid.
+        Optional<Principal> same = before.filter(known -> put.hasClaims() && known.credential().equals(credential));
         return put(
                 new Principal(
                         put.getName(),
-                        put.hasTokenHash()
-                                ? new Credential.Token(Bytes.wrap(put.getTokenHash().toByteArray()), List.of())
-                                : new Credential.Certificate(put.getCertificate()),
+                        credential,
                         put.getRoleList(),
                         put.getExpiresMillis(),
                         batch.system().timeMillis,
-                        revision,
+                        same.map(Principal::since).orElse(revision),
                         leaseName(put, before, revision)),
                 before.isPresent());
     }
@@ -217,7 +213,7 @@ final class Auth {
      * generated lease owner name cannot clash with it.
      */
     private static Optional<String> leaseName(PrincipalPut put, Optional<Principal> before, long revision) {
-        if (!put.getOwnLeases()) {
+        if (!put.getOwnLeases() && !put.hasClaims()) {
             return before.flatMap(Principal::leaseName);
         }
         return Optional.of(before.map(Principal::leaseOwner).orElse(put.getName() + "@" + revision));

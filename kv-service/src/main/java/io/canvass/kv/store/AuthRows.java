@@ -34,16 +34,19 @@ import org.rocksdb.ReadOptions;
  *       The first is the lease owner name. The second lists the previous secrets, each a hash (32 bytes) and an expiry
  *       time (8 bytes).
  *   <li>User (from format 8): the kind is 5, or 6 if it never gets a password. The salt takes the place of the previous secrets.
+ *   <li>Identity (from format 11): the kind is 7. The issuer takes the place of the hash, and the claims that of the
+ *       previous secrets, as fields with each name and its value.
  * </ul>
  */
 final class AuthRows {
     private static final byte TOKEN = 1;
     private static final byte CERTIFICATE = 2;
 
-    // A user always has a lease owner name, so these numbers are never stored as they are.
+    // Users and identities always have a lease owner name, so these numbers are never stored as they are.
     private static final byte USER = 3;
     private static final byte CERTIFICATE_USER = 4;
 
+    private static final byte IDENTITY = 5;
     private static final int RANGE = 64;
     /** A flag in the kind byte: the row also contains a lease owner name and previous secrets. */
     private static final byte WITH_LEASE_NAME = 2;
@@ -104,19 +107,23 @@ final class AuthRows {
         byte kind = switch (principal.credential()) {
             case Credential.Token _ -> TOKEN;
             case Credential.Certificate _ -> CERTIFICATE;
+            case Credential.Claims _ -> IDENTITY;
             case Credential.User user -> user.certificateOnly() ? CERTIFICATE_USER : USER;
         };
         byte[] credential = switch (principal.credential()) {
             case Credential.Token token -> token.sha256().array();
             case Credential.User user -> user.sha256().array();
+            case Credential.Claims claims -> claims.issuer().getBytes(StandardCharsets.UTF_8);
             case Credential.Certificate(String identity) -> identity.getBytes(StandardCharsets.UTF_8);
         };
         List<byte[]> texts = new ArrayList<>();
         principal.leaseName().ifPresent(name -> {
             texts.add(name.getBytes(StandardCharsets.UTF_8));
-            texts.add(principal.credential() instanceof Credential.User user
-                    ? user.salt().getBytes(StandardCharsets.UTF_8)
-                    : previous(principal.credential()));
+            texts.add(switch (principal.credential()) {
+                case Credential.User user -> user.salt().getBytes(StandardCharsets.UTF_8);
+                case Credential.Claims claims -> claims(claims.required());
+                case Credential.Token _, Credential.Certificate _ -> previous(principal.credential());
+            });
         });
         principal.roles().forEach(role -> texts.add(role.getBytes(StandardCharsets.UTF_8)));
         int bytes = texts.stream().mapToInt(text -> LENGTH_BYTES + text.length).sum();
@@ -127,6 +134,23 @@ final class AuthRows {
                 .putLong(principal.since());
         texts.forEach(text -> put(row, text));
         return row.array();
+    }
+
+    private static byte[] claims(Map<String, String> claims) {
+        ByteArrayOutputStream text = new ByteArrayOutputStream();
+        claims.forEach((name, value) -> {
+            text.writeBytes(field(Bytes.ofUtf8(name)));
+            text.writeBytes(field(Bytes.ofUtf8(value)));
+        });
+        return text.toByteArray();
+    }
+
+    private static Map<String, String> claims(byte[] text) {
+        Map<String, String> claims = new TreeMap<>();
+        for (ByteBuffer in = ByteBuffer.wrap(text); in.hasRemaining(); ) {
+            claims.put(new String(get(in), StandardCharsets.UTF_8), new String(get(in), StandardCharsets.UTF_8));
+        }
+        return claims;
     }
 
     private static byte[] previous(Credential credential) {
@@ -162,6 +186,7 @@ final class AuthRows {
                 case USER -> new Credential.User(new String(more, StandardCharsets.UTF_8), Bytes.wrap(credential), false);
                 case CERTIFICATE_USER -> new Credential.User("", Bytes.EMPTY, true);
                 case CERTIFICATE -> new Credential.Certificate(new String(credential, StandardCharsets.UTF_8));
+                case IDENTITY -> new Credential.Claims(new String(credential, StandardCharsets.UTF_8), claims(more));
                 default -> throw StoreException.damaged("a principal has the unknown credential kind " + kind);
             };
             List<String> roles = new ArrayList<>();

@@ -180,6 +180,9 @@ final class CommandBatch implements AutoCloseable {
             if (version >= Commands.AUTHORS_VERSION) {
                 batch.raiseFormat(KeyLayout.AUTHORS_FORMAT);
             }
+            if (version >= Commands.IDENTITIES_VERSION) {
+                batch.raiseFormat(KeyLayout.IDENTITIES_FORMAT);
+            }
         } else if (version >= RaftConfig.LOCK_CLAIMS_VERSION) {
             batch.raiseFormat(KeyLayout.CLAIMS_FORMAT);
         } else if (version >= RaftConfig.PRINCIPALS_VERSION) {

@@ -51,7 +51,7 @@ import io.canvass.raft.core.Bytes;
  */
 final class KeyLayout {
     /** The newest format that this release supports. */
-    static final long FORMAT = 10;
+    static final long FORMAT = 11;
 
     /** The store is upgraded to this format by the first command that needs {@link SystemLayout} rows. */
     static final long SYSTEM_FORMAT = 2;
@@ -79,6 +79,9 @@ final class KeyLayout {
 
     /** The store is upgraded to this format by the first command that has an author or a time. */
     static final long AUTHORS_FORMAT = 10;
+
+    /** The store is upgraded to this format by the first identity. An author may then be longer than a name. */
+    static final long IDENTITIES_FORMAT = 11;
 
     /** The format of a new store. */
     static final long OLDEST_FORMAT = 1;
@@ -111,7 +114,7 @@ final class KeyLayout {
     private static final int AUTHORSHIP_BYTES = 1 + Long.BYTES;
 
     /** The first bytes of a record of {@code versions}, its <em>head</em>, contain everything but the value. */
-    static final int HEAD_BYTES = STATE_BYTES + AUTHORSHIP_BYTES + ApplyLimits.MAX_AUTH_NAME_BYTES;
+    static final int HEAD_BYTES = STATE_BYTES + AUTHORSHIP_BYTES + ApplyLimits.MAX_LABEL_BYTES;
 
     private static final byte ESCAPED = 0x00;
     private static final byte ZERO = (byte) 0xff;
@@ -124,7 +127,7 @@ final class KeyLayout {
     /** See {@link KvStore#versionInUse}. */
     static int versionInUse(long format) {
         if (format >= AUTHORS_FORMAT) {
-            return Commands.AUTHORS_VERSION;
+            return format >= IDENTITIES_FORMAT ? Commands.IDENTITIES_VERSION : Commands.AUTHORS_VERSION;
         }
         if (format >= ETCD_USERS_FORMAT) {
             return format >= CHECKPOINTS_FORMAT ? Commands.CHECKPOINTS_VERSION : Commands.ETCD_USERS_VERSION;

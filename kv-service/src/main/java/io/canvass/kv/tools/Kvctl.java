@@ -9,6 +9,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 
+import io.canvass.kv.tools.auth.IdentityCommand;
+import io.canvass.kv.tools.auth.LoginCommand;
 import io.canvass.kv.tools.auth.RoleCommand;
 import io.canvass.kv.tools.auth.TokenCommand;
 import io.canvass.kv.tools.auth.WhoAmICommand;
@@ -76,12 +78,15 @@ public final class Kvctl {
             entry("get", () -> GetCommand.class),
             entry("heal", () -> HealCommand.class),
             entry("history", () -> HistoryCommand.class),
+            entry("identity", () -> IdentityCommand.class),
             entry("import", () -> ImportCommand.class),
             entry("init", () -> InitCommand.class),
             entry("leader", () -> LeaderCommand.class),
             entry("lease", () -> LeaseCommand.class),
             entry("list", () -> ListCommand.class),
             entry("lock", () -> LockCommand.class),
+            entry("login", () -> LoginCommand.class),
+            entry("logout", () -> LoginCommand.Logout.class),
             entry("member", () -> MemberCommand.class),
             entry("migrate-etcd", () -> MigrateCommand.class),
             entry("preflight", () -> PreflightCommand.class),
@@ -101,7 +106,7 @@ public final class Kvctl {
     /** These use no library that logs, so they save the time that logging takes to start. */
     private static final Set<String> WITHOUT_LOGGING = Set.of(
             "alarms", "context", "del", "export", "get", "history", "import", "leader", "lease", "list", "lock", "put", "role", "safe-to-stop",
-            "pull", "status", "token", "watch", "whoami");
+            "pull", "status", "token", "watch", "whoami", "identity", "login", "logout");
 
     private Kvctl() {}
 

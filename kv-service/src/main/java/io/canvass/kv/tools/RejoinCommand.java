@@ -30,7 +30,7 @@ final class RejoinCommand implements Callable<Integer> {
      * starts on a half-deleted directory.
      */
     private static final List<String> REST = List.of("state", "snapshots", "JOINING", "MEMBERSHIP", "OUTSIDE",
-            "COPIED", "LEASE-PROMISE", "MESSAGE-LIMIT", "FORMED-EMPTY");
+            "COPIED", "LEASE-PROMISE", "MESSAGE-LIMIT", "FORMED-EMPTY", "issuers");
 
     @Spec
     private @Nullable CommandSpec spec;

@@ -48,8 +48,8 @@ class JavaCoverageTest {
             "getMembers?", "The status has all members",
             "watch\\?(from-revision|events|max-staleness|max-lag|min-revision)",
             "A watch resumes by Last-Event-ID, and starts at a current node. A listener can filter",
-            "getMigration|applyMigrationStep|applyAccess|getLoadedCertificates|backUpNow",
-            "They serve kvctl migrate-etcd, kvctl access apply, kvctl init and kvctl snapshot now",
+            "getMigration|applyMigrationStep|applyAccess|getLoadedCertificates|backUpNow|.*Identit(y|ies)",
+            "They serve kvctl migrate-etcd, kvctl access apply, kvctl identity, kvctl init and kvctl snapshot now",
             "checkRoot|checkCredentials|getProblems?|getChanges", "They serve load balancers, browsers and people");
 
     private static final Duration TIME = Duration.ofSeconds(5);

@@ -112,7 +112,7 @@ public final class TestServer {
         return start(limits, backups, beans, (store, audit) -> Security.off(() -> store.store().auth(), AdminFile.none(), audit), settings);
     }
 
-    private static TestServer start(
+    static TestServer start(
             KvProperties limits,
             Backups backups,
             List<Object> beans,

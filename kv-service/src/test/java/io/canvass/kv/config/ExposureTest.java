@@ -1,6 +1,7 @@
 package io.canvass.kv.config;
 
 import java.util.List;
+import java.util.Map;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,7 +14,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 class ExposureTest {
     private static KvProperties.Security settings(boolean authentication, boolean insecure) {
-        return new KvProperties.Security(authentication, insecure, "", 1000, false, List.of());
+        return new KvProperties.Security(authentication, insecure, "", 1000, false, List.of(), Map.of());
     }
 
     private static MockEnvironment at(String address) {

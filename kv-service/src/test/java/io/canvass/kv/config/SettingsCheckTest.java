@@ -126,6 +126,17 @@ class SettingsCheckTest {
                         .isEqualTo(PeerAddresses.DEFAULT_PEER_PORT));
     }
 
+    @Test
+    void anIssuerHasAnyNameButOnlyKnownSettings() {
+        withVariables("KV_SECURITY_ISSUERS_K8S_CA_FILE=a", "KV_SECURITY_ISSUERS_K8S_NAMECLAIM=b")
+                .withPropertyValues("kv.security.issuers.our-sso.name-claim=c")
+                .run(context -> assertThat(context.getBean(KvProperties.class).security().issuers().entrySet())
+                        .map(named -> named.getKey() + " " + named.getValue().caFile() + named.getValue().nameClaim())
+                        .containsExactly("k8s ab", "our-sso c"));
+        withArguments("--kv.security.issuers.sso.audiences=a")
+                .run(context -> assertRefused(context).hasMessageContaining("nearest is kv.security.issuers.name.aud"));
+    }
+
     static Stream<String> everySetting() {
         return new SettingNames().all().stream();
     }

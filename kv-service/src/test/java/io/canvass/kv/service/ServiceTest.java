@@ -45,7 +45,8 @@ public abstract class ServiceTest {
     /** @param header a complete Authorization header */
     public Admitted request(String header) {
         Optional<String> token = Optional.of(header.substring("Authorization: ".length()));
-        Call call = new Call(SERVER.bean(Security.class).identify(token, List.of()), "POST", "/test", "127.0.0.1", "test");
+        Call call = new Call(SERVER.bean(Security.class).identify(token, List.of(), ""),
+                    "POST", "/test", "127.0.0.1", "test");
         requests.add(SERVER.bean(Admission.class).admit(call, Client.NONE));
         return requests.getLast();
     }

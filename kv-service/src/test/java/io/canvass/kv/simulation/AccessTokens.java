@@ -40,7 +40,7 @@ final class AccessTokens {
     }
 
     static Caller identify(Node node, String token) {
-        return node.security.identify(Optional.of("Bearer " + token), List.of());
+        return node.security.identify(Optional.of("Bearer " + token), List.of(), "");
     }
 
     /** Creates another principal with the clients' role. */

@@ -37,12 +37,14 @@ final class Credentials {
         }
         if (tokens.isEmpty()) {
             EtcdError denial = link.certificates().isEmpty() ? EtcdError.NO_USER : EtcdError.PERMISSION_DENIED;
-            return new Identity(security.identify(Optional.empty(), link.certificates()), denial.status());
+            return new Identity(security.identify(Optional.empty(), link.certificates(), link.address()),
+                    denial.status());
         }
         // A proxy and this node might each use a different one of several tokens.
         Caller caller = tokens.size() > 1
                 ? new Caller.Nobody("The call has several tokens.")
-                : security.identify(Optional.of(BEARER + tokens.iterator().next()), link.certificates());
+                : security.identify(
+                        Optional.of(BEARER + tokens.iterator().next()), link.certificates(), link.address());
         return new Identity(caller, EtcdError.INVALID_TOKEN.status());
     }
 

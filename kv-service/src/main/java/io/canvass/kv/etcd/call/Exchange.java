@@ -73,6 +73,7 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
     // Only the loop uses these.
     private Listener<Q> handler = new Listener<>() {};
     private int requestBytes;
+    private boolean halfClosed;
 
     Exchange(Exchanges node, ServerCall<Q, R> transport, Link link, Call call, Status denial, boolean requiresLeader,
             Spans.@Nullable Work span) {
@@ -99,10 +100,31 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
         Status refusal = node.refusal(this);
         if (refusal != null) {
             fail(refusal);
+        } else if (call.caller().pending().isPresent()) {
+            var _ = call.caller().pending().get().thenAccept(caller -> onLoop(() -> startAs(caller, next, metadata)));
         } else {
             guarded(() -> handler = next.startCall(this, metadata));
         }
         return new Events();
+    }
+
+    /** Starts the handler after the check of a new JWT, and repeats the events that it has missed. */
+    private void startAs(Caller checked, ServerCallHandler<Q, R> next, Metadata metadata) {
+        if (hasEnded()) {
+            return;
+        }
+        Caller caller = new Credentials.Identity(checked, denial).caller();
+        call = new Call(caller, call.method(), call.path(), call.remote(), call.id());
+        if (!isAnonymous()) {
+            node.identified();
+        }
+        inbox.holdDuring(() -> {
+            handler = next.startCall(this, metadata);
+            tellReady();
+            if (halfClosed && !hasEnded()) {
+                handler.onHalfClose();
+            }
+        });
     }
 
     /** The transport reports that the client's next message begins, and its size or an upper bound. Call it on the loop. */
@@ -507,6 +529,7 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
 
         @Override
         public void onHalfClose() {
+            halfClosed = true;
             inbox.halfClosed();
             if (!hasEnded()) {
                 guarded(handler::onHalfClose);

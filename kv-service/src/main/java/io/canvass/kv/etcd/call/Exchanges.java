@@ -114,9 +114,14 @@ public final class Exchanges implements AutoCloseable {
         open.add(exchange);
         if (exchange.isAnonymous()) {
             anonymous.incrementAndGet();
-            exchange.whenOver(anonymous::decrementAndGet);
+            exchange.whenOver(() -> anonymous.addAndGet(exchange.isAnonymous() ? -1 : 0));
         }
         return exchange;
+    }
+
+    /** A call that began as anonymous has turned out to have a valid JWT. */
+    void identified() {
+        anonymous.decrementAndGet();
     }
 
     private static String requestId(Metadata metadata) {

@@ -63,6 +63,17 @@ final class Inbox {
         pump();
     }
 
+    /** Delivers no message before the work has returned. */
+    void holdDuring(Runnable work) {
+        pumping = true;
+        try {
+            work.run();
+        } finally {
+            pumping = false;
+        }
+        pump();
+    }
+
     /** A loop, because the transport may deliver a message, and the handler ask for the next, inside {@code request}. */
     private void pump() {
         if (pumping) {

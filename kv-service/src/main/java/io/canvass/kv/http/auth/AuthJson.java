@@ -6,7 +6,10 @@ import java.io.InputStream;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 import io.canvass.kv.http.json.JsonBody;
 import io.canvass.kv.http.json.JsonReader;
@@ -14,35 +17,42 @@ import io.canvass.kv.http.request.Base64Url;
 import io.canvass.kv.http.request.PercentDecoding;
 import io.canvass.kv.http.request.RequestBody;
 import io.canvass.kv.http.request.RequestHeaders;
+import io.canvass.kv.security.Issuer;
 import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.kv.store.model.AuthValidity;
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.Principal;
 import io.canvass.kv.store.model.Right;
 import io.canvass.kv.store.model.Role;
+import io.canvass.proto.kv.v1.Claims;
 import io.canvass.raft.core.Bytes;
 import jakarta.servlet.http.HttpServletRequest;
 import org.springframework.http.MediaType;
 import tools.jackson.core.JsonGenerator;
 
-/** Roles, tokens and certificates as JSON. */
+/** Roles and principals as JSON. */
 final class AuthJson {
     static final int MAX_BODY_BYTES = 64 * 1024;
     static final int MAX_TEXT_CHARACTERS = 16 * 1024;
 
     private AuthJson() {}
 
-    /** The requested properties of a token or certificate. */
-    record Wanted(Optional<String> name, Optional<String> certificate, List<String> roles, Optional<String> ttl) {}
+    /** The requested properties of a principal. */
+    record Wanted(
+            Optional<String> name, Optional<String> certificate, List<String> roles, Optional<String> ttl,
+            Claims claims) {}
 
-    /** Reads a body with some of {@code name}, {@code certificate}, {@code roles} and {@code ttl}. */
+    /** Reads a body with some of the known members. */
     static Wanted wanted(HttpServletRequest request, List<String> known) throws IOException {
         List<String> roles = new ArrayList<>();
         String[] texts = new String[3];
+        Claims.Builder claims = Claims.newBuilder();
         read(request, json -> json.object(known, member -> {
             switch (member) {
                 case "name" -> texts[0] = json.text();
                 case "certificate" -> texts[1] = json.text();
+                case "issuer" -> claims.setIssuer(json.text());
+                case "claims" -> claims.putAllRequired(claims(json));
                 case "ttl" -> texts[2] = json.text();
                 default -> json.array(() -> {
                     if (roles.size() > ApplyLimits.MAX_PRINCIPAL_ROLES) {
@@ -53,7 +63,45 @@ final class AuthJson {
             }
         }));
         return new Wanted(
-                Optional.ofNullable(texts[0]), Optional.ofNullable(texts[1]), roles, Optional.ofNullable(texts[2]));
+                Optional.ofNullable(texts[0]), Optional.ofNullable(texts[1]), roles, Optional.ofNullable(texts[2]),
+                claims.build());
+    }
+
+    /** Reads {@code {"groups":"shop"}}. */
+    static Map<String, String> claims(JsonReader json) {
+        Map<String, String> claims = new TreeMap<>();
+        json.map(name -> {
+            if (claims.size() == ApplyLimits.MAX_CLAIMS) {
+                throw json.invalid("exceeds the limit on claims: at most " + ApplyLimits.MAX_CLAIMS);
+            }
+            claims.put(name, json.isFlag() ? json.scalar() : json.utf8().toUtf8());
+        });
+        return claims;
+    }
+
+    /** An unknown issuer is no error, because the nodes get new settings one by one. */
+    static Optional<String> issuerWarning(Stream<String> named, List<Issuer> known) {
+        return named.filter(name -> known.stream().noneMatch(issuer -> issuer.name().equals(name)))
+                .findFirst()
+                .map(name -> "This node has no kv.security.issuers." + name + ", so it accepts no token from there.");
+    }
+
+    /** Writes where people can sign in, if anywhere. */
+    static void signIn(JsonGenerator json, List<Issuer> issuers) {
+        List<Issuer> offered = issuers.stream().filter(issuer -> issuer.settings().signIn()).toList();
+        if (offered.isEmpty()) {
+            return;
+        }
+        json.writeArrayPropertyStart("signIn");
+        for (Issuer issuer : offered) {
+            json.writeStartObject();
+            json.writeStringProperty("name", issuer.name());
+            json.writeStringProperty("url", issuer.iss());
+            json.writeStringProperty("clientId", issuer.settings().audience());
+            json.writeStringProperty("scope", issuer.settings().scope());
+            json.writeEndObject();
+        }
+        json.writeEndArray();
     }
 
     /**
@@ -182,6 +230,11 @@ final class AuthJson {
         } else if (principal.credential() instanceof Principal.Credential.User user) {
             json.writeStringProperty("certificate", AuthValidity.COMMON_NAME + principal.name());
             json.writeBooleanProperty("hasPassword", user.hasPassword());
+        } else if (principal.credential() instanceof Principal.Credential.Claims claims) {
+            json.writeStringProperty("issuer", claims.issuer());
+            json.writeObjectPropertyStart("claims");
+            claims.required().forEach(json::writeStringProperty);
+            json.writeEndObject();
         }
         json.writeArrayPropertyStart("roles");
         principal.roles().forEach(json::writeString);

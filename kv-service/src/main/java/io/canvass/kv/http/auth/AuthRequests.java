@@ -26,6 +26,7 @@ import io.canvass.kv.http.request.Pages;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RawPath;
 import io.canvass.kv.security.Caller;
+import io.canvass.kv.security.Jwt;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.security.Tokens;
 import io.canvass.kv.service.Consistency;
@@ -58,7 +59,7 @@ import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * {@code /v1/auth}: manages roles, tokens and certificates. Changes go through the log and are authorized when applied.
+ * {@code /v1/auth}: manages roles and principals. Changes go through the log and are authorized when applied.
  * Listings are linearizable.
  */
 @Component
@@ -66,6 +67,7 @@ final class AuthRequests implements Endpoints {
     private static final String ROLES = "/v1/auth/roles";
     private static final String TOKENS = "/v1/auth/tokens";
     private static final String CERTIFICATES = "/v1/auth/certificates";
+    private static final String IDENTITIES = "/v1/auth/identities";
     private static final String ROTATE = "/rotate";
     private static final String LIMIT = "limit";
     private static final String AFTER = "after";
@@ -104,6 +106,11 @@ final class AuthRequests implements Endpoints {
                 Endpoint.of(TOKENS + "/{name}", "GET", ADMIN, (request, response) -> get(TOKENS, request, response))
                         .and("DELETE", ADMIN, (request, response) -> delete(TOKENS, request, response)),
                 Endpoint.of(TOKENS + "/{name}" + ROTATE, "POST", ADMIN, this::rotate),
+                Endpoint.of(IDENTITIES, "GET", ADMIN, this::identities),
+                Endpoint.of(IDENTITIES + "/{name}", "GET", ADMIN,
+                                (request, response) -> get(IDENTITIES, request, response))
+                        .and("PUT", ADMIN, this::putIdentity)
+                        .and("DELETE", ADMIN, (request, response) -> delete(IDENTITIES, request, response)),
                 Endpoint.of(CERTIFICATES, "GET", ADMIN, this::certificates),
                 Endpoint.of(CERTIFICATES + "/{name}", "GET", ADMIN,
                                 (request, response) -> get(CERTIFICATES, request, response))
@@ -124,6 +131,7 @@ final class AuthRequests implements Endpoints {
             reply(request, response, caller().andThen(json -> {
                 json.writeBooleanProperty("accepted", true);
                 json.writeStringProperty("node", reads.view().nodeId());
+                AuthJson.signIn(json, security.issuers());
             }));
             return;
         }
@@ -133,6 +141,7 @@ final class AuthRequests implements Endpoints {
             json.writeBooleanProperty("authentication", true);
             json.writeBooleanProperty("accepted", false);
             json.writeStringProperty("detail", refusal.get());
+            AuthJson.signIn(json, security.issuers());
         }));
     }
 
@@ -147,7 +156,14 @@ final class AuthRequests implements Endpoints {
             List<Role.Grant> all = List.of(new Role.Grant(Right.ADMIN, Bytes.EMPTY));
             AuthJson.rights(json, principal.map(found -> state.grantsOf(found).stream().distinct().toList())
                     .orElse(caller instanceof Caller.Known ? List.of() : all));
-            principal.ifPresent(found -> AuthJson.expiry(json, found.expiresMillis()));
+            caller.jwt().map(Jwt::expiresMillis)
+                    .or(() -> principal.map(Principal::expiresMillis))
+                    .ifPresent(millis -> AuthJson.expiry(json, millis));
+            if (caller.jwt().isPresent()) {
+                json.writeArrayPropertyStart("identities");
+                security.sources(state, caller).forEach(identity -> json.writeString(identity.name()));
+                json.writeEndArray();
+            }
         };
     }
 
@@ -163,12 +179,20 @@ final class AuthRequests implements Endpoints {
         list(request, response, state -> principals(state, CERTIFICATES), Principal::name, AuthJson::principal);
     }
 
+    private void identities(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        list(request, response, state -> principals(state, IDENTITIES), Principal::name, AuthJson::principal);
+    }
+
     private static Stream<Principal> principals(AuthState state, String root) {
         return state.principals().values().stream().filter(ofKind(root));
     }
 
     private static Predicate<Principal> ofKind(String root) {
-        return principal -> (principal.credential() instanceof Credential.Token) == root.equals(TOKENS);
+        return principal -> root.equals(switch (principal.credential()) {
+            case Credential.Token _ -> TOKENS;
+            case Credential.Claims _ -> IDENTITIES;
+            case Credential.Certificate _, Credential.User _ -> CERTIFICATES;
+        });
     }
 
     private <T> void list(
@@ -232,7 +256,7 @@ final class AuthRequests implements Endpoints {
     }
 
     private static String noun(String root) {
-        return root.equals(TOKENS) ? "token" : "certificate";
+        return root.equals(TOKENS) ? "token" : root.equals(IDENTITIES) ? "identity" : "certificate";
     }
 
     private void putRole(HttpServletRequest request, HttpServletResponse response) throws IOException {
@@ -244,7 +268,7 @@ final class AuthRequests implements Endpoints {
         response.setStatus(result.getAuthChanged().getExisted()
                 ? HttpServletResponse.SC_OK
                 : HttpServletResponse.SC_CREATED);
-        changed(request, response, name, result, before);
+        changed(request, response, name, result, lastAdmin.warning(before));
     }
 
     private void deleteRole(HttpServletRequest request, HttpServletResponse response) throws IOException {
@@ -254,7 +278,7 @@ final class AuthRequests implements Endpoints {
         Result result = change(Command.newBuilder()
                 .setRoleDelete(RoleDelete.newBuilder().setName(name))
                 .build(), Repeat.SAFE);
-        changed(request, response, name, result, before);
+        changed(request, response, name, result, lastAdmin.warning(before));
     }
 
     private void makeToken(HttpServletRequest request, HttpServletResponse response) throws IOException {
@@ -349,7 +373,27 @@ final class AuthRequests implements Endpoints {
         response.setStatus(result.getAuthChanged().getExisted()
                 ? HttpServletResponse.SC_OK
                 : HttpServletResponse.SC_CREATED);
-        changed(request, response, name, result, state);
+        changed(request, response, name, result, lastAdmin.warning(state));
+    }
+
+    private void putIdentity(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        String name = name(request, IDENTITIES);
+        QueryParameters.parse(request.getQueryString(), List.of());
+        AuthJson.Wanted wanted = AuthJson.wanted(request, List.of("issuer", "claims", "roles", "ttl"));
+        AuthState before = fresh();
+        PrincipalPut.Builder put = PrincipalPut.newBuilder()
+                .setName(name)
+                .setClaims(wanted.claims())
+                .addAllRole(wanted.roles())
+                .setExpiresMillis(expiry(wanted.ttl()))
+                .setMustBeNew(before.principal(name).filter(ofKind(IDENTITIES).negate()).isPresent());
+        Result result = change(Command.newBuilder().setPrincipalPut(put).build(), Repeat.SAFE);
+        catchUp();
+        response.setStatus(result.getAuthChanged().getExisted()
+                ? HttpServletResponse.SC_OK
+                : HttpServletResponse.SC_CREATED);
+        changed(request, response, name, result, lastAdmin.warning(before)
+                .or(() -> AuthJson.issuerWarning(Stream.of(wanted.claims().getIssuer()), security.issuers())));
     }
 
     /**
@@ -382,7 +426,7 @@ final class AuthRequests implements Endpoints {
         Result result = change(Command.newBuilder()
                 .setPrincipalDelete(PrincipalDelete.newBuilder().setName(name))
                 .build(), Repeat.SAFE);
-        changed(request, response, name, result, before);
+        changed(request, response, name, result, lastAdmin.warning(before));
     }
 
     private Result change(Command command, Repeat repeat) {
@@ -398,9 +442,8 @@ final class AuthRequests implements Endpoints {
     }
 
     private void changed(
-            HttpServletRequest request, HttpServletResponse response, String name, Result result, AuthState before)
-            throws IOException {
-        Optional<String> warning = lastAdmin.warning(before);
+            HttpServletRequest request, HttpServletResponse response, String name, Result result,
+            Optional<String> warning) throws IOException {
         reply(request, response, json -> {
             json.writeStringProperty("name", name);
             json.writeNumberProperty("authRevision", result.getAuthChanged().getAuthRevision());

@@ -23,7 +23,7 @@ import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.kv.store.model.AuthValidity;
 import io.canvass.kv.store.model.Role;
 
-/** Reads declared roles, tokens and certificates. Single use. */
+/** Reads declared roles and principals. Single use. */
 final class DeclarationJson {
     private static final int LAST_YEAR = 9999;
     /** ISO 8601. The offset may lack its colon or its minutes. */
@@ -48,11 +48,12 @@ final class DeclarationJson {
                 .map(text -> Durations.parse("The overlap", text, Duration.ZERO, AuthRequests.MAX_TTL))
                 .orElse(AuthRequests.OVERLAP);
         json.begin();
-        json.object(List.of("roles", "tokens", "certificates"), member -> json.array(() -> {
-            if (member.equals("roles")) {
-                add(roles, role(), ApplyLimits.MAX_ROLES);
-            } else {
-                add(principals, holder(member.equals("tokens") ? Kind.TOKEN : Kind.CERTIFICATE), ApplyLimits.MAX_PRINCIPALS);
+        json.object(List.of("roles", "tokens", "certificates", "identities"), member -> json.array(() -> {
+            switch (member) {
+                case "roles" -> add(roles, role(), ApplyLimits.MAX_ROLES);
+                case "tokens" -> add(principals, holder(Kind.TOKEN), ApplyLimits.MAX_PRINCIPALS);
+                case "certificates" -> add(principals, holder(Kind.CERTIFICATE), ApplyLimits.MAX_PRINCIPALS);
+                default -> add(principals, holder(Kind.IDENTITY), ApplyLimits.MAX_PRINCIPALS);
             }
         }));
         json.end();
@@ -75,15 +76,22 @@ final class DeclarationJson {
     private Holder holder(Kind kind) {
         Map<String, String> texts = new HashMap<>();
         List<String> held = new ArrayList<>();
-        json.object(List.of("name", kind.word(), "roles", "expiresAt"), member -> {
+        Map<String, String> claims = new HashMap<>();
+        String credential = kind == Kind.IDENTITY ? "issuer" : kind.word();
+        List<String> known = kind == Kind.IDENTITY
+                ? List.of("name", credential, "claims", "roles", "expiresAt")
+                : List.of("name", credential, "roles", "expiresAt");
+        json.object(known, member -> {
             switch (member) {
+                case "claims" -> claims.putAll(AuthJson.claims(json));
                 case "roles" -> json.array(() -> add(held, name(), ApplyLimits.MAX_PRINCIPAL_ROLES));
                 case "name" -> texts.put(member, name());
                 default -> texts.put(member, json.utf8().toUtf8());
             }
         });
         String expiry = texts.get("expiresAt");
-        return new Holder(kind, required(texts, "name"), required(texts, kind.word()), held, expiry == null ? 0 : millis(expiry));
+        return new Holder(kind, required(texts, "name"), required(texts, credential), claims, held,
+                expiry == null ? 0 : millis(expiry));
     }
 
     private long millis(String text) {

@@ -3,6 +3,7 @@ package io.canvass.kv.http.auth;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.json.JsonReader;
@@ -59,7 +60,11 @@ final class DeclarationRequests implements Endpoints {
         }
         AuthState before = security.auth();
         List<AccessChange> changes = dryRun ? access.preview(declared) : access.apply(declared);
-        Optional<String> warning = lastAdmin.warning(before);
+        Stream<String> issuers = declared.principals().stream()
+                .filter(holder -> holder.kind() == Declaration.Kind.IDENTITY)
+                .map(Declaration.Holder::credential);
+        Optional<String> warning =
+                lastAdmin.warning(before).or(() -> AuthJson.issuerWarning(issuers, security.issuers()));
         Replies.stamp(request, response, reads.view());
         response.setHeader("Cache-Control", "no-store");
         Replies.sendJson(response, json -> {

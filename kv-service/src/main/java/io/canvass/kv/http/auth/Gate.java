@@ -1,5 +1,8 @@
 package io.canvass.kv.http.auth;
 
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
 import io.canvass.kv.http.request.Access;
 import io.canvass.kv.http.request.Callers;
 import io.canvass.kv.http.request.RawPath;
@@ -19,6 +22,11 @@ public final class Gate {
     Gate(Security security, Admission admission) {
         this.security = security;
         this.admission = admission;
+    }
+
+    /** See {@link Callers#pending}. */
+    public Optional<? extends CompletableFuture<?>> pending(HttpServletRequest request) {
+        return Callers.pending(request, security);
     }
 
     /** Authenticates and authorizes a request. */

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -102,18 +103,27 @@ public final class JsonReader implements AutoCloseable {
 
     /** @param member called with each member's name; it must read the value */
     public void object(List<String> known, Consumer<String> member) {
+        object(Optional.of(known), member);
+    }
+
+    /** Like {@link #object(List, Consumer)}, for members of any name. The caller must limit their number. */
+    public void map(Consumer<String> member) {
+        object(Optional.empty(), member);
+    }
+
+    private void object(Optional<List<String>> known, Consumer<String> member) {
         require(JsonToken.START_OBJECT, "an object");
         Set<String> seen = new HashSet<>();
         while (next() != JsonToken.END_OBJECT) {
             String name = guarded(json::currentName);
-            if (!known.contains(name)) {
+            if (known.isPresent() && !known.get().contains(name)) {
                 throw invalid("has the member '" + Excerpt.of(name) + "', which is not known here. Known: "
-                        + (known.isEmpty() ? "none" : String.join(", ", known)));
+                        + (known.get().isEmpty() ? "none" : String.join(", ", known.get())));
             }
             if (!seen.add(name)) {
-                throw invalid("has the member '" + name + "' more than once");
+                throw invalid("has the member '" + Excerpt.of(name) + "' more than once");
             }
-            place.add(name);
+            place.add(known.isPresent() ? name : Excerpt.of(name));
             next();
             member.accept(name);
             place.removeLast();

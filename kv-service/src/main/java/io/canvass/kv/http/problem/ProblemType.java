@@ -238,7 +238,8 @@ public enum ProblemType {
             "The node is shutting down and takes no new requests.",
             "Send the request to another node, or to this node after it has restarted."),
     OUT_OF_SERVICE("out-of-service", 503, "The node cannot serve", Outcome.NOT_APPLIED, true,
-            "The node is stalled, cut off or far behind, so it ends and refuses watches and waits.",
+            "The node is stalled, cut off or far behind, so it ends and refuses watches and waits. Or it cannot get"
+                    + " the key of a JWT from its issuer, or the JWT of a lock waiter has expired.",
             "Send the request to another node. A lock waiter keeps its place there."),
     REPLICA_DAMAGED("replica-damaged", 503, "This node's data is damaged", Outcome.NOT_APPLIED, true,
             "This node's data is corrupt or differs from the other replicas. It rejects reads and writes until an operator"

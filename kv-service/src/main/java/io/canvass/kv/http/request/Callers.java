@@ -4,6 +4,7 @@ import java.security.cert.X509Certificate;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 import io.canvass.kv.security.Call;
 import io.canvass.kv.security.Caller;
@@ -21,14 +22,24 @@ public final class Callers {
 
     private Callers() {}
 
-    /** Authenticates once per request, and caches the result. */
+    /** An event loop calls this first, and must not call {@link #of} before the result has completed. */
+    public static Optional<CompletableFuture<Caller>> pending(HttpServletRequest request, Security security) {
+        if (security.issuers().isEmpty()) {
+            return Optional.empty();
+        }
+        Caller caller = identify(request, security);
+        request.setAttribute(CALL, caller);
+        return caller.pending().filter(check -> !check.isDone());
+    }
+
+    /** Authenticates once per request, and caches the result. Waits for the check of a new JWT. */
     public static Call of(HttpServletRequest request, Security security) {
         if (request.getAttribute(CALL) instanceof Call known) {
             return known;
         }
         Call call = new Call(
-                identify(request, security), request.getMethod(), RawPath.of(request), request.getRemoteAddr(),
-                RequestIds.of(request));
+                identify(request, security).awaited(), request.getMethod(), RawPath.of(request),
+                request.getRemoteAddr(), RequestIds.of(request));
         request.setAttribute(CALL, call);
         return call;
     }
@@ -43,6 +54,9 @@ public final class Callers {
     }
 
     private static Caller identify(HttpServletRequest request, Security security) {
+        if (request.getAttribute(CALL) instanceof Caller identified) {
+            return identified;
+        }
         boolean bare = request.getHeader(TOKEN) != null;
         String name = bare ? TOKEN : "Authorization";
         List<String> headers = Collections.list(request.getHeaders(name));
@@ -54,6 +68,6 @@ public final class Callers {
                 headers.isEmpty() ? Optional.empty() : Optional.of(bare ? "Bearer " + headers.getFirst() : headers.getFirst());
         List<X509Certificate> certificates =
                 request.getAttribute(CERTIFICATES) instanceof X509Certificate[] shown ? List.of(shown) : List.of();
-        return security.identify(authorization, certificates);
+        return security.identify(authorization, certificates, String.valueOf(request.getRemoteAddr()));
     }
 }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -66,7 +67,7 @@ final class AccessPlan {
                 .flatMap(holder -> credential(holder).stream())
                 .collect(Collectors.partitioningBy(change -> change.name().equals(caller)));
         Set<String> late = lateRoles();
-        List<Holder> edited = declared.principals().stream().filter(holder -> !retiresCertificate(holder)).toList();
+        List<Holder> edited = declared.principals().stream().filter(holder -> !losesAllRoles(holder)).toList();
         return List.of(
                 state.principals().values().stream().filter(this::isSurplus).map(this::pruned).toList(),
                 declared.principals().stream().flatMap(holder -> retirement(holder).stream()).toList(),
@@ -178,7 +179,7 @@ final class AccessPlan {
 
     /**
      * Ends the credentials that must not get the new rights. A new secret must not get the old ones, so it stays expired for now.
-     * A certificate loses all roles, and its successor comes with the new ones.
+     * A certificate or identity loses all roles, and its successor comes with the new ones.
      */
     private Optional<AccessChange> retirement(Holder holder) {
         Principal before = state.principals().get(holder.name());
@@ -186,7 +187,7 @@ final class AccessPlan {
             return new TokenUpdate(holder, token, before.expiresMillis(), declared.overlap(), nowMillis).retirement().map(one ->
                     new AccessChange(Action.UPDATE, holder.kind(), holder.name(), List.of("the old credential ends before the rights change"), List.of(one)));
         }
-        return retiresCertificate(holder) ? memberships(holder, presentRoles(holder), List.of()) : Optional.empty();
+        return losesAllRoles(holder) ? memberships(holder, presentRoles(holder), List.of()) : Optional.empty();
     }
 
     private boolean mayRetire(Holder holder) {
@@ -194,10 +195,11 @@ final class AccessPlan {
         return rightsChange && !holder.name().equals(caller);
     }
 
-    private boolean retiresCertificate(Holder holder) {
+    private boolean losesAllRoles(Holder holder) {
         Principal before = state.principals().get(holder.name());
-        return before != null && before.credential() instanceof Credential.Certificate(String identity) && mayRetire(holder)
-                && (!identity.equals(holder.credential()) || (holder.isExpired(nowMillis) && !before.isExpired(nowMillis)));
+        return before != null && holder.kind() != Kind.TOKEN && mayRetire(holder)
+                && (!before.credential().equals(Credential.of(holder.put()))
+                        || (holder.isExpired(nowMillis) && !before.isExpired(nowMillis)));
     }
 
     private Optional<AccessChange> credential(Holder holder) {
@@ -215,10 +217,11 @@ final class AccessPlan {
             commands = new TokenUpdate(holder, token, before.expiresMillis(), declared.overlap(), nowMillis).commands(details::add);
         } else {
             commands = List.of(Command.newBuilder().setPrincipalPut(holder.put()).build());
-            if (!before.credential().equals(new Credential.Certificate(holder.credential()))) {
-                details.add("matches " + holder.credential());
+            if (!before.credential().equals(Credential.of(holder.put()))) {
+                String claims = holder.claims().isEmpty() ? "" : " " + new TreeMap<>(holder.claims());
+                details.add("matches " + holder.credential() + claims);
             }
-            if (retiresCertificate(holder)) {
+            if (losesAllRoles(holder)) {
                 holder.roles().forEach(role -> details.add("+role " + role));
             }
         }

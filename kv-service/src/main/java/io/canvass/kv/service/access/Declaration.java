@@ -3,19 +3,21 @@ package io.canvass.kv.service.access;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.security.Tokens;
 import io.canvass.kv.store.model.Principal;
 import io.canvass.kv.store.model.Principal.Credential;
 import io.canvass.kv.store.model.Role;
+import io.canvass.proto.kv.v1.Claims;
 import io.canvass.proto.kv.v1.PrincipalPut;
 import io.canvass.raft.core.Bytes;
 
 /**
  * The roles and principals that a cluster should have.
  *
- * @param prune whether the other roles, tokens and certificates are deleted
+ * @param prune whether the other roles, tokens, certificates and identities are deleted
  * @param overlap how long a replaced secret stays valid
  */
 public record Declaration(List<Role> roles, List<Holder> principals, boolean prune, Duration overlap) {
@@ -23,6 +25,7 @@ public record Declaration(List<Role> roles, List<Holder> principals, boolean pru
         ROLE,
         TOKEN,
         CERTIFICATE,
+        IDENTITY,
         USER;
 
         public String word() {
@@ -33,18 +36,22 @@ public record Declaration(List<Role> roles, List<Holder> principals, boolean pru
             return switch (principal.credential()) {
                 case Credential.Token _ -> TOKEN;
                 case Credential.Certificate _ -> CERTIFICATE;
+                case Credential.Claims _ -> IDENTITY;
                 case Credential.User _ -> USER;
             };
         }
     }
 
     /**
-     * A token or certificate.
+     * A token, certificate or identity.
      *
-     * @param credential the token, or the certificate's identity
+     * @param credential the token, the certificate's name, or the identity's issuer
+     * @param claims empty unless it is an identity
      * @param expiresMillis Unix time; 0 for none
      */
-    public record Holder(Kind kind, String name, String credential, List<String> roles, long expiresMillis) {
+    public record Holder(
+            Kind kind, String name, String credential, Map<String, String> claims, List<String> roles,
+            long expiresMillis) {
         /** The earliest expiry. */
         static final long EXPIRED_MILLIS = 1;
 
@@ -66,6 +73,9 @@ public record Declaration(List<Role> roles, List<Holder> principals, boolean pru
         PrincipalPut.Builder put() {
             PrincipalPut.Builder put =
                     PrincipalPut.newBuilder().setName(name).addAllRole(roles).setExpiresMillis(expiresMillis).setOwnLeases(true);
+            if (kind == Kind.IDENTITY) {
+                return put.setClaims(Claims.newBuilder().setIssuer(credential).putAllRequired(claims));
+            }
             return kind == Kind.TOKEN ? put.setTokenHash(ByteString.copyFrom(hash().array())) : put.setCertificate(credential);
         }
     }

@@ -1,11 +1,14 @@
 package io.canvass.kv.service.access;
 
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.canvass.kv.security.TokenIndex;
@@ -58,6 +61,10 @@ final class DeclarationCheck {
         for (Holder holder : declared.principals()) {
             require(names.add(holder.name()), "The name '" + holder.name() + "' is declared twice.");
             principal(holder);
+            if (holder.kind() == Kind.IDENTITY) {
+                // Several identities may match one token.
+                continue;
+            }
             require(!inAdminFile.test(holder.credential()), holder + " equals the token in the admin token file, and would have all rights.");
             Optional<String> other = Optional.ofNullable(credentials.put(holder.credential(), holder.name())).or(() -> otherOwner(holder));
             require(other.isEmpty(), holder + " is also the " + holder.kind().word() + " of '" + other.orElse("") + "'. Each needs its own.");
@@ -77,7 +84,8 @@ final class DeclarationCheck {
             require(roles.containsKey(role), holder + " has the role '" + role + "', which is neither declared nor in the cluster.");
         }
         Kind existing = state.principal(holder.name()).map(Kind::of).orElse(holder.kind());
-        require(existing == holder.kind(), holder + " has the name of a " + existing.word() + ". Delete that first, or use another name.");
+        require(existing == holder.kind(), holder + " has the name of " + (existing == Kind.IDENTITY ? "an " : "a ")
+                + existing.word() + ". Delete that first, or use another name.");
     }
 
     private Optional<String> otherOwner(Holder holder) {
@@ -88,15 +96,25 @@ final class DeclarationCheck {
     }
 
     /** Every change is authorized by itself, so the caller needs one role that makes it an admin throughout. */
-    void staysAdmin(Principal caller) {
+    static Principal lastingAdmin(AuthState state, Declaration declared, List<Principal> callers, long nowMillis) {
+        DeclarationCheck check = new DeclarationCheck(state, declared, _ -> false, nowMillis);
+        Set<String> names = declared.principals().stream().map(Holder::name).collect(Collectors.toSet());
+        // A declared one comes first, because the chosen one is not pruned.
+        return callers.stream()
+                .filter(check::staysAdmin)
+                .max(Comparator.comparing(caller -> names.contains(caller.name())))
+                .orElseThrow(() -> invalid("'" + callers.getFirst().name() + "' makes this request, and would lose its"
+                        + " admin role or expire. Apply this change as another admin."));
+    }
+
+    private boolean staysAdmin(Principal caller) {
         Optional<Holder> after = declared.principals().stream().filter(holder -> holder.name().equals(caller.name())).findFirst();
         boolean keepsRole = after.map(Holder::roles).orElse(caller.roles()).stream()
                 .filter(caller.roles()::contains)
                 .flatMap(name -> state.grantable(name).stream())
                 .anyMatch(role -> isAdmin(role) && isAdmin(roles.getOrDefault(role.name(), role)));
         boolean expires = after.filter(holder -> holder.isExpired(nowMillis)).isPresent();
-        require(keepsRole && !expires,
-                "'" + caller.name() + "' makes this request, and would lose its admin role or expire. Apply this change as another admin.");
+        return keepsRole && !expires;
     }
 
     private static boolean isAdmin(Role role) {

@@ -7,7 +7,6 @@ import java.util.stream.Gatherers;
 
 import io.canvass.kv.security.AuditLog;
 import io.canvass.kv.security.Call;
-import io.canvass.kv.security.Caller;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.service.Admitted;
 import io.canvass.kv.service.Consistency;
@@ -19,6 +18,7 @@ import io.canvass.kv.service.Repeat;
 import io.canvass.kv.service.Writes;
 import io.canvass.kv.store.model.AuthState;
 import io.canvass.kv.store.model.Commands;
+import io.canvass.kv.store.model.Principal;
 import io.canvass.kv.store.model.RequiredPermission;
 import io.canvass.kv.store.model.Right;
 import io.canvass.proto.kv.v1.Command;
@@ -65,18 +65,23 @@ public final class DeclaredAccess {
         reads.awaitFreshness(Consistency.LINEARIZABLE);
         security.requireCurrent(RequiredPermission.of(Right.ADMIN));
         AuthState state = security.auth();
-        String caller = security.current().caller() instanceof Caller.Known known ? known.principal() : "";
         long nowMillis = host.currentTimeMillis();
+        List<Principal> own = security.sources(state, security.current().caller());
+        String caller = own.isEmpty() ? "" : DeclarationCheck.lastingAdmin(state, declared, own, nowMillis).name();
         AccessPlan plan = new AccessPlan(state, declared, caller, nowMillis);
         DeclarationCheck check = new DeclarationCheck(state, declared, plan::deletes, nowMillis);
         check.roles();
         check.principals(security::isInAdminFile);
-        state.principal(caller).ifPresent(check::staysAdmin);
         List<List<AccessChange>> phases = plan.phases();
         // Older members would reject tokens that contain no name, and cannot change a principal's roles in place.
         if (!flat(phases).isEmpty() && !writes.supports(Commands.ETCD_USERS_VERSION)) {
             throw Refusal.of(Refusal.Kind.UNSUPPORTED,
                     "The cluster does not support declared access yet. Nothing was changed. Retry when all nodes are upgraded.");
+        }
+        if (flat(phases).stream().anyMatch(change -> change.kind() == Declaration.Kind.IDENTITY)
+                && !writes.supports(Commands.IDENTITIES_VERSION)) {
+            throw Refusal.of(Refusal.Kind.UNSUPPORTED, "The cluster does not support identities yet. Nothing was"
+                    + " changed. Retry when all nodes are upgraded.");
         }
         return phases;
     }

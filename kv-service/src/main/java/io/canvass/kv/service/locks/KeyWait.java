@@ -64,7 +64,7 @@ public final class KeyWait implements Waiting {
         CANCELLED,
         /** This node ended the call, so the client may be repeating it on another. */
         INTERRUPTED,
-        /** This node cannot serve, so the key stays for the client's call on another. */
+        /** This node cannot serve, or the JWT has ended, so the key stays for the client's next call. */
         SHED
     }
 
@@ -93,13 +93,13 @@ public final class KeyWait implements Waiting {
             return step();
         } catch (RuntimeException e) {
             // Before the client hears of the failure, so that the deletion cannot hit its next attempt.
-            leave(interrupted || locks.waits.isStopping() || isShed() ? Ending.INTERRUPTED : Ending.CANCELLED);
+            leave(interrupted || locks.waits.isStopping() || mayResume() ? Ending.INTERRUPTED : Ending.CANCELLED);
             throw e;
         }
     }
 
-    private boolean isShed() {
-        return entered != null && entered.sleeper().isShed();
+    private boolean mayResume() {
+        return entered != null && (entered.sleeper().isShed() || entered.sleeper().needsNewJwt());
     }
 
     /** The result when {@link #advance} has returned empty. It is empty if the key was deleted, or its lease has ended. */
@@ -253,7 +253,7 @@ public final class KeyWait implements Waiting {
             if (entered != null && !left) {
                 left = true;
                 // Without a lease of its own, the client's next call has another key.
-                boolean keepsPlace = ending == Ending.INTERRUPTED && askedLease != 0 && isShed();
+                boolean keepsPlace = ending == Ending.INTERRUPTED && askedLease != 0 && mayResume();
                 entered.claim().leave(
                         keepsPlace ? Ending.SHED : ending,
                         held == null ? 0 : held.createRevision(),

@@ -58,6 +58,8 @@ final class QueueWait {
     private long renewNanos;
     /** Whether the last look at the queue failed, so that a wakeup may have been used up. */
     private boolean unread;
+    /** Null unless the request may wait. */
+    private @Nullable Wait sleeper;
 
     /** @param revision the revision that this node must apply before it can see the queue entry */
     private record Place(Ticket ticket, long revision) {}
@@ -90,6 +92,7 @@ final class QueueWait {
 
     /** Does what is due. Returns empty if the request must sleep for {@link #sleepNanos}, or until it is woken. */
     Optional<QueueOutcome> advance(Wait wait, QueueWatch.Waiter waiter) {
+        sleeper = wait;
         Result result = last;
         boolean renewed = false;
         if (result == null) {
@@ -294,6 +297,11 @@ final class QueueWait {
 
     /** Tries to leave the queue, and returns the failure to report. If the queue entry remains, the failure names its token. */
     private Refusal leave(Refusal failure) {
+        if (failure.isDenial() && sleeper != null && sleeper.needsNewJwt()) {
+            // Not 401, after which earlier releases of the Java client would not ask for a new token.
+            return Refusal.of(Refusal.Kind.OUT_OF_SERVICE, "The request's JWT ended while it waited. Send the request"
+                    + " again with a new one. Token " + token() + " stays in the queue.");
+        }
         LockReleased withdrawal = giveUp();
         if (!withdrawal.getKept()) {
             return failure;

@@ -70,6 +70,12 @@ public final class ApplyLimits {
     public static final int MAX_AUTH_NAME_BYTES = 63;
     /** Maximum length of a principal's certificate name. */
     public static final int MAX_CERTIFICATE_BYTES = 512;
+    /** Maximum number of claims per identity. */
+    public static final int MAX_CLAIMS = 16;
+    /** Maximum total size of the names and values of an identity's claims. */
+    public static final int MAX_CLAIMS_BYTES = 1024;
+    /** Maximum length of an author that comes from a JWT. */
+    public static final int MAX_LABEL_BYTES = 255;
 
     /** Maximum number of keys, events or leases in one step of a migration. */
     public static final int MAX_MIGRATED_ITEMS = 10_000;

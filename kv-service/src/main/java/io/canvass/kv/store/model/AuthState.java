@@ -9,6 +9,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
+import io.canvass.proto.kv.v1.Authority;
+
 /** The roles and principals at one auth revision. Immutable. */
 public final class AuthState {
     /** The state before any role or principal is created. */
@@ -112,8 +114,18 @@ public final class AuthState {
         return false;
     }
 
+    /** The principal that a command runs as, unless it was deleted or replaced since the command was authorized. */
+    public Optional<Principal> author(Authority authority) {
+        if (authority.getIdentityCount() == 0) {
+            return author(authority.getPrincipal(), authority.getAuthRevision());
+        }
+        return Principal.ofSubject(authority.getPrincipal(), authority.getIdentityList().stream()
+                .flatMap(name -> author(name, authority.getAuthRevision()).stream())
+                .toList());
+    }
+
     /** The named principal, unless it was deleted or replaced after {@code authRevision}. */
-    public Optional<Principal> author(String name, long authRevision) {
+    private Optional<Principal> author(String name, long authRevision) {
         return principal(name).filter(principal -> principal.since() <= authRevision);
     }
 

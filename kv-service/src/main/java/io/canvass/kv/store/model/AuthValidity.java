@@ -2,6 +2,7 @@ package io.canvass.kv.store.model;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -9,6 +10,7 @@ import java.util.regex.Pattern;
 import com.google.protobuf.ByteString;
 import io.canvass.proto.kv.v1.AuthEdit;
 import io.canvass.proto.kv.v1.Authority;
+import io.canvass.proto.kv.v1.Claims;
 import io.canvass.proto.kv.v1.Grant;
 import io.canvass.proto.kv.v1.KeyRange;
 import io.canvass.proto.kv.v1.PrincipalPut;
@@ -34,7 +36,15 @@ public final class AuthValidity {
     /** The cost is at most 12, which bounds the time of a login. */
     private static final Pattern SALT = Pattern.compile("\\$2a\\$1[0-2]\\$[./A-Za-z0-9]{22}");
 
+    private static final Pattern ISSUER = Pattern.compile("[a-z0-9][a-z0-9-]{0,31}");
+    /** No principal and no other lease owner has a slash in its name. */
+    private static final Pattern SUBJECT = Pattern.compile(ISSUER + "/[A-Za-z0-9_-]{43}");
+
     private AuthValidity() {}
+
+    public static boolean isIssuerName(String name) {
+        return ISSUER.matcher(name).matches();
+    }
 
     public static boolean isName(String name) {
         return NAME.matcher(name).matches();
@@ -88,6 +98,7 @@ public final class AuthValidity {
         return switch (put.getCredentialCase()) {
             case TOKEN_HASH -> ofHash(put.getTokenHash());
             case CERTIFICATE -> ofCertificate(put.getCertificate());
+            case CLAIMS -> ofClaims(put.getClaims());
             case CREDENTIAL_NOT_SET -> invalid("A principal needs a token or a certificate.");
         };
     }
@@ -150,8 +161,39 @@ public final class AuthValidity {
                         + " and be at most " + ApplyLimits.MAX_CERTIFICATE_BYTES + " bytes long.");
     }
 
+    private static Optional<Refused> ofClaims(Claims claims) {
+        if (!isIssuerName(claims.getIssuer())) {
+            return invalid("An identity's issuer must be a name from kv.security.issuers, which has 1 to 32 lowercase"
+                    + " letters, digits or '-'.");
+        }
+        Map<String, String> required = claims.getRequiredMap();
+        if (List.of("iss", "aud").containsAll(required.keySet())) {
+            return invalid("An identity needs a claim other than 'iss' and 'aud', such as 'sub' or 'groups', because an"
+                    + " issuer may sign tokens for anyone.");
+        }
+        if (required.containsKey("") || required.containsValue("")) {
+            return invalid("The name and the value of a claim must not be empty.");
+        }
+        long bytes = required.entrySet().stream()
+                .mapToLong(claim -> (claim.getKey() + claim.getValue()).getBytes(StandardCharsets.UTF_8).length)
+                .sum();
+        return required.size() <= ApplyLimits.MAX_CLAIMS && bytes <= ApplyLimits.MAX_CLAIMS_BYTES
+                ? Optional.empty()
+                : invalid("An identity can have " + ApplyLimits.MAX_CLAIMS + " claims, with "
+                        + ApplyLimits.MAX_CLAIMS_BYTES + " bytes in total.");
+    }
+
+    public static int maxAuthorBytes(Authority authority) {
+        return authority.getIdentityCount() > 0 ? ApplyLimits.MAX_LABEL_BYTES : ApplyLimits.MAX_AUTH_NAME_BYTES;
+    }
+
     static Optional<Refused> ofAuthority(Authority authority) {
-        return ofUserName(authority.getPrincipal());
+        if (authority.getIdentityCount() == 0) {
+            return ofUserName(authority.getPrincipal());
+        }
+        return SUBJECT.matcher(authority.getPrincipal()).matches()
+                ? Optional.empty()
+                : invalid("The subject of a JWT must be an issuer's name, a slash and a hash.");
     }
 
     static Optional<Refused> ofName(String name) {

@@ -60,8 +60,11 @@ public final class Commands {
     /** The protocol version that stores the author and time of each version. */
     public static final int AUTHORS_VERSION = 13;
 
+    /** The protocol version that adds identities, and commands of callers with a JWT. */
+    public static final int IDENTITIES_VERSION = 14;
+
     /** The newest protocol version, and the default of {@code kv.raft.protocol-version}. */
-    public static final int NEWEST_VERSION = 13;
+    public static final int NEWEST_VERSION = 14;
 
     /**
      * Small enough that the revision can be raised thousands of times and stay below 2^53. JSON parsers may round larger
@@ -133,6 +136,9 @@ public final class Commands {
 
     /** Like {@link #requiredVersion}, but ignores the tag, which leaves no trace in the state. */
     public static int versionOfEffect(Command command) {
+        if (command.getAuthority().getIdentityCount() > 0 || command.getPrincipalPut().hasClaims()) {
+            return IDENTITIES_VERSION;
+        }
         if (command.hasAuthorship()) {
             return AUTHORS_VERSION;
         }

@@ -1,9 +1,14 @@
 package io.canvass.kv.store.model;
 
 import java.security.MessageDigest;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
+import io.canvass.proto.kv.v1.PrincipalPutOrBuilder;
 import io.canvass.raft.core.Bytes;
 
 /**
@@ -25,6 +30,14 @@ public record Principal(
         Optional<String> leaseName) {
     public Principal {
         roles = List.copyOf(roles);
+    }
+
+    /** The subject of a JWT. It has the roles of these identities, and its own leases. Empty if there are none. */
+    public static Optional<Principal> ofSubject(String subject, List<Principal> identities) {
+        List<String> roles = identities.stream().flatMap(identity -> identity.roles.stream()).distinct().toList();
+        return identities.stream()
+                .max(Comparator.comparingLong(Principal::since))
+                .map(last -> new Principal(subject, last.credential, roles, 0, 0, last.since, Optional.of(subject)));
     }
 
     public Principal withRoles(List<String> others) {
@@ -67,6 +80,23 @@ public record Principal(
 
         /** @param identity the name that the certificate must have, prefixed with its kind */
         record Certificate(String identity) implements Credential {}
+
+        /** An identity: each JWT of this issuer that has all these claims. They are sorted by name. */
+        record Claims(String issuer, Map<String, String> required) implements Credential {
+            public Claims {
+                required = Collections.unmodifiableMap(new TreeMap<>(required));
+            }
+        }
+
+        /** @param put a principal that passed {@link Validity} */
+        static Credential of(PrincipalPutOrBuilder put) {
+            if (put.hasClaims()) {
+                return new Claims(put.getClaims().getIssuer(), put.getClaims().getRequiredMap());
+            }
+            return put.hasTokenHash()
+                    ? new Token(Bytes.wrap(put.getTokenHash().toByteArray()), List.of())
+                    : new Certificate(put.getCertificate());
+        }
 
         /**
          * A user of etcd's API. It has a password, or a certificate whose common name is the principal's name.

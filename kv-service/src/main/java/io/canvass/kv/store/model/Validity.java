@@ -49,10 +49,11 @@ public final class Validity {
             case MIGRATION -> MigrationValidity.of(command.getMigration());
             case KIND_NOT_SET -> Optional.of(CommandRefusals.invalid("The command has no kind."));
         };
+        int authorBytes = AuthValidity.maxAuthorBytes(command.getAuthority());
         return kind.or(() -> command.hasIdempotency() ? ofIdempotency(command) : Optional.empty())
                 .or(() -> command.hasAuthority() ? AuthValidity.ofAuthority(command.getAuthority()) : Optional.empty())
-                .or(() -> unless(command.getAuthorship().getAuthorBytes().size() <= ApplyLimits.MAX_AUTH_NAME_BYTES,
-                        "An author's name must be at most " + ApplyLimits.MAX_AUTH_NAME_BYTES + " bytes long."));
+                .or(() -> unless(command.getAuthorship().getAuthorBytes().size() <= authorBytes,
+                        "An author's name must be at most " + authorBytes + " bytes long."));
     }
 
     private static Optional<Refused> unless(boolean holds, String detail) {

@@ -20,6 +20,7 @@ import tools.jackson.databind.JsonNode;
 final class AuthApi {
     static final String ROLES = "/v1/auth/roles";
     static final String TOKENS = "/v1/auth/tokens";
+    static final String IDENTITIES = "/v1/auth/identities";
 
     private AuthApi() {}
 

@@ -12,6 +12,7 @@ import io.canvass.kv.config.InvalidSettingException;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.config.SettingsDryRun;
 import io.canvass.kv.security.AdminFile;
+import io.canvass.kv.security.Issuer;
 import io.canvass.kv.server.tomcat.CipherNames;
 import io.canvass.kv.tls.HttpBundles;
 import io.canvass.kv.tls.HttpTlsConfiguration;
@@ -42,6 +43,12 @@ final class FileChecks {
         if (!lacks(settings.properties().security().adminTokenFile())) {
             var _ = AdminFile.of(settings.properties().security());
         }
+        settings.properties().security().issuers().forEach((name, issuer) -> {
+            Issuer.checkSettings(name, issuer);
+            if (!lacks(issuer.caFile(), issuer.keysFile(), issuer.kubernetesTokenFile())) {
+                var _ = Issuer.of(name, issuer);
+            }
+        });
         KvProperties.S3 s3 = settings.properties().backup().s3();
         boolean absent = lacks(s3.credentialsFile(), s3.caFile(), s3.webIdentityTokenFile(), s3.proxyCredentialsFile());
         BackupPlan backups = absent ? BackupPlan.of(settings.properties()) : BackupPlan.check(settings.properties());

@@ -12,7 +12,8 @@ public final class ClientFailures {
     private ClientFailures() {}
 
     public static ToolException explain(CanvassException failure) {
-        String message = inOptions(String.valueOf(failure.getMessage()));
+        Throwable reason = failure.getCause() instanceof ToolException ofLogin ? ofLogin : failure;
+        String message = inOptions(String.valueOf(reason.getMessage()));
         if (failure.outcome() == CanvassException.Outcome.UNKNOWN) {
             return new ToolException(ExitStatus.UNKNOWN, message);
         }
@@ -24,6 +25,7 @@ public final class ClientFailures {
         return SETTING.matcher(text).replaceAll(setting -> switch (setting.group(1)) {
             case "nodes" -> "--url";
             case "token" -> "--token-file or KVCTL_TOKEN";
+            case "tokenFile" -> "--token-file";
             case "sslContext" -> "--ca, --cert and --key";
             default -> "--" + setting.group(1);
         });

@@ -62,8 +62,6 @@ public sealed class ClusterOptions {
         CanvassClient.Builder builder = CanvassClient.builder()
                 .timeout(NodeOptions.timeout(timeoutSeconds))
                 .nodes(nodes.urls().stream().map(url -> NodeUrls.forClient(url).toString()).toArray(String[]::new));
-        Credentials access = nodes.access();
-        access.tls().ifPresent(builder::sslContext);
-        return builder.token(access.token().orElse("")).build();
+        return nodes.authenticated(builder).build();
     }
 }

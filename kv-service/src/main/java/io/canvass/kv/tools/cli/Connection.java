@@ -26,23 +26,24 @@ final class Connection {
         settings.putAll(options);
         String named = options.get("context");
         if (named != null) {
-            add(Contexts.of(environment).read(named));
+            add(Contexts.of(environment), named);
         }
         for (String name : VARIABLES) {
             add(name, environment.getOrDefault("KVCTL_" + name.toUpperCase(Locale.ROOT).replace('-', '_'), ""));
         }
         if (named == null) {
-            defaultContext(environment).ifPresent(this::add);
+            defaultContext(environment).ifPresent(reference -> add(Contexts.of(environment), reference));
         }
         add("url", DEFAULT_URL);
     }
 
     /** The user did not name it in this command, so its credentials go only to its own nodes. */
-    private Optional<Context> defaultContext(Map<String, String> environment) {
+    private Optional<String> defaultContext(Map<String, String> environment) {
         boolean hasUrl = settings.containsKey("url");
         try {
             Contexts contexts = Contexts.of(environment);
-            return contexts.inUse().map(contexts::read).filter(context -> !hasUrl || roots(context.urls()).containsAll(roots(urls())));
+            return contexts.inUse()
+                    .filter(name -> !hasUrl || roots(contexts.read(name).urls()).containsAll(roots(urls())));
         } catch (ToolException | InvalidPathException e) {
             if (hasUrl) {
                 return Optional.empty();
@@ -55,13 +56,18 @@ final class Connection {
         return urls.stream().map(url -> url.replaceFirst("/$", "")).toList();
     }
 
-    private void add(Context context) {
+    private void add(Contexts contexts, String reference) {
+        Context context = contexts.read(reference);
+        add("context", reference);
         add("url", String.join(",", context.urls()));
         add("ca", context.ca());
         // A node prefers a token, so the context's token would hide the certificate that the user chose.
         if (get("cert").isEmpty() && get("key").isEmpty()) {
             add("cert", context.cert());
             add("key", context.key());
+            if (!settings.containsKey("token") && !settings.containsKey("token-file")) {
+                add("login", contexts.login(reference).toString());
+            }
             add("token-file", settings.containsKey("token") ? "" : context.tokenFile());
         }
     }

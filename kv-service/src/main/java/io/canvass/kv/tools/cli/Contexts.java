@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -11,6 +12,8 @@ import java.util.stream.Stream;
 
 import io.canvass.kv.files.PrivateFiles;
 import io.canvass.kv.files.TextFile;
+import io.canvass.kv.security.Tokens;
+import io.canvass.raft.core.Bytes;
 
 /**
  * A user's saved contexts: one file each, and the file {@code current}, which refers to one. A reference is the name of a saved
@@ -60,14 +63,40 @@ public final class Contexts {
     }
 
     public Context read(String reference) {
+        return Context.read(find(reference));
+    }
+
+    private Path find(String reference) {
         if (isSaved(reference)) {
-            return Context.read(file(reference));
+            return file(reference);
         }
         Path path = Path.of(reference);
         if (reference.isEmpty() || Files.notExists(path)) {
             throw unknown(reference);
         }
-        return Context.read(Files.isDirectory(path) ? path.resolve(Context.FILE) : path);
+        return Files.isDirectory(path) ? path.resolve(Context.FILE) : path;
+    }
+
+    /**
+     * The file of a context's {@link Login}, which may not exist. It is in the user's own folder, because a context can
+     * be shared. Its name depends on the context's nodes, so that an edit cannot send the token to others.
+     */
+    public Path login(String reference) {
+        Path file = find(reference);
+        try {
+            Bytes hash = Tokens.sha256(file.toRealPath() + "\n" + Context.read(file).urls());
+            return saved.resolveSibling("logins").resolve(HexFormat.of().formatHex(hash.array()));
+        } catch (IOException e) {
+            throw failure(file, e);
+        }
+    }
+
+    /** Returns whether the context had a login. */
+    public boolean logOut(String reference) {
+        Path login = login(reference);
+        boolean existed = Files.exists(login);
+        delete(login);
+        return existed;
     }
 
     /** Makes a valid context the current one. */
@@ -101,6 +130,11 @@ public final class Contexts {
         }
         if (current().equals(Optional.of(name))) {
             unset();
+        }
+        try {
+            var _ = logOut(name);
+        } catch (ToolException _) {
+            // An invalid context can be deleted too.
         }
         delete(file(name));
     }

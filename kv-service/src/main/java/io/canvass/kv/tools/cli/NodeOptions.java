@@ -13,6 +13,7 @@ import java.util.Optional;
 
 import javax.net.ssl.SSLContext;
 
+import io.canvass.client.CanvassClient;
 import io.canvass.kv.files.TextFile;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundle;
@@ -63,6 +64,8 @@ public final class NodeOptions {
     private Optional<String> tokenOption = Optional.empty();
 
     private @Nullable Connection connection;
+    /** Shared by the command's clients, because only one of them may lock its file. */
+    private Optional<Login> opened = Optional.empty();
 
     /** The options of a command that names only this context. */
     public static NodeOptions ofContext(Path file) {
@@ -87,11 +90,31 @@ public final class NodeOptions {
     /** @throws ToolException if a URL or a file is invalid */
     public Context toContext() {
         Connection settings = connection();
-        if (access().token().isPresent() && settings.get("token-file").isEmpty()) {
+        var _ = tls();
+        if (token().isPresent() && settings.get("token-file").isEmpty()) {
             throw new ToolException(ExitStatus.USAGE, "A context cannot hold KVCTL_TOKEN. Write the token to a file, and give --token-file.");
         }
         return new Context(
                 urls().stream().map(URI::toString).toList(), settings.get("ca"), settings.get("cert"), settings.get("key"), settings.get("token-file"));
+    }
+
+    /** Like {@link #toContext}, for a context that gets a login. */
+    public Context withoutToken() {
+        Connection settings = connection();
+        List<String> urls = urls().stream().map(URI::toString).toList();
+        return new Context(urls, settings.get("ca"), settings.get("cert"), settings.get("key"), "")
+                .in(Path.of("").toAbsolutePath());
+    }
+
+    /** The reference to the context that applies. */
+    public Optional<String> context() {
+        return Optional.of(connection().get("context")).filter(reference -> !reference.isEmpty());
+    }
+
+    /** Whether an option or a variable gives a token that takes precedence over a login. */
+    public boolean hasOwnToken() {
+        Connection settings = connection();
+        return settings.get("login").isEmpty() && !(settings.get("token") + settings.get("token-file")).isEmpty();
     }
 
     /** @throws ToolException if there is none, or one is invalid */
@@ -107,6 +130,12 @@ public final class NodeOptions {
         return new ClusterClient(NodeUrls.choose(urls(), credentials), timeout, credentials);
     }
 
+    /** Like {@link #client(Duration)}, with another token. */
+    public ClusterClient client(Duration timeout, Optional<String> token) {
+        Credentials credentials = new Credentials(tls(), token);
+        return new ClusterClient(NodeUrls.choose(urls(), credentials), timeout, credentials);
+    }
+
     /** Checks the value of {@code --timeout}, whose default depends on the command. */
     public static Duration timeout(long seconds) {
         if (seconds < 1) {
@@ -117,7 +146,30 @@ public final class NodeOptions {
 
     /** @throws ToolException if a file is unreadable or malformed */
     public Credentials access() {
-        return new Credentials(tls(), token());
+        Optional<Login> login = login();
+        return login.isPresent()
+                ? new Credentials(tls(), () -> login.map(Login::get))
+                : new Credentials(tls(), token());
+    }
+
+    /** A command that runs for long follows its login or token file, because a JWT expires. */
+    CanvassClient.Builder authenticated(CanvassClient.Builder client) {
+        tls().ifPresent(client::sslContext);
+        Optional<Login> login = login();
+        if (login.isPresent()) {
+            return client.token(login.get());
+        }
+        String token = token().orElse("");
+        Path file = Path.of(connection().get("token-file"));
+        return token.startsWith("eyJ") && Files.isRegularFile(file) ? client.tokenFile(file) : client.token(token);
+    }
+
+    /** @throws ToolException if the login has ended */
+    private Optional<Login> login() {
+        Path file = Path.of(connection().get("login"));
+        opened = opened.or(() -> Optional.of(file).filter(Files::isRegularFile).map(Login::new));
+        var _ = opened.map(Login::get);
+        return opened;
     }
 
     /** Whether a CA file is configured but does not exist yet. */

@@ -31,19 +31,23 @@ import tools.jackson.databind.JsonNode;
 /** {@code kvctl access}. */
 @Command(
         name = "access",
-        description = "Manage roles, tokens and certificates with one file.",
+        description = "Manage roles and principals with one file.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = AccessCommand.Apply.class)
 public final class AccessCommand {
     @Option(names = {"-h", "--help"}, usageHelp = true, description = "Show this help.")
     boolean help;
 
-    @Command(name = "apply", description = "Create and update the roles, tokens and certificates that a file declares. Safe to repeat.")
+    @Command(
+            name = "apply",
+            description = "Create and update the roles and principals that a file declares. Safe to repeat.")
     static final class Apply implements Callable<Integer> {
         @Spec
         private CommandSpec spec = CommandSpec.create();
 
-        @Parameters(paramLabel = "FILE", description = "YAML or JSON with the lists 'roles', 'tokens' and 'certificates'.")
+        @Parameters(
+                paramLabel = "FILE",
+                description = "YAML or JSON with the lists 'roles', 'tokens', 'certificates' and 'identities'.")
         private Path file = Path.of("");
 
         @Option(names = "--dry-run", description = "Check the file and show the changes, but do not make them.")

@@ -90,6 +90,9 @@ abstract class RollingUpgrade {
             become(first, newer, load);
             become(second, newer, load);
             succeed(() -> http.put(first.url() + "/v1/kv/authored", "in a mixed cluster"));
+            if (olderProtocol < Commands.IDENTITIES_VERSION) {
+                requireIdentityGets(501, first);
+            }
             // Both releases lead a mixed cluster.
             cluster.transferTo(third);
             load.awaitProgress();
@@ -112,8 +115,16 @@ abstract class RollingUpgrade {
                 assertThat(despiteElections(() -> grantChosenLease(etcd))).isEqualTo(CHOSEN_LEASE);
             }
             requireAuthors(http, first, olderProtocol);
+            requireIdentityGets(200, first);
             load.verify();
         }
+    }
+
+    /** Repeats the request, because it can meet an election. An identity that exists gets 200. */
+    private static void requireIdentityGets(int status, LocalNode node) {
+        String identity = "{\"issuer\":\"a\",\"claims\":{\"sub\":\"a\"},\"roles\":[\"app\"]}";
+        await().atMost(PATIENCE).untilAsserted(() -> assertThat(
+                node.http().send("PUT", node.url() + "/v1/auth/identities/a", identity).status()).isEqualTo(status));
     }
 
     /** Waits, because a new cluster first records its members' versions, which counts as a membership change. */

@@ -3,6 +3,9 @@ package io.canvass.kv.etcd.server;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.Certificate;
@@ -10,25 +13,42 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 
+import com.google.protobuf.ByteString;
+import io.canvass.client.CanvassClient;
 import io.canvass.kv.api.HttpCertificates;
+import io.canvass.kv.api.Wire;
 import io.canvass.kv.config.EtcdCapacity;
 import io.canvass.kv.etcd.EtcdNode;
 import io.canvass.kv.etcd.RawHttp;
+import io.canvass.kv.etcd.call.Exchanges;
 import io.canvass.kv.etcd.server.Clients.Watcher;
 import io.canvass.kv.security.AuditLog;
+import io.canvass.kv.security.Jwt;
+import io.canvass.kv.security.TestIssuer;
 import io.canvass.kv.security.WrittenKeys;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.KvStore;
+import io.canvass.proto.etcd.AuthGrpc;
+import io.canvass.proto.etcd.AuthenticateRequest;
 import io.canvass.proto.etcd.KVGrpc;
+import io.canvass.proto.etcd.LeaseGrantRequest;
+import io.canvass.proto.etcd.LeaseGrpc;
+import io.canvass.proto.etcd.LockGrpc;
+import io.canvass.proto.etcd.LockRequest;
 import io.canvass.proto.etcd.PutRequest;
 import io.canvass.proto.etcd.PutResponse;
+import io.canvass.proto.etcd.RangeRequest;
 import io.canvass.proto.etcd.RequestOp;
 import io.canvass.proto.etcd.TxnRequest;
 import io.canvass.raft.core.Bytes;
@@ -69,6 +89,7 @@ class SecuredPortTest {
 
     private final TestAuthority authority = new TestAuthority("ours");
     private final List<ManagedChannel> channels = new ArrayList<>();
+    private final TestIssuer issuer = new TestIssuer();
     private HttpCertificates files;
     private EtcdNode node;
     private Channel anonymous;
@@ -76,12 +97,12 @@ class SecuredPortTest {
     @BeforeAll
     void start(@TempDir Path folder) throws IOException {
         files = new HttpCertificates(folder, authority, authority.issue("localhost"));
-        node = EtcdNode.start(files.settings(
+        node = EtcdNode.start(files.settings(issuer.settings(
                 "--server.ssl.client-auth=want", "--kv.security.authentication=true", "--kv.security.audit-writes=true",
-                "--kv.etcd.max-connections=50",
+                "--kv.etcd.max-connections=50", "--server.http2.enabled=true",
                 // OpenSSL's names, which Tomcat accepts.
                 "--spring.ssl.bundle.pem.http.options.ciphers=ECDHE-ECDSA-AES128-GCM-SHA256,ECDHE-RSA-AES128-GCM-SHA256,TLS_AES_128_GCM_SHA256",
-                "--kv.security.admin-token-file=" + Files.writeString(folder.resolve("admin"), ADMIN)));
+                "--kv.security.admin-token-file=" + Files.writeString(folder.resolve("admin"), ADMIN))));
         anonymous = connect(List.of());
         administer("PUT", "roles/app", "{\"rights\":[{\"right\":\"read\",\"prefix\":\"app/\"},{\"right\":\"write\",\"prefix\":\"app/\"}]}");
     }
@@ -90,6 +111,7 @@ class SecuredPortTest {
     void stop() {
         channels.forEach(ManagedChannel::shutdownNow);
         node.close();
+        issuer.close();
     }
 
     private Channel connect(List<KeyManager> own) {
@@ -134,6 +156,71 @@ class SecuredPortTest {
         assertThatThrownBy(() -> write(with(anonymous, "token", token), "other")).hasMessage("PERMISSION_DENIED: etcdserver: permission denied");
         assertThatThrownBy(() -> write(with(anonymous, "token", token, "token", ADMIN), "app/a"))
                 .hasMessage("UNAUTHENTICATED: etcdserver: invalid auth token");
+    }
+
+    private Channel withJwt(String subject) throws IOException {
+        administer("PUT", "identities/ann",
+                "{\"issuer\":\"company\",\"claims\":{\"sub\":\"ann\"},\"roles\":[\"app\"]}");
+        return with(anonymous, "token", issuer.token(subject));
+    }
+
+    @Test
+    void aJwtUpToItsLimitWorksInEveryProtocolAndAsAPassword(@TempDir Path folder) throws Exception {
+        KVGrpc.newBlockingStub(withJwt("ann")).put(put("app/large", 1 << 20));
+        assertThatThrownBy(() -> write(withJwt("eve"), "app/a")).hasMessageStartingWith("PERMISSION_DENIED");
+        assertThatThrownBy(() -> write(with(anonymous, "token", issuer.token("ann") + "A"), "app/a"))
+                .hasMessage("UNAUTHENTICATED: etcdserver: invalid auth token");
+
+        int padding = (Jwt.MAX_CHARACTERS - issuer.token("ann").length()) * 3 / 4;
+        Supplier<String> largest = () -> IntStream.range(0, 20)
+                .mapToObj(less -> issuer.sign(issuer.claims("ann").claim("a", "a".repeat(padding - less))))
+                .filter(token -> token.length() == Jwt.MAX_CHARACTERS)
+                .findFirst()
+                .orElseThrow();
+        write(with(anonymous, "token", largest.get()), "app/a");
+        AuthenticateRequest login = AuthenticateRequest.newBuilder().setName("any").setPassword(largest.get()).build();
+        write(with(anonymous, "token", AuthGrpc.newBlockingStub(anonymous).authenticate(login).getToken()), "app/a");
+        try (RawHttp json = new RawHttp(socket(node.etcdPort()))) {
+            assertThat(json.post("/v3/kv/put", PUT, "Authorization: " + largest.get()).status()).isEqualTo(200);
+        }
+        Wire http = new Wire(URI.create(node.httpUrl()).getPort(), HttpCertificates.sockets(authority));
+        assertThat(http.get("/v1/kv/app/" + "%20".repeat(1020), "Kv-Token: " + largest.get()).status()).isEqualTo(404);
+        assertThat(http.get("/v1/kv/app/a", "Kv-Token: " + largest.get() + "A").text()).contains("401", "than 12288");
+
+        SSLContext tls = SSLContext.getInstance("TLS");
+        tls.init(null, TestAuthority.trustManagers(authority).toArray(TrustManager[]::new), null);
+        String url = node.httpUrl().replace("127.0.0.1", "localhost");
+        Path file = Files.writeString(folder.resolve("token"), largest.get());
+        try (HttpClient http2 = HttpClient.newBuilder().sslContext(tls).build();
+                CanvassClient client = CanvassClient.builder().nodes(url).sslContext(tls).tokenFile(file).build()) {
+            client.put("app/a", "v");
+            var get = HttpRequest.newBuilder(URI.create(url + "/v1/kv/app/a")).header("Kv-Token", largest.get());
+            HttpResponse<String> response = http2.send(get.build(), HttpResponse.BodyHandlers.ofString());
+            assertThat(response.version() + " " + response.body()).isEqualTo("HTTP_2 v");
+        }
+    }
+
+    @Test
+    void whenAJwtEndsItsWatchMayResumeAndItsLockWaiterKeepsItsKey() throws Exception {
+        Channel admin = with(anonymous, "token", ADMIN);
+        LeaseGrantRequest hour = LeaseGrantRequest.newBuilder().setTTL(3600).build();
+        LockRequest.Builder lock = LockRequest.newBuilder().setName(ByteString.copyFromUtf8("app/jwt"));
+        long holder = LeaseGrpc.newBlockingStub(admin).leaseGrant(hour).getID();
+        LockGrpc.newBlockingStub(admin).lock(lock.setLease(holder).build());
+        long lease = LeaseGrpc.newBlockingStub(withJwt("ann")).leaseGrant(hour).getID();
+        Watcher watcher = new Watcher(withJwt("ann"), "app/jwt/" + Long.toHexString(lease)).readOn();
+        Future<?> waiting = LockGrpc.newFutureStub(withJwt("ann")).lock(lock.setLease(lease).build());
+        var place = watcher.responses.take().getEvents(0).getKv();
+
+        issuer.publish(TestIssuer.ecKey());
+        issuer.withdrawOldKeys();
+        write(withJwt("ann"), "app/a");
+        assertThat(watcher.end.join().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+        assertThatThrownBy(waiting::get).hasMessageContaining("invalid auth token");
+
+        await().atMost(Duration.ofMinutes(1)).until(node.bean(Exchanges.class)::isIdle);
+        RangeRequest key = RangeRequest.newBuilder().setKey(place.getKey()).build();
+        assertThat(KVGrpc.newBlockingStub(admin).range(key).getKvsList()).containsExactly(place);
     }
 
     @Test

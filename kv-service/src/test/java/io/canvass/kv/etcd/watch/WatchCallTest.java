@@ -93,7 +93,8 @@ class WatchCallTest {
 
         Transport(String header) {
             Optional<String> token = Optional.of(header.substring("Authorization: ".length()));
-            Call caller = new Call(SERVER.bean(Security.class).identify(token, List.of()), "POST", "/watch", "test", "1");
+            Call caller = new Call(SERVER.bean(Security.class).identify(token, List.of(), ""),
+                    "POST", "/watch", "test", "1");
             request = SERVER.bean(Admission.class).admit(caller, Client.NONE);
             call.begin();
         }

@@ -24,13 +24,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One thread that serves lent connections. Each turn reads all waiting requests, starts them together, and sends the responses
- * that are ready. Other threads may call only {@link #borrow}, {@link #execute} and {@link #stop}.
+ * that are ready. Other threads may call only {@link #borrow}, {@link #beginAgain},
+ * {@link #execute} and {@link #stop}.
  */
 final class EventLoop implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger("io.canvass.kv.server.fast.EventLoop");
     private static final long SWEEP_MILLIS = 100;
 
-    private final PendingReply.Handler routes;
+    private final Routes routes;
     private final ServletContext context;
     private final LongAdder requests;
     private final Selector selector;
@@ -46,7 +47,7 @@ final class EventLoop implements Runnable {
     private long sweptNanos = System.nanoTime();
     private volatile boolean stopping;
 
-    EventLoop(PendingReply.Handler routes, ServletContext context, LongAdder requests) {
+    EventLoop(Routes routes, ServletContext context, LongAdder requests) {
         this.routes = routes;
         this.context = context;
         this.requests = requests;
@@ -70,6 +71,14 @@ final class EventLoop implements Runnable {
     void execute(Runnable task) {
         tasks.add(task);
         wake();
+    }
+
+    /** Starts a request that had to wait for {@link Routes#prepare}. */
+    void beginAgain(LentConnection connection) {
+        execute(() -> {
+            connection.run(() -> connection.begin(routes));
+            drain(afterStarts);
+        });
     }
 
     /** Completes when every started request is answered and every connection is back with Tomcat. */

@@ -3,6 +3,7 @@ package io.canvass.kv.server.tomcat.fast;
 import java.io.IOException;
 import java.nio.channels.SelectionKey;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -61,8 +62,13 @@ final class LentConnection {
         }
     }
 
-    void begin(PendingReply.Handler routes) throws IOException {
+    void begin(Routes routes) throws IOException {
         LoopRequest request = Objects.requireNonNull(current);
+        Optional<? extends CompletableFuture<?>> preparing = routes.prepare(request);
+        if (preparing.isPresent()) {
+            CompletableFuture<?> _ = preparing.get().whenComplete((_, _) -> loop.beginAgain(this));
+            return;
+        }
         LoopResponse response = socket.responseTo(request);
         PendingReply reply;
         try (RequestScope _ = RequestScope.open(RequestIds.of(request))) {

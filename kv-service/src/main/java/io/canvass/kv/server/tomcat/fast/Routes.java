@@ -1,5 +1,8 @@
 package io.canvass.kv.server.tomcat.fast;
 
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
 import io.canvass.kv.http.request.PendingReply;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -11,6 +14,9 @@ public interface Routes extends PendingReply.Handler {
         /** Runs the next step, which may block. Returns true if the request now waits, and false if it is over. */
         boolean next();
     }
+
+    /** What an event loop must wait for, because {@link #begin} would block until then. */
+    Optional<? extends CompletableFuture<?>> prepare(HttpServletRequest request);
 
     /**
      * Admits a request that may wait. The caller must run all of its steps.

@@ -1,0 +1,178 @@
+package io.canvass.kv.tools.auth;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+
+import io.canvass.kv.files.TextFile;
+import io.canvass.kv.security.Issuer;
+import io.canvass.kv.security.ProviderClient;
+import io.canvass.kv.security.Tokens;
+import io.canvass.kv.tools.cli.ApiJson;
+import io.canvass.kv.tools.cli.ClusterClient;
+import io.canvass.kv.tools.cli.Context;
+import io.canvass.kv.tools.cli.Contexts;
+import io.canvass.kv.tools.cli.ExitStatus;
+import io.canvass.kv.tools.cli.Login;
+import io.canvass.kv.tools.cli.NodeOptions;
+import io.canvass.kv.tools.cli.Output;
+import io.canvass.kv.tools.cli.Printable;
+import io.canvass.kv.tools.cli.ToolException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+import tools.jackson.databind.JsonNode;
+
+/** {@code kvctl login}, with OAuth's device flow (RFC 8628). */
+@Command(
+        name = "login",
+        description = "Sign in through a browser on any device. The context then uses this login instead of its token"
+                + " file. Without a context, one is saved for --url.")
+public final class LoginCommand implements Callable<Integer> {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final int POLL_SECONDS = 5;
+    private static final int MAX_WAIT_SECONDS = 1800;
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Option(names = {"-h", "--help"}, usageHelp = true, description = "Show this help.")
+    boolean help;
+
+    @Option(names = "--issuer", paramLabel = "NAME", description = "Where to sign in, if the nodes offer a choice.")
+    private Optional<String> issuerName = Optional.empty();
+
+    @Option(
+            names = "--issuer-ca",
+            paramLabel = "FILE",
+            description = "PEM file with the CA of the provider's certificate. Default: the CAs that Java trusts.")
+    private Optional<Path> issuerCa = Optional.empty();
+
+    @Mixin
+    private NodeOptions nodes = new NodeOptions();
+
+    @Override
+    public Integer call() throws InterruptedException {
+        JsonNode issuer = choose(ask("check", Optional.empty()).path("signIn"));
+        String url = issuer.path("url").asString("");
+        String clientId = issuer.path("clientId").asString("");
+        String ca = issuerCa.map(file -> file.toAbsolutePath().toString()).orElse("");
+        try (ProviderClient provider = new ProviderClient(url, ca)) {
+            JsonNode tokens = Login.requiring("id_token", authorize(provider, clientId, issuer.path("scope")));
+            String token = tokens.path("id_token").asString();
+            var _ = Issuer.claims(token);
+            String caller = ask("whoami", Optional.of(token)).path("principal").asString("");
+            Contexts contexts = Contexts.ofUser();
+            String context = nodes.context().orElseGet(() -> saveContext(contexts));
+            new Login(contexts.login(context)).begin(url, clientId, ca, tokens);
+            Output.of(spec).println(Printable.text("Signed in as " + caller + ", in the context " + context + "."));
+            if (nodes.hasOwnToken()) {
+                say("Warning: --token-file, KVCTL_TOKEN_FILE or KVCTL_TOKEN is set, and overrides the login.");
+            }
+            return ExitStatus.DONE;
+        } catch (IOException e) {
+            throw new ToolException(
+                    ExitStatus.REFUSED, "The sign-in at " + url + " failed: " + TextFile.reason(e).strip() + ".");
+        }
+    }
+
+    private JsonNode ask(String what, Optional<String> token) {
+        try (ClusterClient client = nodes.client(TIMEOUT, token)) {
+            return client.get("/v1/auth/" + what).object();
+        }
+    }
+
+    private JsonNode choose(JsonNode offered) {
+        if (offered.isEmpty()) {
+            throw new ToolException(ExitStatus.REFUSED,
+                    "The node offers no sign-in. It needs an issuer with kv.security.issuers.NAME.sign-in=true.");
+        }
+        List<String> names = offered.valueStream().map(issuer -> issuer.path("name").asString("")).toList();
+        int index = issuerName.map(names::indexOf).orElse(names.size() == 1 ? 0 : -1);
+        if (index < 0) {
+            throw new ToolException(ExitStatus.USAGE, "--issuer must be one of " + String.join(", ", names) + ".");
+        }
+        return offered.path(index);
+    }
+
+    private JsonNode authorize(ProviderClient provider, String clientId, JsonNode scope)
+            throws IOException, InterruptedException {
+        // A provider that requires PKCE of the console also requires it here, because both are one client.
+        String verifier = UUID.randomUUID() + "." + UUID.randomUUID();
+        String challenge = Base64.getUrlEncoder().withoutPadding().encodeToString(Tokens.sha256(verifier).array());
+        String endpoint = provider.endpoint("token_endpoint");
+        JsonNode device = Login.requiring("device_code", provider.post(
+                provider.endpoint("device_authorization_endpoint"),
+                Map.of("client_id", clientId, "scope", scope.asString("openid"),
+                        "code_challenge", challenge, "code_challenge_method", "S256")));
+        String page = device.path("verification_uri_complete").stringValue(ApiJson.cell(device, "verification_uri"));
+        say("To sign in to '" + clientId + "', open " + page + " and use the code "
+                + ApiJson.cell(device, "user_code"));
+        Map<String, String> poll = Map.of("grant_type", "urn:ietf:params:oauth:grant-type:device_code",
+                "device_code", device.path("device_code").asString(), "client_id", clientId, "code_verifier", verifier);
+        int pauseSeconds = Math.clamp(device.path("interval").asInt(POLL_SECONDS), 1, 60);
+        int leftSeconds = Math.min(device.path("expires_in").asInt(MAX_WAIT_SECONDS), MAX_WAIT_SECONDS);
+        for (; leftSeconds > 0; leftSeconds -= pauseSeconds) {
+            TimeUnit.SECONDS.sleep(pauseSeconds);
+            JsonNode answer = provider.post(endpoint, poll);
+            String error = answer.path("error").asString("");
+            if (error.equals("slow_down")) {
+                pauseSeconds += POLL_SECONDS;
+            } else if (!error.equals("authorization_pending")) {
+                return answer;
+            }
+        }
+        throw new IOException("the code was not confirmed in time");
+    }
+
+    /** Names it after the first node, and never replaces another context. */
+    private String saveContext(Contexts contexts) {
+        Context context = nodes.withoutToken();
+        String host = nodes.urls().getFirst().getRawAuthority().replaceAll("^[\\W_]+", "").replaceAll("[^\\w.]+", "-");
+        String stem = host.substring(0, Math.min(host.length(), 60));
+        String name = stem;
+        for (int n = 2; contexts.names().contains(name) && !contexts.read(name).equals(context); n++) {
+            name = stem + "-" + n;
+        }
+        contexts.save(name, context);
+        if (contexts.current().isEmpty()) {
+            contexts.use(name);
+        } else {
+            say("Another context is current. To switch, run: kvctl context use " + name);
+        }
+        return name;
+    }
+
+    private void say(String line) {
+        spec.commandLine().getErr().println(Printable.text(line));
+        spec.commandLine().getErr().flush();
+    }
+
+    /** {@code kvctl logout}. */
+    @Command(name = "logout", description = "Forget the context's login. Your session at the provider stays.")
+    public static final class Logout implements Runnable {
+        @Spec
+        private CommandSpec spec = CommandSpec.create();
+
+        @Option(names = {"-h", "--help"}, usageHelp = true, description = "Show this help.")
+        boolean help;
+
+        @Mixin
+        private NodeOptions nodes = new NodeOptions();
+
+        @Override
+        public void run() {
+            boolean had = nodes.context().map(Contexts.ofUser()::logOut).orElse(false);
+            Output.of(spec).println(had ? "Signed out." : "There was no login.");
+        }
+    }
+}

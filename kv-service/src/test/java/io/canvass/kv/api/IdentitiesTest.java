@@ -1,0 +1,236 @@
+package io.canvass.kv.api;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import com.nimbusds.jwt.JWTClaimsSet;
+import io.canvass.client.CanvassClient;
+import io.canvass.client.HeldLock;
+import io.canvass.client.WatchTarget;
+import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.security.AdminFile;
+import io.canvass.kv.security.Issuer;
+import io.canvass.kv.security.JwtVerifier;
+import io.canvass.kv.security.Security;
+import io.canvass.kv.security.TestIssuer;
+import io.canvass.kv.store.model.Commands;
+import io.canvass.kv.store.model.Right;
+import io.canvass.proto.kv.v1.Grant;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Callers with a JWT on the HTTP port, whose clock the tests move. */
+@Timeout(300)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SuppressWarnings("NullAway.Init")
+class IdentitiesTest {
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final String JSON = "Content-Type: application/json";
+
+    private final TestIssuer issuer = new TestIssuer();
+    private final AtomicLong aheadMillis = new AtomicLong();
+    private JwtVerifier verifier;
+    private TestServer server;
+    private Wire wire;
+    private String admin;
+
+    @BeforeAll
+    void start(@TempDir Path folder) {
+        KvProperties settings = TestServer.settings(
+                Stream.of(issuer.settings("--kv.security.authentication=true", "--kv.security.audit-writes=true"))
+                        .map(setting -> setting.substring("--kv.".length()))
+                        .toArray(String[]::new));
+        LongSupplier clock = () -> System.currentTimeMillis() + aheadMillis.get();
+        verifier = new JwtVerifier(Issuer.all(settings.security()), folder, clock);
+        server = TestServer.start(settings, SnapshotServer.backups(), List.of(), (store, audit) -> Security.of(
+                settings.security(), () -> store.store().auth(), AdminFile.none(), Optional.of(verifier),
+                clock, audit));
+        wire = new Wire(server.port());
+    }
+
+    @AfterAll
+    void stop() {
+        server.stop();
+        verifier.close();
+        issuer.close();
+    }
+
+    @BeforeEach
+    void givenATeam() {
+        aheadMillis.set(0);
+        server.store().reset();
+        server.store().speak(Commands.IDENTITIES_VERSION);
+        Rights rights = new Rights(server.store());
+        admin = rights.token("admin", Rights.grant(Right.ADMIN, ""));
+        rights.role("shop", Stream.of(Right.READ, Right.WRITE, Right.LOCK)
+                .map(right -> Rights.grant(right, "shop/"))
+                .toArray(Grant[]::new));
+        rights.role("web", Rights.grant(Right.WRITE, "web/"));
+        assertReply(identity("team", "'groups':'shop'", "shop"), 201, "team");
+    }
+
+    private static String entry(String claims, String role) {
+        return "'issuer':'company','claims':{" + claims + "},'roles':['" + role + "']";
+    }
+
+    private Wire.Reply identity(String name, String claims, String role) {
+        return wire.put("/v1/auth/identities/" + name, json(entry(claims, role)), JSON, admin);
+    }
+
+    private static String json(String members) {
+        return "{" + members.replace('\'', '"') + "}";
+    }
+
+    private String as(String subject) {
+        return as(issuer.claims(subject));
+    }
+
+    private String as(JWTClaimsSet.Builder claims) {
+        return "Authorization: Bearer " + issuer.sign(claims);
+    }
+
+    private static void assertReply(Wire.Reply reply, int status, String... texts) {
+        assertThat(reply.status()).as(reply.text()).isEqualTo(status);
+        Stream.of(texts).forEach(text -> assertThat(reply.text()).contains(text));
+    }
+
+    @Test
+    void aCallerHasTheRolesOfAllIdentitiesWhoseClaimsItHas() {
+        identity("web", "'sub':'ann','verified':true,'level':'3'", "web");
+        String elsewhere = json(entry("'groups':'shop'", "admin").replace("company", "other"));
+        assertReply(wire.put("/v1/auth/identities/other", elsewhere, JSON, admin), 201, "no kv.security.issuers.other");
+        String ann = as(issuer.claims("ann").claim("verified", true).claim("level", 3));
+
+        assertReply(wire.put("/v1/kv/web/a", "", ann), 201);
+        assertReply(wire.put("/v1/kv/shop/a", "", ann), 201);
+        assertReply(wire.get("/v1/auth/whoami", ann), 200, "company/ann", "\"identities\":[\"team\",\"web\"]");
+        assertReply(wire.put("/v1/kv/web/a", "", as("ann")), 403, "'company/ann' lacks");
+        wire.delete("/v1/auth/identities/web", admin);
+        assertReply(wire.put("/v1/kv/web/a", "", ann), 403);
+        wire.put("/v1/auth/identities/web", json(entry("'sub':'ann'", "web") + ",'ttl':'10m'"), JSON, admin);
+        assertReply(wire.put("/v1/kv/web/a", "", ann), 200);
+        aheadMillis.set(Duration.ofMinutes(10).toMillis());
+        assertReply(wire.put("/v1/kv/web/a", "", ann), 403);
+    }
+
+    @Test
+    void aStrangerLearnsWhatToDeclareAndNothingAboutTheCluster() {
+        for (String path : List.of("/v1/kv/shop/a", "/v1/version", "/v1/watch?prefix=shop/")) {
+            Wire.Reply reply = wire.get(path, as(issuer.claims("eve").claim("groups", "shopping")));
+            assertReply(reply, 403, "issuer 'company'", "sub='eve'", "groups");
+            assertThat(reply.toString() + reply.text()).doesNotContain("kv-2");
+        }
+        assertReply(wire.put("/v1/kv/shop/a", "", as(issuer.claims("ann").audience("other"))), 401, "audience");
+        assertThat(server.store().contents()).isEmpty();
+    }
+
+    @Test
+    void leasesResultsAndAuthorsBelongToTheSubject() {
+        String lease = wire.json("/v1/leases", json("'ttl':'1h'"), as("ann")).json().path("id").asString();
+        String twin = as(issuer.claims("bob").claim("email", "ann"));
+        assertReply(wire.put("/v1/kv/shop/l?lease=" + lease, "", twin), 404);
+        assertReply(wire.put("/v1/kv/shop/l?lease=" + lease, "", as("ann")), 201);
+
+        String longest = "c".repeat(247);
+        for (String caller : List.of(as("ann"), as("ann"), twin, as("admin"), as(longest))) {
+            wire.put("/v1/kv/shop/a", "v", "Idempotency-Key: \"k\"", caller);
+        }
+        assertThat(wire.get("/v1/kv/shop/a?history=true", admin).json().findValuesAsString("author"))
+                .containsExactly("company/" + longest, "company/admin", "company/ann", "company/ann");
+        await().atMost(PATIENCE).until(() -> wire.get("/v1/audit?limit=1000", admin).text().contains(longest));
+        assertThat(wire.get("/v1/audit?limit=1000", admin).text() + server.store().commands()).doesNotContain("eyJ");
+    }
+
+    @Test
+    void aWatchAndALockWaiterOutliveTheirToken() throws Exception {
+        AtomicReference<String> token = new AtomicReference<>(issuer.token("ann"));
+        String next = issuer.sign(issuer.claims("ann").claim("exp", Instant.now().getEpochSecond() + 86_400));
+        String lock = "/v1/locks/shop/l";
+        JsonNode holder = wire.put(lock, json("'owner':'first','ttl':'1h'"), JSON, admin).json();
+        List<Long> revisions = new CopyOnWriteArrayList<>();
+        String url = "http://127.0.0.1:" + server.port();
+        try (CanvassClient client = CanvassClient.builder().nodes(url).token(token::get).timeout(PATIENCE).build();
+                ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            client.watch(WatchTarget.key("shop/a"), (revision, _) -> revisions.add(revision));
+            Future<Optional<HeldLock>> held = threads.submit(() -> client.lock("shop/l").acquire(PATIENCE));
+            long place = await().atMost(PATIENCE)
+                    .until(() -> wire.get(lock, admin).json().at("/waiting/0/token").asLong(0), found -> found > 0);
+
+            String old = token.getAndSet(next);
+            aheadMillis.set(Duration.ofHours(2).toMillis());
+            assertReply(wire.get("/v1/kv/shop/a", "Kv-Token: " + old), 401, "expired at");
+            long revision = wire.put("/v1/kv/shop/a", "", admin).json().path("revision").asLong();
+            wire.delete(lock, "If-Match: \"" + holder.path("token") + "\"", admin);
+
+            assertThat(held.get().orElseThrow().token()).isEqualTo(place);
+            await().atMost(PATIENCE).until(() -> revisions.equals(List.of(revision)));
+        }
+    }
+
+    @Test
+    void anIdentityNeedsClaimsWithinTheLimitsAndItsOwnName() {
+        String most = IntStream.range(0, 16).mapToObj(n -> "'c" + n + "':'v'").collect(Collectors.joining(","));
+        for (String claims : List.of("", "'aud':'canvass'", "'sub':''", "'sub':null", "'sub':['a']", "'a':'1','a':'2'",
+                most + ",'a':'b'", "'a':'" + "b".repeat(1024) + "'")) {
+            assertReply(identity("bad", claims, "shop"), 400);
+            String declared = json("'identities':[{'name':'bad'," + entry(claims, "shop") + "}]");
+            assertReply(wire.json("/v1/auth/apply", declared, admin), 400);
+        }
+        assertReply(identity("admin", "'sub':'ann'", "shop"), 409);
+        assertReply(identity("team", most, "shop"), 200);
+        assertReply(identity("team", "'a':'" + "b".repeat(1023) + "'", "shop"), 200);
+        assertThat(wire.get("/v1/auth/identities", admin).json().findValuesAsString("name")).containsExactly("team");
+        assertThat(wire.get("/v1/auth/certificates", admin).json().path("items")).isEmpty();
+    }
+
+    @Test
+    void olderMembersRefuseDeclaredIdentitiesBeforeAnythingChanges() {
+        server.store().speak(Commands.IDENTITIES_VERSION - 1);
+        long revision = server.store().store().auth().revision();
+        assertReply(wire.json("/v1/auth/apply", json("'roles':[{'name':'r','rights':[{'right':'monitor'}]}],"
+                + "'identities':[{'name':'new'," + entry("'sub':'ann'", "r") + "}]"), admin), 501);
+        assertThat(server.store().store().auth().revision()).isEqualTo(revision);
+    }
+
+    @Test
+    void aDeclarationKeepsTheIdentityThatMakesItsCallerAnAdmin() {
+        identity("ops", "'sub':'ann'", "admin");
+        String demoted = json("'identities':[{'name':'ops'," + entry("'sub':'ann'", "shop") + "}]");
+        assertReply(wire.json("/v1/auth/apply", demoted, as("ann")), 400, "would lose its admin role");
+
+        String moved = json("'identities':[{'name':'team'," + entry("'sub':'bob'", "web") + "}]");
+        assertReply(wire.json("/v1/auth/apply?prune=true", moved, as("ann")), 200, "matches company {sub=bob}");
+        assertReply(wire.json("/v1/auth/apply", moved, as("ann")), 200, "\"changes\":[]");
+        assertThat(server.store().store().auth().principals()).containsOnlyKeys("ops", "team");
+        assertReply(wire.put("/v1/kv/web/a", "", as("bob")), 201);
+    }
+
+    @Test
+    void aDeclaredTokenMayLookLikeAJwt() {
+        String token = issuer.sign(issuer.claims("eve").audience("other"));
+        wire.json("/v1/auth/apply", json("'tokens':[{'name':'old','roles':['web'],'token':'" + token + "'}]"), admin);
+        assertReply(wire.get("/v1/auth/whoami", "Kv-Token: " + token), 200, "token:old");
+    }
+}
