@@ -14,6 +14,12 @@ export const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 const SCRIPT = join(ROOT, 'bin/cluster');
 const NODES = [1, 2, 3];
 
+/** @param {string} language returns that block of the manual's recipe for Keycloak */
+export function recipe(language) {
+    const blocks = readFileSync(join(ROOT, 'docs/operate/sign-in.md'), 'utf8').split('```');
+    return blocks.find((block) => block.startsWith(language))?.slice(language.length) ?? assert.fail(language);
+}
+
 /** Three nodes of bin/cluster, with authentication. Nodes have the numbers 1 to 3. */
 export class Cluster {
     nodes = NODES;
@@ -53,6 +59,11 @@ export class Cluster {
     /** The etcd port of the first node. */
     etcdUrl() {
         return `http://127.0.0.1:${this.#httpPort + 2 * NODES.length}`;
+    }
+
+    /** The nodes trust this issuer. It runs only during the tests that need it. */
+    issuerUrl() {
+        return `http://127.0.0.1:${this.#httpPort + 3 * NODES.length}/realms/company`;
     }
 
     /**
@@ -172,7 +183,7 @@ export class Cluster {
         if (existsSync(this.#file('cluster.conf'))) {
             this.#httpPort = Number(/^HTTP_PORT=(\d+)/m.exec(readFileSync(this.#file('cluster.conf'), 'utf8'))?.[1]);
         } else {
-            this.#httpPort = await freePorts(3 * NODES.length);
+            this.#httpPort = await freePorts(3 * NODES.length + 1);
         }
         await this.script('up', `--http-port=${this.#httpPort}`, `--peer-port=${this.#httpPort + NODES.length}`,
             `--etcd-port=${new URL(this.etcdUrl()).port}`);
@@ -202,6 +213,9 @@ export class Cluster {
             KV_BACKUP_DESTINATION: this.backupFolder,
             KV_SECURITY_AUTHENTICATION: 'true',
             KV_SECURITY_ADMINTOKENFILE: this.#file('admin-token'),
+            ...Object.fromEntries([...recipe('properties').matchAll(/(.+)=(.+)/g)]
+                .map(([, name, value]) => [name.replace(/\W/g, '_').toUpperCase(), value])),
+            KV_SECURITY_ISSUERS_COMPANY_URL: this.issuerUrl(),
             KVCTL_TOKEN_FILE: this.#file('admin-token'),
         };
     }

@@ -4,6 +4,8 @@ import assert from 'node:assert/strict';
 
 /** Collects what a browser complains about. Chromium itself logs every failed request, so a test names those that it causes. */
 export class BrowserErrors {
+    /** The origin of a provider that the test signs in at. */
+    provider = '';
     /** @type {{text: string, url: string}[]} */
     #logged = [];
     /** @type {string[]} */
@@ -44,7 +46,9 @@ export class BrowserErrors {
         context.on('weberror', (event) => this.#faults.push(`Page error: ${event.error().stack || event.error()}`));
         context.on('request', (request) => {
             const url = new URL(request.url());
-            if (url.protocol !== 'data:' && url.origin !== origin) this.#faults.push(`Request to another host: ${url}`);
+            if (url.protocol !== 'data:' && ![origin, this.provider].includes(url.origin)) {
+                this.#faults.push(`Request to another host: ${url}`);
+            }
         });
         await context.addInitScript(() => {
             addEventListener('securitypolicyviolation', (event) => console.error(`CSP violation: ${event.violatedDirective} ${event.blockedURI}`));

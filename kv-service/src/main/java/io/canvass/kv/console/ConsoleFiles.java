@@ -76,6 +76,9 @@ final class ConsoleFiles {
     }
 
     private static Optional<byte[]> content(String name) throws IOException {
+        if (name.equals("lib/oauth4webapi.js")) {
+            return resource("/io/canvass/kv/console/vendor/oauth4webapi.js");
+        }
         Matcher module = MODULE.matcher(name);
         if (module.matches() && MODULES.containsKey(module.group(1))) {
             return resource(webJar(module.group(1)) + MODULES.get(module.group(1)))

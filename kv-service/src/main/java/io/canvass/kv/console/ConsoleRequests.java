@@ -2,6 +2,7 @@ package io.canvass.kv.console;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.Collectors;
 
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.calls.Replies;
@@ -22,14 +23,20 @@ public final class ConsoleRequests implements Endpoints {
     public static final String ROOT = "/ui";
 
     private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; font-src 'self';"
-            + " connect-src 'self'; manifest-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
+            + " connect-src 'self'%s; manifest-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
             + " require-trusted-types-for 'script'; trusted-types lit-html";
 
     private final ConsoleFiles files = new ConsoleFiles();
     private final boolean enabled;
+    private final String policy;
 
     ConsoleRequests(KvProperties settings) {
         enabled = settings.console().enabled();
+        policy = POLICY.formatted(settings.security().issuers().values().stream()
+                .filter(KvProperties.Issuer::signIn)
+                .map(issuer -> " " + issuer.url().replaceFirst("(//[^/]*)/.*", "$1"))
+                .distinct()
+                .collect(Collectors.joining()));
     }
 
     @Override
@@ -71,8 +78,8 @@ public final class ConsoleRequests implements Endpoints {
         Replies.send(response, file.mediaType(), file.content());
     }
 
-    private static void protect(HttpServletResponse response) {
-        response.setHeader("Content-Security-Policy", POLICY);
+    private void protect(HttpServletResponse response) {
+        response.setHeader("Content-Security-Policy", policy);
         response.setHeader("X-Frame-Options", "DENY");
         response.setHeader("Referrer-Policy", "same-origin");
         response.setHeader("Cross-Origin-Resource-Policy", "same-origin");

@@ -1,5 +1,6 @@
 // Who the user is, and whether this node answers. One request every two seconds finds out both.
 import { ApiError, requestJson, requests, token } from './api.js';
+import { explain, finishSignIn, renewIfDue } from './provider.js';
 import { servers, TRIES } from './servers.js';
 import { State } from './state.js';
 
@@ -24,6 +25,12 @@ export const connection = new State(/** @type {Connection} */ ('connecting'));
 
 /** Why the last check failed, if the console has not started yet. */
 export const startFailure = new State('');
+
+/** Where the user can sign in without a token. */
+export const issuers = new State(/** @type {import('./provider.js').Issuer[]} */ ([]));
+
+/** Why a sign-in at a provider has failed, or why the node has refused a JWT. */
+export const signInFailure = new State('');
 
 let answeredAt = 0;
 
@@ -81,7 +88,10 @@ function binary(text, base64) {
 }
 
 /** Resolves when the node has accepted the user for the first time. */
-export function startSession() {
+export async function startSession() {
+    await finishSignIn().catch((error) => signInFailure.set(explain(error)));
+    // Also in a hidden tab, whose session at the provider would otherwise end.
+    setInterval(() => void renewIfDue(), CHECK_EVERY_MS);
     let checking = false;
     const checkOnce = () => {
         if (!checking && !document.hidden) {
@@ -118,11 +128,13 @@ export function signOut() {
 /** @param {Identity} found */
 function accept(found) {
     answeredAt = Date.now();
+    signInFailure.set('');
     identity.set(found);
     connection.set('ready');
 }
 
 async function check() {
+    await renewIfDue();
     const sent = token.get();
     try {
         const found = await whoAmI(sent);
@@ -159,12 +171,20 @@ async function check() {
  */
 async function whoAmI(secret) {
     const options = { timeoutMs: CHECK_TIMEOUT_MS, ...(secret === null ? {} : { headers: { 'Kv-Token': secret } }) };
+    let refusal = '';
     for (let tries = secret === null || servers.value.length === 1 ? 1 : TRIES; tries > 0; tries--) {
-        /** @type {Identity & {accepted: boolean}} */
-        const { accepted, principal, authentication, rights } = await requestJson('v1/auth/check', options);
+        /** @type {Identity & {accepted: boolean, detail?: string, signIn?: typeof issuers.value}} */
+        const answer = await requestJson('v1/auth/check', options);
+        const { accepted, principal, authentication, rights } = answer;
+        // Behind a load balancer, some nodes may not have the setting yet.
+        issuers.set(answer.signIn ?? issuers.value);
+        refusal = answer.detail ?? '';
         if (accepted) {
             return { principal, authentication, rights };
         }
+    }
+    if (secret !== null) {
+        signInFailure.set(secret.startsWith('eyJ') ? refusal : '');
     }
     return undefined;
 }

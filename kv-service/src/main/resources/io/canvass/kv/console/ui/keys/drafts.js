@@ -56,5 +56,15 @@ function itemOf({ principal, key }) {
     return STORED + JSON.stringify([principal, key]);
 }
 
+let returning = false;
+
+/** @param {URL} page of another site, which sends the user back to this tab and its stored drafts */
+export function visit(page) {
+    returning = !drafts.all().some(drafts.isTooLarge);
+    location.assign(page);
+}
+
+addEventListener('pageshow', () => { returning = false; });
+
 // On every page of the console, because drafts stay when the user leaves this one.
-addEventListener('beforeunload', (event) => drafts.all().length > 0 && event.preventDefault());
+addEventListener('beforeunload', (event) => drafts.all().length > 0 && !returning && event.preventDefault());
