@@ -26,12 +26,16 @@ auth:
   kvctlToken:
     existingSecret: ""
     key: token
+  serviceAccounts:
+    enabled: false
+    audience: canvass
   insecure: false
 
 access:
   roles: []
   tokens: []
   certificates: []
+  identities: []
   prune: false
   overlap: 1d
   deadlineSeconds: 900

@@ -2,6 +2,7 @@
 # Finds the command blocks of the manual by page, heading and number, and runs them.
 
 readonly GUIDE=docs/operate/helm.md CHANGES=docs/operate/helm-changes.md RUNBOOK=docs/runbooks/containers.md
+readonly SIGN_IN=docs/operate/sign-in.md
 # This block needs the Prometheus operator.
 readonly NOT_RUN="$GUIDE: Monitoring: 1"
 readonly SHORT_PAUSES="--set minReadySeconds=1 --set probes.startup.periodSeconds=1 --set probes.startup.failureThreshold=600"
@@ -58,9 +59,9 @@ runbook() {
 }
 
 require_every_block_was_run() {
-    local missed
+    local missed page
     echo "$NOT_RUN" >>"$WORK/blocks"
-    missed=$({ command_lines "$GUIDE" && command_lines "$CHANGES" && command_lines "$RUNBOOK"; } |
+    missed=$(for page in "$GUIDE" "$CHANGES" "$RUNBOOK" "$SIGN_IN"; do command_lines "$page"; done |
         awk -F '\t' '$2 ~ /kubectl|helm|_maintenance/ { print $1 }' | sort -u | grep -vxFf "$WORK/blocks") || true
     [ -z "$missed" ] || fail "no scenario runs these blocks: $missed"
 }

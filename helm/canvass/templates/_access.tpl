@@ -1,7 +1,8 @@
 {{/* Not empty if there is access to apply. In maintenance mode, the cluster may be down. */}}
 {{- define "canvass.declaresAccess" -}}
 {{- $access := default dict .Values.access }}
-{{- if and (or $access.roles $access.tokens $access.certificates $access.prune) (not (.Values.maintenance).enabled) }}true{{ end -}}
+{{- $any := or $access.roles $access.tokens $access.certificates $access.identities $access.prune }}
+{{- if and $any (not (.Values.maintenance).enabled) }}true{{ end -}}
 {{- end -}}
 
 {{- define "canvass.checkAccess" -}}
@@ -28,7 +29,12 @@
 {{- range $i, $token := .Values.access.tokens }}
 {{- $tokens = append $tokens (set (omit $token "existingSecret" "key") "tokenFile" (printf "/etc/canvass/access/token-%d" $i)) }}
 {{- end }}
-{{- toJson (set (pick .Values.access "roles" "certificates") "tokens" $tokens) }}
+{{- $file := set (pick .Values.access "roles" "certificates") "tokens" $tokens }}
+{{- /* Only if there are some, because earlier releases reject the name. */}}
+{{- if .Values.access.identities }}
+{{- $_ := set $file "identities" .Values.access.identities }}
+{{- end }}
+{{- toJson $file }}
 {{- end -}}
 
 {{- define "canvass.accessPod" -}}

@@ -174,6 +174,26 @@ topologySpreadConstraints:
 {{- end }}
 {{- end -}}
 
+{{- define "canvass.issuerMount" -}}
+{{- if (.Values.auth.serviceAccounts).enabled -}}
+- name: kubernetes-issuer
+  mountPath: /etc/canvass/kubernetes
+  readOnly: true
+{{- end }}
+{{- end -}}
+
+{{/* The API server shows its keys to every service account, so this token needs no role. */}}
+{{- define "canvass.issuerVolume" -}}
+{{- if (.Values.auth.serviceAccounts).enabled -}}
+- name: kubernetes-issuer
+  projected:
+    defaultMode: 0440
+    sources:
+      - serviceAccountToken: {path: token, expirationSeconds: 3600}
+      - configMap: {name: kube-root-ca.crt, items: [{key: ca.crt, path: ca.crt}]}
+{{- end }}
+{{- end -}}
+
 {{- define "canvass.kvctlMount" -}}
 {{- if (.Values.auth.kvctlToken).existingSecret -}}
 - name: kvctl-token

@@ -175,7 +175,7 @@ containers:
         mountPath: /etc/canvass/tls
         readOnly: true
       {{- end }}
-      {{- range list "canvass.adminMount" "canvass.kvctlMount" "canvass.backupMount" }}
+      {{- range list "canvass.adminMount" "canvass.kvctlMount" "canvass.backupMount" "canvass.issuerMount" }}
       {{- with include . $ }}
       {{- . | nindent 6 }}
       {{- end }}
@@ -191,7 +191,7 @@ volumes:
   {{- if $tls.enabled }}
   {{- include "canvass.tlsVolume" . | nindent 2 }}
   {{- end }}
-  {{- range list "canvass.adminVolume" "canvass.kvctlVolume" "canvass.backupVolume" }}
+  {{- range list "canvass.adminVolume" "canvass.kvctlVolume" "canvass.backupVolume" "canvass.issuerVolume" }}
   {{- with include . $ | trim }}
   {{- . | nindent 2 }}
   {{- end }}

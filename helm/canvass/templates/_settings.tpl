@@ -35,6 +35,16 @@ kv.peer.tls.identity: {{ printf "dns:{id}.%s" (include "canvass.podDomain" .) | 
 {{- if not (include "canvass.console" .) }}
 kv.console.enabled: "false"
 {{- end }}
+{{- if (.Values.auth.serviceAccounts).enabled }}
+{{- if .Values.auth.insecure }}
+{{- fail "auth.serviceAccounts has no effect with auth.insecure=true. Turn one of them off. Nothing was changed." }}
+{{- end }}
+{{- $issuer := "kv.security.issuers.kubernetes" }}
+{{ $issuer }}.url: "https://kubernetes.default.svc"
+{{ $issuer }}.audience: {{ default "canvass" .Values.auth.serviceAccounts.audience | quote }}
+{{ $issuer }}.ca-file: "/etc/canvass/kubernetes/ca.crt"
+{{ $issuer }}.kubernetes-token-file: "/etc/canvass/kubernetes/token"
+{{- end }}
 {{- if .Values.auth.insecure }}
 kv.security.insecure: "true"
 {{- else }}
@@ -72,6 +82,9 @@ kv.security.admin-token-file: "/etc/canvass/admin/token"
 {{- if hasPrefix $own $name }}
 {{- fail (printf "config: %s is set by the chart itself. Remove it from config and use the matching value ('helm show readme' lists them). Nothing was changed." $name) }}
 {{- end }}
+{{- end }}
+{{- if and ($.Values.auth.serviceAccounts).enabled (hasPrefix "kv.security.issuers.kubernetes." $name) }}
+{{- fail (printf "config: auth.serviceAccounts sets up the issuer of %s. Remove it. Nothing was changed." $name) }}
 {{- end }}
 {{ $name | quote }}: {{ $value | quote }}
 {{- end }}

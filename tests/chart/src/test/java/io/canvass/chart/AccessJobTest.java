@@ -39,6 +39,24 @@ class AccessJobTest {
     }
 
     @Test
+    void identitiesAreInTheFileOnlyIfThereAreSome() throws IOException {
+        String one = "access.identities[0].";
+        String file = file(
+                Map.of(one + "name", "a", one + "issuer", "b", one + "claims.sub", "c:d", one + "roles[0]", "e"));
+        assertThat(new ObjectMapper().readTree(file).at("/identities/0/claims/sub").asText()).isEqualTo("c:d");
+        assertThat(file(Map.of())).doesNotContain("identities");
+    }
+
+    @Test
+    void oneValueTrustsTheServiceAccounts() {
+        Map<String, String> on = Map.of("auth.serviceAccounts.enabled", "true");
+        assertThat(Manifests.of("three-nodes", on).nodes().toString())
+                .contains("issuers.kubernetes.audience: \"canvass\"", "kube-root-ca.crt", "=/etc/canvass/kubernetes,");
+        assertThat(Manifests.of("three-nodes").nodes().toString()).doesNotContain("issuer");
+        assertThatThrownBy(() -> Manifests.of("single-node", on)).hasMessageContaining("no effect with auth.insecure");
+    }
+
+    @Test
     void noRepairWaitsForIt() {
         assertThat(job(Map.of()).getMetadata().getAnnotations()).doesNotContainKey("helm.sh/hook");
         assertThat(Chart.manifests("everything", Chart.KUBERNETES, Map.of("maintenance.enabled", "true"))).doesNotContain("access apply");
