@@ -76,7 +76,7 @@ record SimpleRequest(String method, String target, List<String> headers, int hea
         int at = targetEnd + VERSION.length();
         while (!text.startsWith("\r\n", at)) {
             int colon = skip(text, at, NAME);
-            int end = skipPrintable(text, colon);
+            int end = skipPrintable(bytes, offset + colon, offset + text.length()) - offset;
             if (colon == at || !text.startsWith(":", colon) || !text.startsWith("\r\n", end) || headers.size() == 2 * MAX_HEADERS) {
                 return null;
             }
@@ -151,9 +151,10 @@ record SimpleRequest(String method, String target, List<String> headers, int hea
         return at;
     }
 
-    private static int skipPrintable(String text, int from) {
+    /** Reads the bytes, which is several times faster than the text. That counts for a JWT. */
+    private static int skipPrintable(byte[] bytes, int from, int end) {
         int at = from;
-        while (at < text.length() && text.charAt(at) >= ' ' && text.charAt(at) <= '~') {
+        while (at < end && bytes[at] >= ' ' && bytes[at] <= '~') {
             at++;
         }
         return at;
