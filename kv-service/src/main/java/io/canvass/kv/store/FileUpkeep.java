@@ -42,6 +42,7 @@ final class FileUpkeep {
     // Only the thread that compacts writes these.
     private boolean recounted;
     private volatile boolean failing;
+    private volatile long freedRevision;
 
     private interface Work {
         void run() throws RocksDBException;
@@ -142,7 +143,21 @@ final class FileUpkeep {
             database.historySpace().recount();
             recounted = true;
         }
-        database.historySpace().freeIfWorthwhile(nanoTime);
+        long reclaimed = database.reclaimed(database.latest());
+        boolean pausing = database.historySpace().isPausing(nanoTime.getAsLong());
+        try {
+            database.historySpace().freeIfWorthwhile(nanoTime);
+        } finally {
+            // A rewrite that lacked space has done what it can. It needs less when more is deleted.
+            if (!pausing && !budget.isCrowded()) {
+                freedRevision = reclaimed;
+            }
+        }
+    }
+
+    /** See {@link KvStore#freedRevision}. */
+    long freedRevision() {
+        return freedRevision;
     }
 
     /** @return why the work was not done, in whole sentences */

@@ -80,12 +80,17 @@ final class HistorySpace {
         deletedBytes.accumulateAndGet(stored.bytes() - liveBytes, Math::max);
     }
 
+    /** Whether {@link #freeIfWorthwhile} may put work off, because a rewrite on a low disk has just ended. */
+    boolean isPausing(long nowNanos) {
+        return nowNanos - pausedUntilNanos.orElse(nowNanos) < 0;
+    }
+
     /** Blocks until the space is free, or until {@link #cancel} is called. */
     void freeIfWorthwhile(LongSupplier nanoTime) throws RocksDBException {
         long deleted = deletedBytes.get();
         if (budget.isLow() && deleted >= WORTHWHILE_ON_LOW_DISK_BYTES) {
             long start = nanoTime.getAsLong();
-            if (start - pausedUntilNanos.orElse(start) >= 0 || deleted >= historyFileBytes() / URGENT_SHARE) {
+            if (!isPausing(start) || deleted >= historyFileBytes() / URGENT_SHARE) {
                 rewrite(database.families(), BottommostLevelCompaction.kSkip);
                 long end = nanoTime.getAsLong();
                 pausedUntilNanos = OptionalLong.of(end + PAUSE_FACTOR * (end - start));

@@ -76,6 +76,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
     private volatile LongSupplier upkeepClock = () -> 0;
 
     private volatile long refusedSnapshotBytes;
+    private volatile LongSupplier freedRevision = () -> 0;
     private final AtomicLong appliedBytes = new AtomicLong();
     private long unflushedBytes;
 
@@ -161,6 +162,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
 
     private void startUpkeep(Database database) {
         database.upkeep().start(status, () -> reserve.get(), () -> upkeepClock.getAsLong());
+        freedRevision = database.upkeep()::freedRevision;
     }
 
     private static AuthState loadAuth(Database from) {
@@ -383,6 +385,14 @@ public final class KvStore implements StateMachine<Result>, KvReader {
     /** The revision up to which compacted history is deleted. It can lag behind the compact revision. */
     public long reclaimedRevision() {
         return readEvenIfMigrating((source, view) -> source.reclaimed(view.options()));
+    }
+
+    /**
+     * The history up to this revision will give no more space back. It lags behind {@link #reclaimedRevision} during a
+     * rewrite, and while a backup or snapshot keeps the files of a tight disk. No I/O.
+     */
+    public long freedRevision() {
+        return freedRevision.getAsLong();
     }
 
     /**

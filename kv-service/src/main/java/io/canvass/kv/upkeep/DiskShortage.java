@@ -21,9 +21,9 @@ import io.canvass.proto.kv.v1.DiskSpace;
  * Not thread-safe.
  */
 final class DiskShortage {
-    /** How long a disk must lack space. It is also the time that the space of a compaction gets to return. */
+    /** How long a disk must lack space, after that of earlier compactions has returned. */
     private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
-    /** The first wait while writes are refused. A leader whose own disk is low has handed over by then. */
+    /** The same while writes are refused, and another leader would refuse them too. */
     private static final long URGENT_NANOS = TimeUnit.SECONDS.toNanos(20);
     /** Less than a small history divided by this is not worth a compaction. */
     private static final int STEPS = 4;
@@ -39,8 +39,15 @@ final class DiskShortage {
     /**
      * @param writtenBytes since the previous reading
      * @param refusing whether writes are refused for lack of space
+     * @param rewriting whether this node is still making its files, and so its snapshots, smaller
      */
-    record Reading(long nanos, long historyBytes, long writtenBytes, boolean refusing, Map<String, DiskSpace> disks) {}
+    record Reading(long nanos, long compactRevision, long historyBytes, long writtenBytes, boolean refusing,
+            boolean rewriting, Map<String, DiskSpace> disks) {
+        boolean isUrgent() {
+            return refusing && 2 * disks.values().stream().filter(disk -> disk.getSpareBytes() > 0).count()
+                    <= disks.size();
+        }
+    }
 
     /** @param bytes how much of the oldest history should go */
     record Relief(long bytes, String node, long spareBytes) {}
@@ -67,19 +74,22 @@ final class DiskShortage {
         members.keySet().retainAll(now.disks().keySet());
         List<Relief> wanted = new ArrayList<>();
         now.disks().forEach((node, disk) -> {
-            long bytes = members.computeIfAbsent(node, _ -> new Member(now.nanos())).judge(now, disk);
+            long bytes = members.computeIfAbsent(node, _ -> new Member(now)).judge(now, disk);
             wanted.add(new Relief(bytes, node, disk.getSpareBytes()));
         });
         return wanted.stream().filter(relief -> relief.bytes() > 0).max(Comparator.comparingLong(Relief::bytes));
     }
 
-    /** @return whether a disk had lacked space for a while */
-    boolean relieved(long nowNanos) {
+    /**
+     * @param revision the target of the proposed compaction
+     * @return whether a disk had lacked space for a while
+     */
+    boolean relieved(long nowNanos, long revision) {
         for (Member member : members.values()) {
             member.writtenBytes = 0;
             if (member.overdue) {
                 member.sinceNanos = nowNanos;
-                member.awaitsSpace = true;
+                member.awaitedRevision = revision;
             }
         }
         return members.values().stream().anyMatch(member -> member.overdue);
@@ -88,17 +98,20 @@ final class DiskShortage {
     private final class Member {
         /** Since the disk became short, or was last relieved. */
         private long writtenBytes;
-        /** When the disk began to lack space, or history last went for that. */
+        /** When the disk began to lack space, or the space of a compaction last returned. */
         private long sinceNanos;
 
         private boolean wasShort;
         private boolean overdue;
-        private boolean awaitsSpace;
+
+        /** The compaction whose space must return before the disk is judged again. */
+        private long awaitedRevision;
         /** The smallest size of the history since writes have been refused. */
         private long leastHistoryBytes = Long.MAX_VALUE;
 
-        Member(long nowNanos) {
-            sinceNanos = nowNanos;
+        Member(Reading now) {
+            sinceNanos = now.nanos();
+            awaitedRevision = now.compactRevision();
         }
 
         long judge(Reading now, DiskSpace disk) {
@@ -121,10 +134,16 @@ final class DiskShortage {
 
         private long forLastingLack(Reading now, DiskSpace disk) {
             if (disk.getSpareBytes() > 0) {
-                sinceNanos = now.nanos();
-                awaitsSpace = false;
+                awaitedRevision = now.compactRevision();
             }
-            long patience = now.refusing() && !awaitsSpace ? URGENT_NANOS : PATIENCE_NANOS;
+            // A proposed compaction may have failed.
+            boolean awaitsSpace = disk.hasFreedRevision()
+                    ? disk.getFreedRevision() < Math.min(awaitedRevision, now.compactRevision())
+                    : now.rewriting();
+            if (disk.getSpareBytes() > 0 || awaitsSpace) {
+                sinceNanos = now.nanos();
+            }
+            long patience = now.isUrgent() ? URGENT_NANOS : PATIENCE_NANOS;
             overdue = now.nanos() - sinceNanos >= patience && excessBytes(now, disk) > 0;
             return overdue ? Math.max(-2 * disk.getSpareBytes(), smallBytes(disk) / STEPS) : 0;
         }

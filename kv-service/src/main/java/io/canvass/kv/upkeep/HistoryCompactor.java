@@ -67,6 +67,8 @@ final class HistoryCompactor implements MeterBinder, AutoCloseable {
     /** The files are rewritten once the history up to this revision is deleted; 0 if that is not needed. */
     private long rewriteRevision;
 
+    private CompletableFuture<?> rewrite = CompletableFuture.completedFuture(null);
+
     private long nextWarningNanos;
     private long nextLogNanos;
     private final AgedRevision old;
@@ -135,8 +137,8 @@ final class HistoryCompactor implements MeterBinder, AutoCloseable {
         long written = store.appliedBytes() - checkedBytes;
         checkedBytes += written;
         Optional<DiskShortage.Relief> relief = shortage.judge(new DiskShortage.Reading(
-                nanoTime.getAsLong(), size.diskBytes(), (long) (written * size.diskShare()),
-                size.isComplete() && disks.refuseWrites().getAsBoolean(), disks.members().get()));
+                nanoTime.getAsLong(), store.compactRevision(), size.diskBytes(), (long) (written * size.diskShare()),
+                size.isComplete() && disks.refuseWrites().getAsBoolean(), isRewriting(), disks.members().get()));
         if (leads.getAsBoolean() && inFlight.isDone() && !store.state().migrating()) {
             long bySize = size.bytes() > limit.maxBytes()
                     ? Math.min(settled, size.revisionThatKeeps(limit.maxBytes() - limit.maxBytes() / SIZE_STEPS))
@@ -151,8 +153,12 @@ final class HistoryCompactor implements MeterBinder, AutoCloseable {
         if (rewriteRevision > 0 && store.reclaimedRevision() >= rewriteRevision) {
             rewriteRevision = 0;
             // The store logs a failure.
-            var _ = store.rewriteFiles();
+            rewrite = store.rewriteFiles();
         }
+    }
+
+    private boolean isRewriting() {
+        return (rewriteRevision > 0 && store.compactRevision() >= rewriteRevision) || !rewrite.isDone();
     }
 
     /** 0 if none of the history has settled yet. */
@@ -185,7 +191,7 @@ final class HistoryCompactor implements MeterBinder, AutoCloseable {
         long revisions = revision - store.compactRevision();
         compact(revision);
         inFlight = inFlight.thenRun(() -> shortenedRevisions.addAndGet(revisions));
-        if (shortage.relieved(now) && !disks.refuseWrites().getAsBoolean()) {
+        if (shortage.relieved(now, revision) && !disks.refuseWrites().getAsBoolean()) {
             // The member may wait for a snapshot, which has the size of this node's files.
             rewriteRevision = revision;
         }

@@ -33,10 +33,16 @@ final class LocalState {
 
     /** Empty if the disk has not been measured, or reports no size. Does no I/O. */
     Optional<DiskSpace> disk() {
-        return stateDisk.get().filter(disk -> disk.totalBytes() > 0).map(disk -> DiskSpace.newBuilder()
-                .setTotalBytes(disk.totalBytes())
-                .setSpareBytes(disk.spareBytes() - store.refusedSnapshotBytes())
-                .build());
+        return stateDisk.get().filter(disk -> disk.totalBytes() > 0).map(disk -> {
+            long snapshotBytes = store.refusedSnapshotBytes();
+            DiskSpace.Builder report = DiskSpace.newBuilder()
+                    .setTotalBytes(disk.totalBytes())
+                    .setSpareBytes(disk.spareBytes() - snapshotBytes);
+            if (disk.spareBytes() <= 0 && snapshotBytes == 0) {
+                report.setFreedRevision(store.freedRevision());
+            }
+            return report.build();
+        });
     }
 
     long appliedIndex() {

@@ -133,6 +133,7 @@ class FreedSpaceTest {
         leaveFree(MIB);
         deleteAndCompact(i -> i % 2 == 0);
         assertThatThrownBy(store.rewriteFiles()::join).hasMessageContainingAll("no space", "grow it");
+        awaitFreedRevision();
         TestLog.apply(store, TestLog.delete(key(1)));
         assertValues(i -> i % 2 != 0 && i != 1);
         leaveFree(100 * MIB);
@@ -179,11 +180,13 @@ class FreedSpaceTest {
         leaveFree(20 * MIB);
         deleteAndCompact(i -> i % 2 == 0);
         assertThatThrownBy(store.rewriteFiles()::join).hasMessageContaining("backup or snapshot");
+        assertThat(store.freedRevision()).isZero();
         for (File file : files(copy)) {
             assertThat(file.delete()).isTrue();
         }
         store.rewriteFiles().join();
         assertThat(fileBytes()).isLessThan(21 * MIB);
+        awaitFreedRevision();
     }
 
     @Test
@@ -270,6 +273,10 @@ class FreedSpaceTest {
     private void leaveFree(long bytes) {
         store.keepFree(() -> new DiskReserve(40 * MIB, Long.MAX_VALUE));
         diskBytes.set(fileBytes() + bytes);
+    }
+
+    private void awaitFreedRevision() {
+        await().atMost(Duration.ofMinutes(1)).until(() -> store.freedRevision() == store.compactRevision());
     }
 
     private void awaitFilesBelow(long bytes) {

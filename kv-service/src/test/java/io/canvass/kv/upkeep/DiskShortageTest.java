@@ -1,8 +1,12 @@
 package io.canvass.kv.upkeep;
 
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
+import io.canvass.kv.store.CompactionPolicy;
 import io.canvass.proto.kv.v1.DiskSpace;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -10,9 +14,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** One of two disks of 10 GiB gets tight. Sizes are in MiB, and the space of a compaction never returns. */
+/** One of two disks of 10 GiB gets tight. Sizes are in MiB, and a compaction frees nothing. */
 class DiskShortageTest {
-    private final DiskShortage shortage = new DiskShortage(0.5);
+    private final DiskShortage shortage = new DiskShortage(
+            new HistoryLimit(new CompactionPolicy(1, 1, 1), Optional.empty(), true).timesSpare());
+    private final Map<String, DiskSpace> disks = new HashMap<>(Map.of("kv-1", disk(9000)));
+    private long compactRevision;
+    private boolean rewriting;
+
+    /** Adds to the tight disk's report. */
+    private UnaryOperator<DiskSpace.Builder> report = disk -> disk.setFreedRevision(compactRevision);
+
     private long seconds;
     private long history;
     private boolean refusing;
@@ -34,13 +46,45 @@ class DiskShortageTest {
 
     @ParameterizedTest
     @CsvSource({"false, 60", "true, 20"})
-    void onlyALastingLackCostsHistoryAndItsSpaceGetsAMinuteToReturn(boolean refused, int patience) {
+    void onlyALastingLackCostsHistory(boolean refused, int patience) {
         history = 2000;
         refusing = refused;
         assertThat(lostIn(patience - 1, -200, 0) + lostIn(1, 7000, 0) + lostIn(patience - 1, -200, 0)).isZero();
         assertThat(lostIn(1, -200, 0)).isEqualTo(400);
-        assertThat(lostIn(59, -200, 0)).isZero();
+        assertThat(lostIn(patience - 1, -200, 0)).isZero();
         assertThat(lostIn(1, -200, 0)).isEqualTo(400);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 400", "1, 0"})
+    void aNodeThatFreesSpaceSlowlyCostsNoFurtherHistory(long compactedByEarlierLeader, long lost) {
+        history = 2000;
+        compactRevision = compactedByEarlierLeader;
+        report = disk -> disk.setFreedRevision(0);
+        assertThat(lostIn(3600, -200, 0)).isEqualTo(lost);
+
+        report = disk -> disk.setFreedRevision(1);
+        assertThat(lostIn(59, -200, 0)).isZero();
+        assertThat(lostIn(3600, -200, 0)).isEqualTo(400);
+    }
+
+    @Test
+    void aSnapshotThatShrinksSlowlyCostsNoFurtherHistory() {
+        history = 2000;
+        report = UnaryOperator.identity();
+        assertThat(lostIn(61, -200, 0)).isEqualTo(400);
+        rewriting = true;
+        assertThat(lostIn(3600, -200, 0)).isZero();
+        rewriting = false;
+        assertThat(lostIn(60, -200, 0)).isEqualTo(400);
+    }
+
+    @Test
+    void aLeaderThatHandsOverSlowlyWaitsAsLongAsItsSuccessorWould() {
+        history = 2000;
+        refusing = true;
+        disks.put("kv-3", disk(9000));
+        assertThat(lostIn(60, -200, 0)).isZero();
     }
 
     @Test
@@ -52,10 +96,10 @@ class DiskShortageTest {
     }
 
     @Test
-    void writesDisplaceHistoryOnlyUntilItFitsTwiceIntoTheFreeSpace() {
+    void writesDisplaceHistoryOnlyUntilItFitsThreeTimesIntoTheFreeSpace() {
         for (int i = 1; i <= 100; i++) {
             history += 50;
-            lostIn(1, 4000, 50);
+            lostIn(1, 6000, 50);
             assertThat(history).isBetween(Math.min(50L * i, 2000), 2050L);
         }
     }
@@ -72,12 +116,13 @@ class DiskShortageTest {
         long before = history;
         for (int i = 0; i < time; i++) {
             long now = TimeUnit.SECONDS.toNanos(++seconds);
-            Map<String, DiskSpace> disks = Map.of("kv-1", disk(9000), "kv-2", disk(spare));
-            shortage.judge(new DiskShortage.Reading(now, history << 20, writtenPerSecond << 20, refusing, disks))
-                    .ifPresent(relief -> {
-                        history -= relief.bytes() >> 20;
-                        shortage.relieved(now);
-                    });
+            disks.put("kv-2", report.apply(disk(spare).toBuilder()).build());
+            DiskShortage.Reading reading = new DiskShortage.Reading(
+                    now, compactRevision, history << 20, writtenPerSecond << 20, refusing, rewriting, disks);
+            shortage.judge(reading).ifPresent(relief -> {
+                history -= relief.bytes() >> 20;
+                shortage.relieved(now, ++compactRevision);
+            });
         }
         return before - history;
     }

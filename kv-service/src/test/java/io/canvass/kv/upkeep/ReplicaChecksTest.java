@@ -275,7 +275,8 @@ class ReplicaChecksTest {
         realNode("kv-0", "value");
         serve("kv-2").says(APPLIED, own().stateHash());
         checks.round();
-        assertThat(checks.disks()).isEqualTo(Map.of("kv-1", disk(1000, 600), "kv-0", disk(500, -7)));
+        assertThat(checks.disks()).isEqualTo(Map.of("kv-1", disk(1000, 600),
+                "kv-0", disk(500, -7).toBuilder().setFreedRevision(0).build()));
 
         raft.status(leader(false, true));
         checks.round();
