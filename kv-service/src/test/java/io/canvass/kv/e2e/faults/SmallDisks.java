@@ -101,8 +101,9 @@ final class SmallDisks {
         try (http) {
             LocalNode member = cluster.others(leader()).findFirst().orElseThrow();
             member.kill();
-            write("live/", 20, 3 * reserveBytes);
-            fill(member, 3 * reserveBytes);
+            // With more, the other disks would be short, and shorten the history first.
+            write("live/", 20, reserveBytes * 3 / 2);
+            fill(member, reserveBytes * 11 / 5);
             member.start();
             await("the member").atMost(SOON).until(() -> {
                 assertThat(free(member)).isGreaterThan(reserveBytes);
