@@ -5,6 +5,7 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
@@ -93,11 +94,12 @@ public final class Backups {
         }
         Turn turn = new Turn();
         try {
-            StateCopy copy = source.copy(() -> closed);
+            YieldingCopy copy = new YieldingCopy(source.copy(() -> closed), source.watchWrites());
             try {
                 return digested(copy, turn);
             } catch (IOException | InterruptedException | RuntimeException | Error e) {
                 copy.close();
+                copy.requireKept();
                 throw e;
             }
         } catch (CancellationException e) {
@@ -109,7 +111,7 @@ public final class Backups {
         }
     }
 
-    private Backup digested(StateCopy copy, Turn turn) throws IOException, InterruptedException {
+    private Backup digested(YieldingCopy copy, Turn turn) throws IOException, InterruptedException {
         StoreState state = StateCopies.state(copy.directory());
         List<SnapshotHeader.File> files = copy.files().stream()
                 .map(file -> new SnapshotHeader.File(file.path(), file.size()))
@@ -128,7 +130,10 @@ public final class Backups {
                     + state.appliedEpoch() + ", but should end at " + copy.base().position());
         }
         MessageDigest digest = SnapshotFormat.sha256();
-        BackupWriter writer = new BackupWriter(header, copy.directory(), turn::await);
+        BackupWriter writer = new BackupWriter(header, copy.directory(), bytes -> {
+            turn.await(bytes);
+            copy.requireKept();
+        });
         writer.write(new DigestOutputStream(OutputStream.nullOutputStream(), digest), () -> {});
         return new Backup(header, Bytes.wrap(digest.digest()), writer, copy, turn);
     }
@@ -146,10 +151,11 @@ public final class Backups {
         } while (!making.tryAcquire(STOP_CHECK_MILLIS, TimeUnit.MILLISECONDS));
         Turn turn = new Turn();
         Sorting sorted = new Sorting();
-        try (StateCopy copy = source.copy(stopped)) {
+        try (YieldingCopy copy = new YieldingCopy(source.copy(stopped), source.watchWrites())) {
             EtcdSnapshot.write(copy.directory(), sorting, bytes -> {
                 cancelIf(stopped);
                 turn.await(bytes);
+                copy.requireKept();
                 sorted.count(bytes);
             }, sink);
         } finally {
@@ -208,11 +214,11 @@ public final class Backups {
         private final SnapshotHeader header;
         private final Bytes sha256;
         private final BackupWriter writer;
-        private final StateCopy copy;
+        private final YieldingCopy copy;
         private final Turn turn;
         private boolean over;
 
-        private Backup(SnapshotHeader header, Bytes sha256, BackupWriter writer, StateCopy copy, Turn turn) {
+        private Backup(SnapshotHeader header, Bytes sha256, BackupWriter writer, YieldingCopy copy, Turn turn) {
             this.header = header;
             this.sha256 = sha256;
             this.writer = writer;
@@ -234,7 +240,12 @@ public final class Backups {
          * last bytes are written, so that the client can start another as soon as it has them.
          */
         public void writeTo(OutputStream out) throws IOException, InterruptedException {
-            writer.write(out, this::close);
+            try {
+                writer.write(out, this::close);
+            } catch (NoSuchFileException e) {
+                copy.requireKept();
+                throw e;
+            }
         }
 
         /**
@@ -246,6 +257,7 @@ public final class Backups {
             try {
                 StateCopies.check(copy.directory());
             } catch (StoreException e) {
+                copy.requireKept();
                 throw new IOException("This node's state cannot be restored. " + e.getMessage(), e);
             }
         }
@@ -356,6 +368,11 @@ public final class Backups {
         /** The disk space that temporary files may still take; negative if they must give some back. */
         default long spareBytes() {
             return Long.MAX_VALUE;
+        }
+
+        /** Returns a check of whether the writes from now on are filling the disk. */
+        default BooleanSupplier watchWrites() {
+            return () -> false;
         }
     }
 }

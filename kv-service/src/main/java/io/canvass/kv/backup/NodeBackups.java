@@ -69,6 +69,11 @@ public record NodeBackups(Backups requested, ScheduledBackups scheduled) impleme
         }
 
         @Override
+        public BooleanSupplier watchWrites() {
+            return replica.store().watchWrites();
+        }
+
+        @Override
         public UUID clusterId() {
             return replica.status().clusterId();
         }

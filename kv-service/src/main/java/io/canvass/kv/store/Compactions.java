@@ -44,6 +44,14 @@ final class Compactions implements AutoCloseable {
         void run() throws RocksDBException;
     }
 
+    /** Estimates the effect of a rewrite. */
+    interface Forecast {
+        Forecast NONE = _ -> false;
+
+        /** Whether so much of the column family is deleted that a second copy of the rest fits on the disk. */
+        boolean fitsAtOnce(ColumnFamilyHandle family) throws RocksDBException;
+    }
+
     Compactions(RocksDB rocks, List<ColumnFamilyHandle> families, CompactionBudget budget) {
         this.rocks = rocks;
         this.families = families;
@@ -58,15 +66,15 @@ final class Compactions implements AutoCloseable {
      * Merges small files, and empties a level 0 that is too large for RocksDB to compact. RocksDB never merges files
      * that overlap nothing, as the flushes of ascending keys do.
      */
-    void tidy() throws RocksDBException {
+    void tidy(Forecast forecast) throws RocksDBException {
         for (ColumnFamilyHandle family : families) {
             orElse(() -> mergeSmallFiles(family), () -> alone(family, () -> mergeSmallFiles(family)));
             Levels levels = new Levels(rocks, family);
             List<SstFileMetaData> flushed = levels.at(0);
             boolean due = flushed.size() >= Levels.MANY_FLUSHED_FILES || Levels.bytes(flushed) >= budget.sliceBytes();
             if (due && isLevel0TooLarge(family, levels) && stepOutOfLevel0(levels).isPresent()
-                    && !sharesTooMuch(levels)) {
-                alone(family, () -> shrinkLevel0(family));
+                    && !sharesTooMuch(levels) && !forecast.fitsAtOnce(family)) {
+                alone(family, () -> shrinkLevel0(family, forecast));
             }
         }
     }
@@ -97,12 +105,15 @@ final class Compactions implements AutoCloseable {
      * Moves files out of level 0 until RocksDB can compact the rest within the budget. Run this {@link #alone}. While
      * one of RocksDB's compactions runs, or pauses after a refusal, no newer file is deleted. The intermediate files
      * of these steps would then fill the disk.
+     *
+     * <p>It stops once a rewrite fits. These steps reach the deletions last, and writes could keep them from ever
+     * getting there.
      */
-    private void shrinkLevel0(ColumnFamilyHandle family) throws RocksDBException {
+    private void shrinkLevel0(ColumnFamilyHandle family, Forecast forecast) throws RocksDBException {
         while (true) {
             budget.measure();
             Levels levels = new Levels(rocks, family);
-            if (!isLevel0TooLarge(family, levels)) {
+            if (!isLevel0TooLarge(family, levels) || forecast.fitsAtOnce(family)) {
                 return;
             }
             Optional<Levels.Pick> step = stepOutOfLevel0(levels);
@@ -155,17 +166,19 @@ final class Compactions implements AutoCloseable {
      * @param lastLevel whether to rewrite the files of that level that no deletion concerns
      * @throws StoreException if a copy of the state shares too many of the files
      */
-    void rewrite(ColumnFamilyHandle family, BottommostLevelCompaction lastLevel) throws RocksDBException {
+    void rewrite(ColumnFamilyHandle family, BottommostLevelCompaction lastLevel, Forecast forecast)
+            throws RocksDBException {
         requireUnshared(family);
         options.setBottommostLevelCompaction(lastLevel);
         Work compactAll = () -> rocks.compactRange(family, null, null, options);
         orElse(() -> aboveFloor(compactAll), () -> alone(family, () -> {
             requireUnshared(family);
-            shrinkLevel0(family);
+            shrinkLevel0(family, forecast);
             boolean _ = splitWideFiles(family, budget.budgetBytes() / 2);
             orElse(compactAll, () -> {
                 requireUnshared(family);
                 setFloor(floorBytes);
+                shrinkLevel0(family, Forecast.NONE);
                 boolean _ = splitWideFiles(family, Long.MAX_VALUE);
                 compactAll.run();
             });

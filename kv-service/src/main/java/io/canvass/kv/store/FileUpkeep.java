@@ -67,7 +67,7 @@ final class FileUpkeep {
         int files = compactions.fileCount();
         if (files > SnapshotPaths.MAX_FILES / 2) {
             LOG.info("The state has {} files. Merging the small ones", files);
-            attempt(status, compactions::tidy).ifPresent(LOG::warn);
+            attempt(status, this::tidy).ifPresent(LOG::warn);
         }
         spawn("state-compactor", () -> compact(status, nanoTime));
     }
@@ -125,7 +125,7 @@ final class FileUpkeep {
             long start = nanoTime.getAsLong();
             wakeups.drainPermits();
             Optional<CompletableFuture<Void>> request = takeRequest();
-            Optional<String> untidy = attempt(status, compactions::tidy);
+            Optional<String> untidy = attempt(status, this::tidy);
             Optional<String> failure = attempt(
                     status, request.isPresent() ? database.historySpace()::freeAll : () -> freeSpace(nanoTime));
             request.ifPresent(done -> failure.ifPresentOrElse(
@@ -136,6 +136,10 @@ final class FileUpkeep {
             long tookNanos = nanoTime.getAsLong() - start;
             retryNanos = Math.clamp(RETRY_FACTOR * tookNanos, INTERVAL.toNanos(), MAX_RETRY.toNanos());
         }
+    }
+
+    private void tidy() throws RocksDBException {
+        compactions.tidy(database.historySpace());
     }
 
     private void freeSpace(LongSupplier nanoTime) throws RocksDBException {

@@ -22,7 +22,7 @@ import org.rocksdb.TableProperties;
  * <p>The history is rewritten if at least a third of its versions or bytes are deleted. The work per deletion is
  * therefore constant, whatever the size of the store. Less is enough when the disk needs the space.
  */
-final class HistorySpace {
+final class HistorySpace implements Compactions.Forecast {
     static final long WORTHWHILE_BYTES = 8 << 20;
     private static final long WORTHWHILE_ON_LOW_DISK_BYTES = 256 << 10;
     /** On a low disk, a rewrite is followed by a pause of this many times its duration. */
@@ -134,7 +134,7 @@ final class HistorySpace {
         Optional<RocksDBException> failure = Optional.empty();
         for (ColumnFamilyHandle family : families) {
             try {
-                compactions.rewrite(family, lastLevel);
+                compactions.rewrite(family, lastLevel, this);
             } catch (RocksDBException e) {
                 if (Database.isDamage(e) || compactions.isCancelled()) {
                     throw e;
@@ -151,12 +151,23 @@ final class HistorySpace {
     /** Writes fill level 0 during a long rewrite. {@link FileUpkeep} tidies too, and reports a lasting failure. */
     private void tidy() throws RocksDBException {
         try {
-            compactions.tidy();
+            compactions.tidy(this);
         } catch (RocksDBException e) {
             if (Database.isDamage(e)) {
                 throw e;
             }
         }
+    }
+
+    @Override
+    public boolean fitsAtOnce(ColumnFamilyHandle family) throws RocksDBException {
+        long deleted = deletedBytes.get();
+        if (!family.equals(database.versions()) || deleted < WORTHWHILE_BYTES) {
+            return false;
+        }
+        double share = (double) deleted / (contents(family).bytes() + contents(database.changes()).bytes());
+        // With a third, a rewrite is due.
+        return 3 * share >= 1 && (1 - share) * fileBytes(family) < budget.freeBytes() - budget.floorBytes();
     }
 
     private boolean isThirdOfHistory(long deleted) throws RocksDBException {

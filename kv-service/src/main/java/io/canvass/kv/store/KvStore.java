@@ -409,6 +409,16 @@ public final class KvStore implements StateMachine<Result>, KvReader {
         return rocksOptions.freeBytes().applyAsLong(directories.root()) - reserve.get().bytes();
     }
 
+    /**
+     * Returns a check that is true if the disk is low, and the writes since this call exceed its free space. So it stays
+     * false on a full disk that gets few writes. It asks the operating system.
+     */
+    public BooleanSupplier watchWrites() {
+        long before = appliedBytes();
+        return () -> rocksOptions.freeBytes().applyAsLong(directories.root())
+                < Math.min(reserve.get().bytes(), appliedBytes() - before);
+    }
+
     /** Whether the disk has space for a flush, whose failure would be fatal. Asks the operating system. */
     public boolean canFlush() {
         return active.use(database -> {

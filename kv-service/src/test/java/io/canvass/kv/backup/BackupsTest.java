@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 import io.canvass.kv.store.KvStore;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 class BackupsTest {
     private static final int KEYS = 50;
@@ -60,6 +62,35 @@ class BackupsTest {
         assertThatThrownBy(() -> backups.verify(new ByteArrayInputStream(snapshot)))
                 .isInstanceOf(Backups.NoSpaceException.class);
         assertThat(scratch).doesNotExist();
+    }
+
+    @Test
+    void aBackupThatNobodyReadsGivesItsFilesUpBeforeWritesFillTheDisk() throws Exception {
+        AtomicBoolean filling = new AtomicBoolean();
+        try (KvStore store = KvStore.open(temporary.resolve("store"))) {
+            Backups.Source source = new Backups.Source() {
+                @Override
+                public StateCopy copy(BooleanSupplier stopped) throws IOException, InterruptedException {
+                    return Copies.of(store, copies()).copy(stopped);
+                }
+
+                @Override
+                public BooleanSupplier watchWrites() {
+                    return filling::get;
+                }
+            };
+            Path scratch = temporary.resolve("unpacked");
+            Backups backups = new Backups(source, () -> Copies.CLUSTER, "kv-1", Copies.LIMITS, scratch, Copies.CLOCK);
+            try (Backups.Backup backup = backups.begin()) {
+                assertThat(copies()).isNotEmptyDirectory();
+                filling.set(true);
+
+                await().untilAsserted(() -> assertThat(copies()).isEmptyDirectory());
+                assertThatThrownBy(backup::checkRows).isInstanceOf(Backups.NoSpaceException.class);
+                assertThatThrownBy(() -> backup.writeTo(OutputStream.nullOutputStream()))
+                        .hasMessageContaining("too little free space to keep a copy");
+            }
+        }
     }
 
     @Test

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
@@ -117,6 +118,37 @@ class FreedSpaceTest {
     }
 
     @Test
+    void flushesThatPiledUpBehindACopyAreRewrittenInOneStep(@TempDir Path copy) {
+        diskBytes.set(120 * MIB);
+        close();
+        open();
+        writeFlush(0, 1);
+        store.checkpoint(copy);
+        otherWrites = () -> leaveFree(30 * MIB);
+        for (int i = 0; i < 12; i++) {
+            writeFlush(0, 1);
+        }
+        deleteAndCompact(_ -> false);
+        store.flush();
+        long before = newestFileNumber();
+        files(copy).forEach(file -> assertThat(file.delete()).isTrue());
+
+        awaitFilesBelow(5 * MIB);
+        // One step for each flush takes about 300, and a single step about 50.
+        assertThat(newestFileNumber() - before).as("files written").isLessThan(150);
+        assertValues(i -> i < VALUES_PER_FLUSH);
+    }
+
+    private long newestFileNumber() {
+        return files(directory.resolve("state-1")).stream()
+                .map(File::getName)
+                .filter(name -> name.endsWith(".sst"))
+                .mapToLong(name -> Long.parseLong(name.replace(".sst", "")))
+                .max()
+                .orElseThrow();
+    }
+
+    @Test
     void deletedFilesThatExceedTheFreeSpaceAreDropped() {
         writeValues();
         store.rewriteFiles().join();
@@ -154,6 +186,19 @@ class FreedSpaceTest {
         };
         store.rewriteFiles().join();
         assertValues(_ -> true);
+    }
+
+    @Test
+    void writesAreFillingADiskOnlyIfItIsLowAndTheyExceedItsFreeSpace() {
+        BooleanSupplier filling = store.watchWrites();
+        writeFlush(0, 1);
+        leaveFree(5 * MIB);
+        assertThat(filling.getAsBoolean()).as("after 4 MiB").isFalse();
+        leaveFree(3 * MIB);
+        assertThat(filling.getAsBoolean()).isTrue();
+        assertThat(store.watchWrites().getAsBoolean()).as("without writes").isFalse();
+        store.keepFree(() -> new DiskReserve(2 * MIB, Long.MAX_VALUE));
+        assertThat(filling.getAsBoolean()).as("above the reserve").isFalse();
     }
 
     @Test

@@ -86,7 +86,7 @@ final class SnapshotRequests implements Endpoints {
             } catch (BackupRunningException e) {
                 throw running(e);
             } catch (Backups.NoSpaceException e) {
-                throw noSpace(e);
+                throw response.isCommitted() ? new IllegalStateException(e.getMessage(), e) : noSpace(e);
             } catch (Backups.BrokenOffException e) {
                 throw brokenOff(response, e);
             }
