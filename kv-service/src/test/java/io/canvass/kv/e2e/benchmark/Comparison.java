@@ -166,15 +166,19 @@ public final class Comparison {
 
     private List<Sample> runOnce(Row row, Store store) throws InterruptedException {
         awaitQuiet();
-        Duration servers = store.cpuTime();
+        store.resetCpu();
         Duration generator = Store.cpuTime(ProcessHandle.current().pid());
         List<Sample> samples = row.run().on(store, options.run());
-        String cpu = row.run() instanceof Failover || row.run() instanceof EtcdTool ? "" : "; CPU time: nodes %d ms, generator %d ms".formatted(
-                store.cpuTime().minus(servers).toMillis(), Store.cpuTime(ProcessHandle.current().pid()).minus(generator).toMillis());
+        double cpuMillis = store.cpu().millisPerCall();
+        String cpu = "; CPU time: nodes %.2f ms for each call, generator %d ms in all"
+                .formatted(cpuMillis, Store.cpuTime(ProcessHandle.current().pid()).minus(generator).toMillis());
         String values = samples.stream().map(sample -> row.unit().format(sample.value())).collect(joining(", "));
         int failed = samples.stream().mapToInt(Sample::failed).sum();
         progress("%s, %s: %s, %d failed%s".formatted(row.name(), store, values, failed, cpu));
-        return samples;
+        if (options.byThread()) {
+            progress("  " + store.cpu().byThread());
+        }
+        return samples.stream().map(sample -> sample.withCpu(cpuMillis)).toList();
     }
 
     /** A store that still compacts or compiles would slow the other's run. */

@@ -47,12 +47,15 @@ final class EtcdTool implements Row.Run {
 
     @Override
     public List<Sample> on(Store store, Duration length) {
+        long calls = Math.round(rates.getOrDefault(store, FIRST_RATE) * length.toSeconds());
         List<String> command = new ArrayList<>(program);
         command.addAll(List.of(
                 "--endpoints=" + store.nodes().stream().map(node -> "https://" + node + ":" + ZonedCluster.ETCD_PORT).collect(Collectors.joining(",")),
                 "--cacert=" + Store.AUTHORITY, "--cert=" + CERTIFICATE, "--key=" + KEY, "--clients=" + Workloads.CALLERS, "--precise",
-                "--total=" + Math.round(rates.getOrDefault(store, FIRST_RATE) * length.toSeconds())));
+                "--total=" + calls));
+        store.cpu().begin();
         Shell.Result result = Shell.run(Path.of("").toAbsolutePath(), length.plusMinutes(1), command);
+        store.cpu().end(calls);
         assertThat(result.exitValue()).as("%s", result).isZero();
         Leases.revokeAll(store);
         Sample sample = parse(result.out());

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 import static java.util.Objects.requireNonNull;
@@ -25,6 +26,7 @@ final class Load implements AutoCloseable {
     }
 
     private final ScheduledExecutorService loop;
+    private final LongConsumer ended;
     private final Tally tally = new Tally(System.nanoTime());
     private final CountDownLatch drained = new CountDownLatch(1);
     private int turn;
@@ -35,6 +37,12 @@ final class Load implements AutoCloseable {
     private long latestDueNanos;
 
     Load(ScheduledExecutorService loop) {
+        this(loop, _ -> {});
+    }
+
+    /** @param ended gets the number of calls */
+    Load(ScheduledExecutorService loop, LongConsumer ended) {
+        this.ended = ended;
         this.loop = loop;
     }
 
@@ -70,6 +78,7 @@ final class Load implements AutoCloseable {
         if (!drained.await(ANSWER_LIMIT.toSeconds(), TimeUnit.SECONDS)) {
             throw new IllegalStateException("A call had no answer in " + ANSWER_LIMIT.toSeconds() + " s");
         }
+        ended.accept(turn);
         return tally;
     }
 

@@ -19,12 +19,13 @@ record Options(
         int pairs,
         Duration run,
         Duration warmUp,
+        boolean byThread,
         Path out,
         String versions) {
     static Options ofProperties() {
         return new Options(get("etcd"), get("baseline"), get("tool"), List.of(get("rows").split(",", -1)),
-                Integer.parseInt(get("pairs")), seconds("seconds"), seconds("warmup"), Path.of(get("out")),
-                get("versions"));
+                Integer.parseInt(get("pairs")), seconds("seconds"), seconds("warmup"), !get("threads").isEmpty(),
+                Path.of(get("out")), get("versions"));
     }
 
     /** Far longer than a comparison takes. */

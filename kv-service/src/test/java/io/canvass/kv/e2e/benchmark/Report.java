@@ -24,8 +24,9 @@ final class Report {
 
     String header() {
         return """
-                | Row | Floor | Canvass | %1$s | Ratio (range) | p99: Canvass, %1$s | Failed: Canvass, %1$s |
-                |---|--:|--:|--:|--:|--:|--:|
+                | Row | Floor | Canvass | %1$s | Ratio (range) | p99: Canvass, %1$s | Failed: Canvass, %1$s \
+                | CPU time: Canvass, %1$s | CPU ratio (range) |
+                |---|--:|--:|--:|--:|--:|--:|--:|--:|
                 """.formatted(other);
     }
 
@@ -34,8 +35,8 @@ final class Report {
         Row row = result.row();
         String p99 = Double.isNaN(p99(result.canvass())) ? "-" : millis(p99(result.canvass())) + ", " + millis(p99(result.other()));
         String line = line(row.title(), row.unit().format(row.floor()), value(row, result.canvass()), value(row, result.other()),
-                String.format(Locale.ROOT, "%.2f (%.2f to %.2f)", result.ratio(), result.lowestRatio(), result.highestRatio()),
-                p99, failed(result.canvass()) + ", " + failed(result.other()));
+                ratio(result), p99, failed(result.canvass()) + ", " + failed(result.other()),
+                cpu(result.canvass()) + ", " + cpu(result.other()), ratio(result.ofCpu()));
         results.add(result);
         table.append(line);
         return line;
@@ -43,7 +44,7 @@ final class Report {
 
     /** Returns the table's new line. */
     String addFailure(Row row) {
-        String line = line(row.title(), row.unit().format(row.floor()), "-", "-", "FAILED", "-", "-");
+        String line = line(row.title(), row.unit().format(row.floor()), "-", "-", "FAILED", "-", "-", "-", "-");
         failedRows.add(row.name());
         table.append(line);
         return line;
@@ -101,6 +102,15 @@ final class Report {
 
     private static String value(Row row, List<Sample> runs) {
         return row.unit().format(Sample.median(runs.stream().mapToDouble(Sample::value)));
+    }
+
+    private static String ratio(Result result) {
+        return String.format(
+                Locale.ROOT, "%.2f (%.2f to %.2f)", result.ratio(), result.lowestRatio(), result.highestRatio());
+    }
+
+    private static String cpu(List<Sample> runs) {
+        return String.format(Locale.ROOT, "%.2f ms", Sample.median(runs.stream().mapToDouble(Sample::cpuMillis)));
     }
 
     private static double p99(List<Sample> runs) {

@@ -28,6 +28,15 @@ record Result(Row row, List<Sample> canvass, List<Sample> other) {
         return lowestRatio() <= 1 && highestRatio() >= 1;
     }
 
+    /** The same runs, with their CPU time as the value. */
+    Result ofCpu() {
+        return new Result(row, cpuOf(canvass), cpuOf(other));
+    }
+
+    private static List<Sample> cpuOf(List<Sample> runs) {
+        return runs.stream().map(run -> new Sample(run.cpuMillis(), Double.NaN, 0)).toList();
+    }
+
     private DoubleStream ratios() {
         return IntStream.range(0, canvass.size()).mapToDouble(pair -> canvass.get(pair).value() / other.get(pair).value());
     }

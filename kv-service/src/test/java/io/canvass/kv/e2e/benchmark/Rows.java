@@ -41,6 +41,7 @@ final class Rows {
                         Workloads.inRegions(Workloads::lock)),
                 time("near-read", "One far follower: a read on the other nodes", read, farFollower),
                 time("far-read", "One far follower: a read on that follower", farRead, farFollower).ofSecondSample(),
+                time("idle", "CPU time of an idle cluster in a second", Double.NaN, Workloads::idle),
                 rate("reads", "Reads, 64 callers", reads, Workloads.fullLoad(store -> store.calls()::get)),
                 rate("writes", "Writes, 64 callers", writes, Workloads.fullLoad(store -> store.calls()::put)),
                 rate("rest-reads", "REST reads, 64 callers", reads, Workloads.fullLoad(store -> store.rest()::get)),

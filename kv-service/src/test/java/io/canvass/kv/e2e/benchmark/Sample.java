@@ -7,8 +7,17 @@ import java.util.stream.DoubleStream;
  *
  * @param value in the unit of its row
  * @param p99Millis NaN if the row has none
+ * @param cpuMillis of all nodes, for each call of the run; NaN until it is measured
  */
-record Sample(double value, double p99Millis, int failed) {
+record Sample(double value, double p99Millis, int failed, double cpuMillis) {
+    Sample(double value, double p99Millis, int failed) {
+        this(value, p99Millis, failed, Double.NaN);
+    }
+
+    Sample withCpu(double millis) {
+        return new Sample(value, p99Millis, failed, millis);
+    }
+
     static double median(DoubleStream values) {
         return quantile(values, 0.5);
     }

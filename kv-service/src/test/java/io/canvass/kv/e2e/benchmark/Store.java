@@ -45,6 +45,7 @@ final class Store {
     private final SslContext tls;
     private final KeyCalls calls = new KeyCalls(this::channel);
     private final RestCalls rest;
+    private CpuMeter cpu = new CpuMeter(List::of);
     private List<ManagedChannel> connections = List.of();
     private List<Channel> channels = List.of();
     private Servers.Credentials credentials = new Servers.Credentials("", "");
@@ -91,7 +92,17 @@ final class Store {
     }
 
     Load load() {
-        return new Load(loop);
+        cpu.begin();
+        return new Load(loop, cpu::end);
+    }
+
+    /** Starts a new measurement with the next load. */
+    void resetCpu() {
+        cpu = new CpuMeter(() -> nodes().stream().map(NamespacedNode::pid).toList());
+    }
+
+    CpuMeter cpu() {
+        return cpu;
     }
 
     KeyCalls calls() {

@@ -91,6 +91,14 @@ final class Workloads {
         return List.of(new Sample(store.meanResidentBytes() / 1e6, Double.NaN, failed));
     }
 
+    /** Each second counts as one call. */
+    static List<Sample> idle(Store store, Duration length) throws InterruptedException {
+        store.cpu().begin();
+        Thread.sleep(length);
+        store.cpu().end(length.toSeconds());
+        return List.of(new Sample(store.cpu().millisPerCall(), Double.NaN, 0));
+    }
+
     static Row.Run inRegions(Row.Run run) {
         return (store, length) -> inOwnRegions(store.nodes(), run, store, length);
     }
