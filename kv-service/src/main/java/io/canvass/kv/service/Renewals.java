@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
@@ -62,7 +63,7 @@ public final class Renewals {
      */
     public record Renewed(long revision, long ttlMillis) {}
 
-    private record Renewal(long lease, long deadlineNanos, CompletableFuture<Renewed> answer) {}
+    private record Renewal(long lease, long deadlineNanos, CompletableFuture<Renewed> answer, Executor thread) {}
 
     /** The fields are guarded by the enclosing instance. */
     private static final class Lane {
@@ -87,12 +88,13 @@ public final class Renewals {
     }
 
     /**
-     * Starts to renew leases for the current request.
+     * Starts to renew leases for the current request. Does not block.
      *
+     * @param thread completes the futures of each batch that begins with one of these leases
      * @return a future for each ID, which fails with a {@link Refusal} if the request timeout passes without a renewal
      * @throws Refusal if too many renewals are waiting
      */
-    public List<CompletableFuture<Renewed>> renew(List<Long> leases) {
+    public List<CompletableFuture<Renewed>> renew(List<Long> leases, Executor thread) {
         Command principal = security.onBehalf(command(List.of()), replication::supports);
         if (unanswered.get() + leases.size() > MAX_WAITING) {
             throw Budgets.overloaded(MAX_WAITING + " lease renewals are waiting on this node", "lease renewals", MAX_WAITING);
@@ -107,7 +109,7 @@ public final class Renewals {
                 answers.add(CompletableFuture.completedFuture(new Renewed(0, 0)));
             } else {
                 answers.add(new CompletableFuture<>());
-                renewals.add(new Renewal(lease, deadlineNanos, answers.getLast()));
+                renewals.add(new Renewal(lease, deadlineNanos, answers.getLast(), thread));
             }
         }
         unanswered.addAndGet(renewals.size());
@@ -159,7 +161,7 @@ public final class Renewals {
             } else {
                 failed(lane, batch, failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure);
             }
-        }, timers.host()::execute);
+        }, batch.getFirst().thread());
     }
 
     private CompletableFuture<Result> propose(Command command, Duration within) {

@@ -54,6 +54,7 @@ final class ApplyBatch implements AutoCloseable {
     /** The changes of the revision being built. */
     private final List<byte[]> changes = new ArrayList<>();
 
+    private final BatchChanges feed = new BatchChanges();
     private final List<DeletedKeys.Deletion> deletions = new ArrayList<>();
     private final List<LeaseChange> leaseChanges = new ArrayList<>();
     private final List<Long> changedTickets =  new ArrayList<>();
@@ -199,6 +200,7 @@ final class ApplyBatch implements AutoCloseable {
         byte[] record = KeyLayout.putRecord(after, authorship, value);
         writes.put(database.index(), key, after.encode());
         writes.put(database.versions(), KeyLayout.versionKey(key, after.modRevision()), record);
+        feed.add(after.modRevision(), KeyLayout.PUT, key, record);
         keyCount += before.exists() ? 0 : 1;
         stateHash = HashChain.put(stateHash, key, after, record, record.length - value.size());
         keys.compute(key, (_, earlier) -> new PendingKey(after, value, after.modRevision(), earlier));
@@ -218,7 +220,9 @@ final class ApplyBatch implements AutoCloseable {
     /** Like {@link #load}, for a deletion. */
     void deleteAt(byte[] key, long at) throws RocksDBException {
         writes.delete(database.index(), key);
-        writes.put(database.versions(), KeyLayout.versionKey(key, at), KeyLayout.deleteRecord(authorship));
+        byte[] record = KeyLayout.deleteRecord(authorship);
+        writes.put(database.versions(), KeyLayout.versionKey(key, at), record);
+        feed.add(at, KeyLayout.DELETE, key, record);
         keyCount--;
         stateHash = HashChain.delete(stateHash, key, at);
         keys.compute(key, (_, earlier) -> new PendingKey(KeyState.ABSENT, ByteString.EMPTY, at, earlier));
@@ -268,10 +272,13 @@ final class ApplyBatch implements AutoCloseable {
     }
 
     void lockChanged(LockName lock) {
-        change(KeyLayout.LOCK, ByteBuffer.allocate(1 + lock.name().length)
-                .put(lock.space())
-                .put(lock.name())
-                .array());
+        byte[] key = ByteBuffer.allocate(1 + lock.name().length).put(lock.space()).put(lock.name()).array();
+        change(KeyLayout.LOCK, key);
+        feed.add(revision, KeyLayout.LOCK, key, new byte[0]);
+    }
+
+    BatchChanges feed() {
+        return feed;
     }
 
     private void change(byte kind, byte[] key) {

@@ -374,6 +374,10 @@ final class CommandBatch implements AutoCloseable {
         return Result.newBuilder().setLeasesRenewed(renewed);
     }
 
+    BatchChanges feed() {
+        return batch.feed();
+    }
+
     /** The lease changes in this batch, in order. */
     List<LeaseChange> leaseChanges() {
         return batch.leaseChanges();

@@ -69,6 +69,11 @@ final class Histories {
         return new Feed(database, view, maxChanges, maxBytes, previous).read(from);
     }
 
+    /** @param key the lock's space, followed by its name */
+    static Change lock(byte[] key) {
+        return new Change.Lock(LockSpace.forNumber(key[0]), Bytes.wrap(Arrays.copyOfRange(key, 1, key.length)));
+    }
+
     private static boolean isUnknown(byte[] changes) {
         return changes.length > 0 && changes[0] == KeyLayout.UNKNOWN;
     }
@@ -223,9 +228,7 @@ final class Histories {
             return switch (changed.kind()) {
                 case KeyLayout.PUT -> put(key, revision);
                 case KeyLayout.DELETE -> new Change.Delete(key, before(key, revision), ofDeletion(key, revision));
-                case KeyLayout.LOCK -> new Change.Lock(
-                        LockSpace.forNumber(changed.key()[0]),
-                        Bytes.wrap(Arrays.copyOfRange(changed.key(), 1, changed.key().length)));
+                case KeyLayout.LOCK -> lock(changed.key());
                 default -> throw StoreException.damaged("a change at revision " + revision + " has the unknown kind "
                         + changed.kind());
             };

@@ -298,12 +298,13 @@ public final class KvStore implements StateMachine<Result>, KvReader {
     }
 
     private List<Result> applyRun(Database database, List<Entry> entries, Filling filling) throws EntryFaultException {
-        try (CommandBatch batch = new CommandBatch(database, state.get(), auth, samples)) {
+        StoreState before = state.get();
+        try (CommandBatch batch = new CommandBatch(database, before, auth, samples)) {
             List<Result> results = filling.fill(batch);
             AuthState authBefore = auth;
             commit(database, batch, entries.subList(0, results.size()));
             versionInUse = KeyLayout.versionInUse(database.newestFormat());
-            tell(state.get(), batch, authBefore);
+            tell(before, state.get(), batch, authBefore);
             return results;
         }
     }
@@ -339,11 +340,14 @@ public final class KvStore implements StateMachine<Result>, KvReader {
         return versionInUse;
     }
 
-    private void tell(StoreState applied, CommandBatch batch, AuthState authBefore) {
+    private void tell(StoreState before, StoreState applied, CommandBatch batch, AuthState authBefore) {
         List<Long> tickets = batch.changedTickets();
         for (StoreObserver observer : observers) {
             if (batch.auth() != authBefore) {
                 observer.authChanged(batch.auth());
+            }
+            if (batch.feed().covers(before, applied)) {
+                observer.changed(before.revision(), batch.feed()::revisions);
             }
             observer.applied(applied, batch.leaseChanges());
             if (!tickets.isEmpty()) {

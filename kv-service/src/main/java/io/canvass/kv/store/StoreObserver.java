@@ -1,6 +1,7 @@
 package io.canvass.kv.store;
 
 import java.util.List;
+import java.util.function.Supplier;
 
 import io.canvass.kv.store.model.AuthState;
 import io.canvass.kv.store.model.StoreState;
@@ -17,6 +18,13 @@ public interface StoreObserver {
      * @param tokens never empty, and may contain duplicates
      */
     default void ticketsChanged(List<Long> tokens) {}
+
+    /**
+     * Offers the feed of a small batch from memory, before {@link #applied}. Other batches are not offered.
+     *
+     * @param revisions all after the given one; never empty, and without previous values
+     */
+    default void changed(long afterRevision, Supplier<List<KvQueries.RevisionChanges>> revisions) {}
 
     /** Roles or principals changed. Called before {@link #applied} or {@link #installed}. */
     default void authChanged(AuthState auth) {}

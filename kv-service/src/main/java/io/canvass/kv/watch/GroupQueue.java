@@ -132,6 +132,11 @@ final class GroupQueue {
         return gap == null && head == null;
     }
 
+    /** The size of the queued changes that concern the group. */
+    synchronized long bytes() {
+        return bytes;
+    }
+
     /** Frees the queue, because all queues together are too large. */
     synchronized void evict() {
         if (tail != null) {

@@ -37,6 +37,10 @@ public final class WatchGroup implements AutoCloseable {
     /** A watcher counts once more for each this many bytes of its range's bounds. */
     private static final int KEY_BYTES_PER_WATCHER = 512;
 
+    // The limits of a poll that an event loop can afford.
+    private static final int QUICK_BYTES = 16 << 10;
+    private static final int QUICK_WEIGHT = 128;
+
     private final WatchHub hub;
     private final KvQueries queries;
     private final GroupQueue queue;
@@ -203,6 +207,16 @@ public final class WatchGroup implements AutoCloseable {
             queue.end(End.DAMAGED);
         }
         return Delivery.AGAIN;
+    }
+
+    /** Like {@link #poll}, but empty if that could read history, wait for memory or take long. */
+    public synchronized Optional<Delivery> pollQuick() {
+        // The lock keeps the hub from queueing a large revision after the check.
+        synchronized (queue) {
+            return catchUp == null && unfinished == null && weight <= QUICK_WEIGHT && queue.bytes() <= QUICK_BYTES
+                    ? Optional.of(poll())
+                    : Optional.empty();
+        }
     }
 
     private void count(Delivery.Events events) {

@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.canvass.kv.config.KvProperties;
@@ -33,7 +34,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads the change feed once for all watches on this node, and passes each change to the matching subscribers. It has
- * its own platform thread, which the apply thread wakes but never waits for. Thread-safe.
+ * its own platform thread, which the apply thread wakes but never waits for. The apply thread passes on a small batch
+ * by itself if that takes less than waking the other. Thread-safe.
  */
 public final class WatchHub implements StoreObserver, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WatchHub.class);
@@ -45,6 +47,9 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
 
     /** Each page decodes all keys of its revisions, so the rest of a large revision is read in pages this many times as large. */
     private static final int LARGE_PAGES = 4;
+
+    /** With more subscribers, the apply thread leaves every batch to the hub's thread. */
+    private static final int FEW_SUBSCRIBERS = 128;
 
     private final Host host;
     private final KvQueries queries;
@@ -127,6 +132,25 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
     }
 
     @Override
+    public void changed(long afterRevision, Supplier<List<RevisionChanges>> revisions) {
+        if (!hasSubscribers() || !reader.isAlive() || !lock.tryLock()) {
+            return;
+        }
+        try {
+            if (next.equals(FeedPosition.at(afterRevision + 1)) && withPrevious == 0
+                    && index.all().size() <= FEW_SUBSCRIBERS) {
+                List<RevisionChanges> read = revisions.get();
+                long last = read.getLast().revision();
+                dispatch(new FeedPage(read, FeedPosition.at(last + 1), last));
+            }
+        } catch (RuntimeException e) {
+            fail(e);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
     public void applied(StoreState state, List<LeaseChange> leaseChanges) {
         reach(state.revision());
     }
@@ -145,7 +169,7 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
     private void reach(long revision) {
         reached.set(revision);
         // A watch that opens after this check finds the revision in the store.
-        if (hasWaiters()) {
+        if (revision > through && hasWaiters()) {
             LockSupport.unpark(reader);
         }
     }
@@ -174,7 +198,7 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
     /**
      * Opens a group without watchers.
      *
-     * @param ready runs when the group has something new to poll; it runs on the hub's thread and must not block
+     * @param ready runs when the group has something new to poll; it must not block
      */
     public WatchGroup group(WatchGroup.Mode mode, WatchGroup.Meter meter, Runnable ready) {
         return new WatchGroup(this, queries, mode, meter, ready);
@@ -271,11 +295,15 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
                     LockSupport.park(this);
                 }
             } catch (RuntimeException | Error e) {
-                // End the watches on any error, so that clients do not wait forever.
-                LOG.error("Cannot read the change feed, ending all watches on this node", e);
-                endAll(End.DAMAGED);
+                fail(e);
             }
         }
+    }
+
+    /** Any error ends the watches, so that clients do not wait forever. */
+    private void fail(Throwable error) {
+        LOG.error("Cannot read the change feed, ending all watches on this node", error);
+        endAll(End.DAMAGED);
     }
 
     /**
@@ -297,9 +325,7 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
             FeedPosition before = next;
             int size = next.skip() == 0 ? 1 : LARGE_PAGES;
             FeedPage page = queries.retainedChanges(next, size * PAGE_CHANGES, size * PAGE_BYTES, withPrevious > 0 ? Previous.WITH : Previous.WITHOUT);
-            page.revisions().forEach(this::dispatch);
-            bound();
-            advance(page.next(), page.through());
+            dispatch(page);
             return !next.equals(before);
         } catch (RevisionCompactedException e) {
             skipTo(e.compactRevision());
@@ -342,6 +368,12 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
 
     void forget(GroupQueue queue) {
         awaiting.remove(queue);
+    }
+
+    private void dispatch(FeedPage page) {
+        page.revisions().forEach(this::dispatch);
+        bound();
+        advance(page.next(), page.through());
     }
 
     private void dispatch(RevisionChanges revision) {

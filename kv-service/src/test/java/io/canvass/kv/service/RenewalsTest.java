@@ -39,7 +39,7 @@ class RenewalsTest extends ServiceTest {
     }
 
     private List<CompletableFuture<Renewed>> renew(Admitted request, List<Long> leases) {
-        return request.run(() -> renewals.renew(leases));
+        return request.run(() -> renewals.renew(leases, timers.host()::execute));
     }
 
     private static List<Long> ttls(List<CompletableFuture<Renewed>> answers) {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
@@ -125,9 +126,10 @@ final class LeaseClient extends SimulatedClient {
         Command single = Command.newBuilder().setLeaseKeepAlive(LeaseKeepAlive.newBuilder().setLease(id)).build();
         boolean inBatch = random.nextBoolean();
         return call("renewal", (node, _) -> {
+            Executor loop = cluster.process(server).orElseThrow().clientLoop;
             long[] arrived = run.clocks();
             boolean renewed = inBatch
-                    ? Pending.join(node.services.renewals.renew(List.of(id)).getFirst()).ttlMillis() > 0
+                    ? Pending.join(node.services.renewals.renew(List.of(id), loop).getFirst()).ttlMillis() > 0
                     : node.services.writes.write(single, Repeat.SAFE).hasLease();
             return renewed ? Optional.of(arrived) : Optional.empty();
         });

@@ -7,6 +7,7 @@ import java.util.OptionalLong;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 import io.canvass.kv.store.KvQueries.Change;
 import io.canvass.kv.store.KvQueries.FeedPage;
@@ -91,6 +92,30 @@ class WatchGroupTest {
             }
         }
         return all;
+    }
+
+    @Test
+    void aQuickPollLeavesHistoryLargeChangesAndManyWatchersToAThread() {
+        add(0, "a");
+        long first = feed.put("a", "small");
+        dispatch();
+        assertThat(group.pollQuick()).containsInstanceOf(Delivery.Events.class);
+
+        feed.put("a", "x".repeat(20_000));
+        dispatch();
+        assertOnlyAThreadDelivers(1);
+
+        add(1, KeySpan.ALL, OptionalLong.of(first), Previous.WITHOUT, Watcher.Large.WHOLE);
+        assertOnlyAThreadDelivers(1);
+
+        LongStream.range(2, 200).forEach(id -> add(id, "b"));
+        assertThat(group.pollQuick()).isEmpty();
+    }
+
+    private void assertOnlyAThreadDelivers(int deliveries) {
+        assertThat(group.pollQuick()).isEmpty();
+        assertThat(deliveries()).hasSize(deliveries);
+        assertThat(group.pollQuick()).containsInstanceOf(Delivery.Idle.class);
     }
 
     private List<String> words() {

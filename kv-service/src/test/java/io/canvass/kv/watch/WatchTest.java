@@ -67,6 +67,23 @@ class WatchTest {
         return new SingleWatch(hub, filter, Kind.ALL, Previous.WITHOUT, from, SingleWatch.UNMETERED);
     }
 
+    @Test
+    void onlyALargeBatchIsReadBackFromTheStore() throws InterruptedException {
+        try (SingleWatch watch = watch(ALL, 1)) {
+            for (int i = 0; i < 100; i++) {
+                feed.put("a", "small");
+                assertThat(next(watch)).isInstanceOf(Delivery.Events.class);
+            }
+            long pages = hub.pagesRead();
+            // The hub's thread holds the lock for a moment when it starts.
+            assertThat(pages).isLessThan(100);
+
+            feed.put("a", "x".repeat(100_000));
+            assertThat(next(watch)).isInstanceOf(Delivery.Events.class);
+            assertThat(hub.pagesRead()).isGreaterThan(pages);
+        }
+    }
+
     private static KeySpan prefix(String prefix) {
         return KeySpan.prefix(Bytes.ofUtf8(prefix));
     }

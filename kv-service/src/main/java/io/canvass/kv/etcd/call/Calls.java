@@ -36,7 +36,7 @@ public interface Calls {
      */
     <R> void quick(StreamObserver<R> out, Effect effect, Supplier<Pending<Optional<R>>> begin, Supplier<R> otherwise);
 
-    /** The event loop that is running the {@code begin} of {@link #quick}. */
+    /** The event loop of the call whose handler or step is running. */
     static Executor loop() {
         return Exchange.current().link().loop();
     }
@@ -65,6 +65,11 @@ public interface Calls {
          * order, and none runs after the end. An exception ends the call. The caller bounds the number of queued steps.
          */
         void execute(Runnable step);
+
+        /** Like {@link #execute}, for a short step that never blocks. It needs no thread but the event loop's. */
+        default void executeQuick(Runnable step) {
+            execute(step);
+        }
 
         /** Asks for more of the client's messages. None arrives unasked on a stream that the client writes to. */
         void request(int messages);

@@ -14,7 +14,7 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 
-/** An open call. Its steps take turns with those of all other waiting requests, because one change can wake thousands. */
+/** An open call. Steps that may block take turns with all waiting requests, because one change can wake thousands. */
 final class OpenStream<R> implements Calls.Stream<R> {
     private static final CompletableFuture<?> NOW = CompletableFuture.completedFuture(true);
     private static final int STEPS_PER_TURN = 16;
@@ -29,12 +29,14 @@ final class OpenStream<R> implements Calls.Stream<R> {
     private final AtomicBoolean awaitsReady = new AtomicBoolean(true);
 
     // Guarded by this.
-    private final Deque<Runnable> steps = new ArrayDeque<>(2);
+    private final Deque<Step> steps = new ArrayDeque<>(2);
     private final List<Runnable> endings = new ArrayList<>(2);
     private final List<Runnable> afterStep = new ArrayList<>(0);
     private boolean scheduled;
     private boolean stepping;
     private boolean ended;
+
+    private record Step(Runnable work, boolean quick) {}
 
     OpenStream(Exchanges node, Exchange<?, ?> exchange, StreamObserver<R> out, Admitted request) {
         this.node = node;
@@ -45,6 +47,15 @@ final class OpenStream<R> implements Calls.Stream<R> {
 
     @Override
     public void execute(Runnable step) {
+        add(new Step(step, false));
+    }
+
+    @Override
+    public void executeQuick(Runnable step) {
+        add(new Step(step, true));
+    }
+
+    private void add(Step step) {
         synchronized (this) {
             if (ended) {
                 return;
@@ -55,35 +66,40 @@ final class OpenStream<R> implements Calls.Stream<R> {
             }
             scheduled = true;
         }
-        awaitTurn();
+        awaitTurn(step);
     }
 
-    private void awaitTurn() {
-        request.park(NOW, () -> exchange.spawn(this::takeTurn));
+    private void awaitTurn(Step first) {
+        if (first.quick()) {
+            exchange.onLoop(() -> takeTurn(1));
+        } else {
+            request.park(NOW, () -> exchange.spawn(() -> takeTurn(STEPS_PER_TURN)));
+        }
     }
 
-    private void takeTurn() {
+    private void takeTurn(int most) {
         try {
-            for (int i = 0; i < STEPS_PER_TURN; i++) {
-                Runnable step = nextStep();
+            for (int i = 0; i < most; i++) {
+                Step step = nextStep();
                 if (step == null) {
                     break;
                 }
-                run(step);
+                run(step.work());
             }
         } finally {
             request.rest();
         }
+        Step next;
         synchronized (this) {
-            scheduled = !steps.isEmpty();
-            if (!scheduled) {
-                return;
-            }
+            next = steps.peek();
+            scheduled = next != null;
         }
-        awaitTurn();
+        if (next != null) {
+            awaitTurn(next);
+        }
     }
 
-    private synchronized @Nullable Runnable nextStep() {
+    private synchronized @Nullable Step nextStep() {
         stepping = !steps.isEmpty();
         return steps.poll();
     }

@@ -2,6 +2,7 @@ package io.canvass.kv.etcd.lease;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.canvass.kv.etcd.call.Calls;
@@ -82,7 +83,9 @@ final class EtcdLeases extends LeaseGrpc.LeaseImplBase {
 
     @Override
     public StreamObserver<LeaseKeepAliveRequest> leaseKeepAlive(StreamObserver<LeaseKeepAliveResponse> out) {
-        return new KeepAliveStream(calls.open(out, Effect.WRITE), renewals::renew, headers, calls::statusOf).start();
+        Executor loop = Calls.loop();
+        Calls.Stream<LeaseKeepAliveResponse> stream = calls.open(out, Effect.WRITE);
+        return new KeepAliveStream(stream, ids -> renewals.renew(ids, loop), headers, calls::statusOf).start();
     }
 
     @Override

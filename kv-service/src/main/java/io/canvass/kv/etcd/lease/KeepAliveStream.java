@@ -86,7 +86,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
             }
             stepQueued = true;
         }
-        stream.execute(this::step);
+        stream.executeQuick(this::step);
     }
 
     private void step() {

@@ -28,6 +28,9 @@ final class WatchCall implements StreamObserver<WatchRequest> {
     /** After this time, a stream lets other streams take their turn. */
     private static final long STEP_NANOS = Duration.ofMillis(2).toNanos();
 
+    /** After this many deliveries on the event loop, a thread sends the others. */
+    private static final int QUICK_DELIVERIES = 8;
+
     private final Calls.Stream<Object> stream;
     private final Headers headers;
     /** Counts and logs a watcher that a limit has refused. */
@@ -58,7 +61,7 @@ final class WatchCall implements StreamObserver<WatchRequest> {
     @Override
     public void onNext(WatchRequest request) {
         requests.add(new Arrived(request, headers.now().getRevision()));
-        wake();
+        wakeOnThread();
     }
 
     /** The watchers continue after the client stops sending. */
@@ -72,8 +75,36 @@ final class WatchCall implements StreamObserver<WatchRequest> {
 
     private void wake() {
         if (scheduled.compareAndSet(false, true)) {
+            stream.executeQuick(this::quickStep);
+        }
+    }
+
+    private void quickStep() {
+        scheduled.set(false);
+        if (opened == null || !requests.isEmpty() || !sendQuick(opened.watchers(), opened.protocol())) {
+            wakeOnThread();
+        } else {
+            opened.watchers().end().ifPresent(reason -> stream.end(statusOf(reason)));
+        }
+    }
+
+    private void wakeOnThread() {
+        if (scheduled.compareAndSet(false, true)) {
             stream.execute(this::step);
         }
+    }
+
+    /** Sends a few small events that are in memory. Returns false if there may be more to do now. */
+    private boolean sendQuick(WatcherStream watchers, WatchProtocol protocol) {
+        Events events = new Events();
+        for (int i = 0; stream.isReady(); i++) {
+            Optional<Delivery> next = i < QUICK_DELIVERIES ? watchers.pollQuick() : Optional.empty();
+            if (next.isEmpty() || next.get() instanceof Delivery.Idle || next.get() instanceof Delivery.End) {
+                return next.isPresent();
+            }
+            protocol.send(next.get(), events, stream::send);
+        }
+        return true;
     }
 
     private void step() {
@@ -110,7 +141,7 @@ final class WatchCall implements StreamObserver<WatchRequest> {
             }
             protocol.send(delivery, events, stream::send);
             if (System.nanoTime() - began > STEP_NANOS) {
-                wake();
+                wakeOnThread();
                 return;
             }
         }

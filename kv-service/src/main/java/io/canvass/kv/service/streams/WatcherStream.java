@@ -115,6 +115,15 @@ public final class WatcherStream {
         }
         Delivery next = pollGroup();
         countPage();
+        return ifAllowed(next);
+    }
+
+    /** See {@link WatchGroup#pollQuick}. It never blocks. */
+    public synchronized Optional<Delivery> pollQuick() {
+        return rightsDue || progressDue ? Optional.empty() : group.pollQuick().map(this::ifAllowed);
+    }
+
+    private Delivery ifAllowed(Delivery next) {
         if ((next instanceof Delivery.Events events && !isAllowed(events.watcher()))
                 || (next instanceof Delivery.Large large && !isAllowed(large.watcher()))) {
             group.endWith(Delivery.End.REVOKED);
