@@ -49,10 +49,13 @@ record CurrentCopy(String option, Consumer<String> warnings) {
                 Path.of("/tmp", name)).filter(place -> place.isAbsolute() && !place.startsWith(root)).toList();
     }
 
-    private static void publish(Path root, Map<String, Bytes> files, Path place) throws IOException {
+    private void publish(Path root, Map<String, Bytes> files, Path place) throws IOException {
         Path state = root.resolve(PulledFolder.STATE);
         if (!Files.isDirectory(place, NOFOLLOW_LINKS)) {
             Files.writeString(Files.createDirectory(place).resolve(".gitignore"), "*\n");
+            if (option.isEmpty() && !Files.getFileStore(place).equals(Files.getFileStore(root))) {
+                warnings.accept("The copies for .kvctl/current are on another volume, in " + place + ". See --copies.");
+            }
         } else if (!Files.getOwner(place).equals(Files.getOwner(state.resolve(".gitignore")))) {
             throw new IOException(place + " belongs to another user");
         }
