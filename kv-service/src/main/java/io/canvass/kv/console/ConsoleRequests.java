@@ -23,7 +23,7 @@ public final class ConsoleRequests implements Endpoints {
     public static final String ROOT = "/ui";
 
     private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; font-src 'self';"
-            + " connect-src 'self'%s; manifest-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
+            + " connect-src 'self'ISSUERS; manifest-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
             + " require-trusted-types-for 'script'; trusted-types lit-html";
 
     private final ConsoleFiles files = new ConsoleFiles();
@@ -32,7 +32,7 @@ public final class ConsoleRequests implements Endpoints {
 
     ConsoleRequests(KvProperties settings) {
         enabled = settings.console().enabled();
-        policy = POLICY.formatted(settings.security().issuers().values().stream()
+        policy = POLICY.replace("ISSUERS", settings.security().issuers().values().stream()
                 .filter(KvProperties.Issuer::signIn)
                 .map(issuer -> " " + issuer.url().replaceFirst("(//[^/]*)/.*", "$1"))
                 .distinct()

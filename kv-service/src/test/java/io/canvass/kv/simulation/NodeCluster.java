@@ -79,7 +79,7 @@ final class NodeCluster implements Application, AutoCloseable {
         }
         set("node.id", server.config().self().nodeId());
         set("data-dir", data);
-        set("raft.protocol-version", server.config().protocolVersion());
+        set("raft.protocol-version", server.version());
         set("read.lease.enabled", server.config().leaseReads());
         Binder binder = new Binder(new MapConfigurationPropertySource(settings));
         KvProperties bound = binder.bindOrCreate(KvProperties.PREFIX, KvProperties.class);

@@ -114,7 +114,7 @@ final class NodeProcess {
     /** A storm can add a node again that was removed, or is too old by now. In production, neither can join. */
     boolean isMember() {
         return cluster.run.isMember(number()) && !node.gate.isRemoved()
-                && server.config().protocolVersion() >= AgreedVersion.of(node.replica.configuration());
+                && server.version() >= AgreedVersion.of(node.replica.configuration());
     }
 
     boolean isReady() {

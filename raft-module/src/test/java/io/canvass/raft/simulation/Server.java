@@ -38,6 +38,11 @@ public final class Server {
         return replica.number();
     }
 
+    /** The protocol version of the node, which can be newer than that of its {@link #config}. */
+    public int version() {
+        return replica.version();
+    }
+
     public RaftConfig config() {
         return replica.config();
     }

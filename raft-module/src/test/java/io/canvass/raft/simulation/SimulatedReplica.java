@@ -37,6 +37,7 @@ final class SimulatedReplica {
     private final MachineClock clock;
     private final SimulatedApplication application;
     private RaftConfig config;
+    private int version;
     private SimulatedDisk disk;
     /** The log of each data directory that this server has lost, as it was at the time of the loss. */
     private final Map<ReplicaKey, List<Entry>> lostLogs = new HashMap<>();
@@ -253,13 +254,20 @@ final class SimulatedReplica {
         startNode();
     }
 
+    /** The protocol version of the transport. An application's can be newer than the core's. */
+    int version() {
+        return version;
+    }
+
     private void startNode() {
         // Threads that a repair has woken run first. The checks of their steps would ask for the new node's core too early.
         simulation.settle();
         life++;
         config = simulation.options().configOf(number, key(), life);
+        version = config.protocolVersion();
         if (simulation.hasApplication()) {
-            config = RunOptions.withVersion(config, simulation.application().versionOf(number, isForeign()));
+            version = simulation.application().versionOf(number, isForeign());
+            config = RunOptions.withVersion(config, Math.min(version, RaftConfig.NEWEST_VERSION));
         }
         clock.boot(random);
         List<Entry> log = afterCrash();

@@ -77,7 +77,7 @@ final class SimulatedTransport extends TransportModel {
             return asInProduction(member, peer);
         }
         return connection(
-                member, simulation.network().isOpen(replica, peer), peer.key(), peer.config().protocolVersion());
+                member, simulation.network().isOpen(replica, peer), peer.key(), peer.version());
     }
 
     /** An application also uses the age of a connection, and knows nothing of a peer that it has never reached. */
@@ -91,7 +91,7 @@ final class SimulatedTransport extends TransportModel {
                 connected,
                 before != null && before.connected() == connected ? before.sinceNanos() : replica.hostNanos(),
                 "",
-                answers ? Optional.of(new Seen(peer.key(), 0, peer.config().protocolVersion()))
+                answers ? Optional.of(new Seen(peer.key(), 0, peer.version()))
                         : Optional.ofNullable(before).flatMap(PeerConnection::seen));
         last.put(peer, now);
         return now;

@@ -50,7 +50,7 @@ final class Streams {
                 RunOptions.CLUSTER,
                 replica.key(),
                 new Incarnation(replica.life(), 1 + random.nextLong(Long.MAX_VALUE - 1)),
-                replica.config().protocolVersion(),
+                replica.version(),
                 random,
                 (peer, again) -> {
                     if (again) {
@@ -96,7 +96,7 @@ final class Streams {
 
     /** A process outside the simulation opens a stream on each lane and sends nothing but its greeting. */
     void dialledBy(ReplicaKey stranger) {
-        int version = replica.config().protocolVersion();
+        int version = replica.version();
         for (Lane lane : Lane.values()) {
             Stream stream = new Stream(this, this, lane);
             Greeting greeting = new Greeting(RunOptions.CLUSTER, stranger, replica.key(), lane, 0, version, new Incarnation(1, 1), 0);
