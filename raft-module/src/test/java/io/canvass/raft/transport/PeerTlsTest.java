@@ -333,7 +333,7 @@ class PeerTlsTest {
 
     @Test
     void silentClientIsRefused() throws Exception {
-        TestNode n1 = TestNode.start("n1", tls(authority.issue("n1")));
+        TestNode n1 = TestNode.start(TestNode.withDefaultLimits("n1"), tls(authority.issue("n1")));
         open.add(n1);
         try (Socket socket = new Socket(TestNode.LOOPBACK, n1.port())) {
             awaitEnd(socket);
