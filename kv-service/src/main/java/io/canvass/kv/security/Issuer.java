@@ -17,6 +17,7 @@ import io.canvass.kv.config.InvalidSettingException;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.files.TextFile;
 import io.canvass.kv.store.model.AuthValidity;
+import io.canvass.raft.transport.GrowingLimit;
 
 /**
  * An issuer whose settings are valid.
@@ -96,11 +97,11 @@ public record Issuer(String name, String iss, KvProperties.Issuer settings) {
     }
 
     /** Reads all files again, because Kubernetes replaces them. Blocks. */
-    JWKSet fetchKeys() throws IOException {
+    JWKSet fetchKeys(GrowingLimit limit) throws IOException {
         if (!settings.keysFile().isEmpty()) {
             return parseKeys(TextFile.read(Path.of(settings.keysFile())));
         }
-        try (ProviderClient provider = new ProviderClient(settings.url(), settings.caFile())) {
+        try (ProviderClient provider = new ProviderClient(settings.url(), settings.caFile(), limit)) {
             if (settings.kubernetesTokenFile().isEmpty()) {
                 return parseKeys(provider.get(provider.endpoint("jwks_uri"), Map.of()));
             }

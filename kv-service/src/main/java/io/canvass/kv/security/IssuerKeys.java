@@ -19,6 +19,7 @@ import com.nimbusds.jose.jwk.JWKSet;
 import io.canvass.kv.disk.DurableFile;
 import io.canvass.kv.files.TextFile;
 import io.canvass.kv.tasks.GuardedScheduler;
+import io.canvass.raft.transport.GrowingLimit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +33,7 @@ final class IssuerKeys implements AutoCloseable {
 
     private final Path saved;
     private final long pauseNanos;
+    private final GrowingLimit limit = ProviderClient.newLimit();
     private final GuardedScheduler fetcher = new GuardedScheduler("kv-issuer-keys");
     private volatile List<Key> keys = List.of();
     /** The fetch that began last. It may be in progress. */
@@ -113,7 +115,7 @@ final class IssuerKeys implements AutoCloseable {
             allowedNanos = System.nanoTime() + pauseNanos;
         }
         try {
-            JWKSet fetched = issuer.fetchKeys();
+            JWKSet fetched = issuer.fetchKeys(limit);
             save(source() + fetched);
             if (use(fetched) || !problem.isEmpty()) {
                 LOG.info("Read {} keys of the issuer '{}'", fetched.size(), issuer.name());

@@ -10,6 +10,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
@@ -21,6 +22,7 @@ import javax.net.ssl.SSLContext;
 
 import io.canvass.kv.config.HostNames;
 import io.canvass.kv.files.TextFile;
+import io.canvass.raft.transport.GrowingLimit;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.pem.PemContent;
 import org.springframework.boot.ssl.pem.PemSslStore;
@@ -33,19 +35,30 @@ import tools.jackson.databind.json.JsonMapper;
 public final class ProviderClient implements AutoCloseable {
     static final int MAX_RESPONSE_BYTES = 1 << 20;
 
-    private static final int TIMEOUT_SECONDS = 5;
+    private static final Duration FIRST_TIMEOUT = Duration.ofSeconds(5);
 
     private final String url;
     private final HttpClient http;
+    private final GrowingLimit limit;
 
     /**
      * @param url the issuer's
      * @param caFile empty for the CAs that Java trusts
      */
     public ProviderClient(String url, String caFile) throws IOException {
+        this(url, caFile, newLimit());
+    }
+
+    /** @param limit shared by repeated attempts, so that a slow node still finishes one */
+    ProviderClient(String url, String caFile, GrowingLimit limit) throws IOException {
         this.url = url;
+        this.limit = limit;
         HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
         http = (caFile.isEmpty() ? builder : builder.sslContext(trusting(Path.of(caFile)))).build();
+    }
+
+    static GrowingLimit newLimit() {
+        return new GrowingLimit(FIRST_TIMEOUT, System::nanoTime);
     }
 
     static SSLContext trusting(Path caFile) throws IOException {
@@ -106,8 +119,9 @@ public final class ProviderClient implements AutoCloseable {
 
     private String send(HttpRequest request, Set<Integer> expected) throws IOException {
         var body = HttpResponse.BodyHandlers.limiting(HttpResponse.BodyHandlers.ofString(), MAX_RESPONSE_BYTES);
+        long limitNanos = limit.nanos();
         try {
-            HttpResponse<String> response = http.sendAsync(request, body).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            HttpResponse<String> response = http.sendAsync(request, body).get(limitNanos, TimeUnit.NANOSECONDS);
             if (!expected.contains(response.statusCode())) {
                 throw new IOException(request.uri() + " returned status " + response.statusCode());
             }
@@ -115,7 +129,9 @@ public final class ProviderClient implements AutoCloseable {
         } catch (ExecutionException e) {
             throw new IOException(request.uri() + " failed with " + e.getCause(), e);
         } catch (TimeoutException e) {
-            throw new IOException(request.uri() + " did not answer within " + TIMEOUT_SECONDS + " s", e);
+            limit.ranOut(limitNanos);
+            long seconds = TimeUnit.NANOSECONDS.toSeconds(limitNanos);
+            throw new IOException(request.uri() + " did not answer within " + seconds + " s", e);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the call was interrupted");

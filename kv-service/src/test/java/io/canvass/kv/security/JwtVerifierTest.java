@@ -28,6 +28,7 @@ import com.nimbusds.jwt.PlainJWT;
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.security.DeniedException.Why;
+import io.canvass.raft.transport.GrowingLimit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -185,6 +186,21 @@ class JwtVerifierTest {
             assertThatThrownBy(() -> misnamed.endpoint("jwks_uri")).hasMessageContaining("it calls itself");
             assertThatThrownBy(() -> misnamed.get(issuer.url().replace("https", "http"), Map.of()))
                     .hasMessageContaining("not an HTTPS URL");
+        }
+    }
+
+    @Test
+    void aFetchThatRanOutOfTimeGetsMoreAtTheNextTry() {
+        start();
+        GrowingLimit limit = new GrowingLimit(Duration.ofMillis(1), () -> 0);
+        CompletableFuture<String> answer = new CompletableFuture<>();
+        issuer.routes.put("/keys", _ -> answer.join());
+        try {
+            assertThatThrownBy(() -> started.getLast().issuers().getFirst().fetchKeys(limit))
+                    .hasMessageContaining("did not answer");
+            assertThat(Duration.ofNanos(limit.nanos())).hasMillis(2);
+        } finally {
+            answer.complete("");
         }
     }
 
