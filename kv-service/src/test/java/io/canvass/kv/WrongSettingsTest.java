@@ -72,7 +72,8 @@ class WrongSettingsTest {
                         + ", but it must be from 10MB to 256MB: correct it, or leave it out for the default."),
                 arguments("kv.raft.max-append-size=1B", "kv.raft.max-append-size is \"1B\"" + origin("kv.raft.max-append-size")
                         + ", but it must be from 1KB to 64MB: correct it, or leave it out for the default."),
-                arguments("kv.raft.protocol-version=15", "kv.raft.protocol-version is \"15\"" + origin("kv.raft.protocol-version")
+                arguments("kv.raft.protocol-version=15", "kv.raft.protocol-version is \"15\""
+                        + origin("kv.raft.protocol-version")
                         + ", but it must be from 0 to 14: correct it, or leave it out for the default."),
                 arguments("kv.raft.priority=-1", "kv.raft.priority is \"-1\"" + origin("kv.raft.priority")
                         + ", but it must be from 0 to 100: correct it, or leave it out for the default."),

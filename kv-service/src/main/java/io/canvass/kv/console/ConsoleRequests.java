@@ -23,8 +23,8 @@ public final class ConsoleRequests implements Endpoints {
     public static final String ROOT = "/ui";
 
     private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; font-src 'self';"
-            + " connect-src 'self'ISSUERS; manifest-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
-            + " require-trusted-types-for 'script'; trusted-types lit-html";
+            + " connect-src 'self'ISSUERS; manifest-src 'self'; base-uri 'none'; form-action 'none';"
+            + " frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types lit-html";
 
     private final ConsoleFiles files = new ConsoleFiles();
     private final boolean enabled;

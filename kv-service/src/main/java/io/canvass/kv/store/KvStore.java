@@ -414,8 +414,8 @@ public final class KvStore implements StateMachine<Result>, KvReader {
     }
 
     /**
-     * Returns a check that is true if the disk is low, and the writes since this call exceed its free space. So it stays
-     * false on a full disk that gets few writes. It asks the operating system.
+     * Returns a check that is true if the disk is low, and the writes since this call exceed its free space. So it
+     * stays false on a full disk that gets few writes. It asks the operating system.
      */
     public BooleanSupplier watchWrites() {
         long before = appliedBytes();

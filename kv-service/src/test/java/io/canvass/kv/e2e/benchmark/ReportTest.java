@@ -20,8 +20,8 @@ class ReportTest {
                 List.of(new Sample(4, 20, 0, 3), new Sample(9, 10, 0, 1), new Sample(6, 30, 0, 2)),
                 List.of(new Sample(8, 40, 2, 1), new Sample(10, 40, 0, 4), new Sample(4, 40, 1, 1))));
 
-        assertThat(line).isEqualTo("| One caller's write | 3.0 ms | 6.0 ms | 8.0 ms | 0.90 (0.50 to 1.50) | 20 ms, 40 ms | 0, 3"
-                + " | 2.00 ms, 1.00 ms | 2.00 (0.25 to 3.00) |\n");
+        assertThat(line).isEqualTo("| One caller's write | 3.0 ms | 6.0 ms | 8.0 ms | 0.90 (0.50 to 1.50)"
+                + " | 20 ms, 40 ms | 0, 3 | 2.00 ms, 1.00 ms | 2.00 (0.25 to 3.00) |\n");
     }
 
     @Test
