@@ -5,7 +5,7 @@
 . .ci/report.sh
 
 # Tests that need what this script cannot install: a container engine, or the right to mount or to create namespaces.
-readonly MAY_SKIP='DockerIT|FullDiskIT|AgedClusterIT|LongAgedClusterIT|ReadOnlyDiskIT|PowerCutIT|NetworkFaultsIT|FaultTableIT|PreferredLeaderIT|TimedFaultTable|TimedStability'
+readonly MAY_SKIP='DockerIT|FullDiskIT|AgedClusterIT|TimedAgedCluster|ReadOnlyDiskIT|PowerCutIT|NetworkFaultsIT|FaultTableIT|PreferredLeaderIT|TimedFaultTable|TimedStability'
 readonly TIER_BEGUN=target/tier-begun STEP_LOG=target/ci-step.log
 MAVEN=(mvn -B -ntp -Pall-modules) RAM_DISK="" STRICT="" RESULTS="" PASSED="" FAILED="" PROVIDED=" "
 

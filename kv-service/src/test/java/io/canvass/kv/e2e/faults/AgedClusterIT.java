@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Three nodes on small volumes. {@link LongAgedClusterIT} writes more, and has the default settings. */
+/** Three nodes on small volumes. {@link TimedAgedCluster} writes more, and has the default settings. */
 @Timeout(600)
 @EnabledIf(value = "io.canvass.kv.e2e.faults.FullDiskIT#canMount", disabledReason = "only root can mount small disks")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

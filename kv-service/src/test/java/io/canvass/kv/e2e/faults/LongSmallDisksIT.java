@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@link SmallDisks} on ext4. {@code -Dcanvass.disks.seed} repeats an order. */
 @Timeout(1800)
 @EnabledIf(
-        value = "io.canvass.kv.e2e.faults.LongAgedClusterIT#canMount",
+        value = "io.canvass.kv.e2e.faults.TimedAgedCluster#canMount",
         disabledReason = "only root can mount small disks")
 @Tag("long")
 class LongSmallDisksIT {
