@@ -156,9 +156,13 @@ final class CompactionBudget implements AutoCloseable {
     }
 
     private long unsharedBudgetBytes() {
-        long free = freeBytes;
-        long share = Math.min(free / 2, Math.max(reserveBytes / 2, spareBytes() / 3));
-        return Math.max(0, Math.min(share, free - MARGIN_BYTES));
+        long share = Math.min(freeBytes / 2, Math.max(reserveBytes / 2, spareBytes() / 3));
+        return Math.max(0, Math.min(share, roomBytes()));
+    }
+
+    /** The space that new work may count on. Only a low disk lends its reserve, because it could not shrink without. */
+    long roomBytes() {
+        return freeBytes - Math.max(floorBytes(), isLow() ? 0 : reserveBytes);
     }
 
     /**

@@ -167,7 +167,7 @@ final class HistorySpace implements Compactions.Forecast {
         }
         double share = (double) deleted / (contents(family).bytes() + contents(database.changes()).bytes());
         // With a third, a rewrite is due.
-        return 3 * share >= 1 && (1 - share) * fileBytes(family) < budget.freeBytes() - budget.floorBytes();
+        return 3 * share >= 1 && (1 - share) * fileBytes(family) < budget.roomBytes();
     }
 
     private boolean isThirdOfHistory(long deleted) throws RocksDBException {

@@ -34,6 +34,19 @@ class CompactionBudgetTest {
     }
 
     @Test
+    void onlyALowDiskLendsItsReserve() {
+        try (RocksDbOptions options = new RocksDbOptions(StoreLimits.DEFAULT, _ -> freeBytes);
+                Database database = Database.create(folder.resolve("state"), options)) {
+            for (int free = 125; free < 400; free++) {
+                CompactionBudget budget = withFree(database, free);
+                assertThat(budget.budgetBytes()).isBetween(1L, budget.spareBytes());
+                assertThat(budget.roomBytes()).isEqualTo(budget.spareBytes());
+            }
+            assertThat(withFree(database, 110).roomBytes()).isEqualTo(60 * MIB);
+        }
+    }
+
+    @Test
     void compactionsAreAbortedOnceWhenSomethingElseTakesTheirSpace() {
         try (RocksDbOptions options = new RocksDbOptions(StoreLimits.DEFAULT, _ -> freeBytes);
                 Database database = Database.create(folder.resolve("state"), options)) {

@@ -50,6 +50,8 @@ final class SmallDisks {
     private final List<InputStream> downloads = new ArrayList<>();
     private final AtomicLong defrags = new AtomicLong();
     private final AtomicLong leastFreeBytes = new AtomicLong(Long.MAX_VALUE);
+    /** Whether a foreign file has left less space than the clients do, at some time since the last check. */
+    private boolean squeezed;
 
     private enum Step {
         WRITES,
@@ -74,6 +76,7 @@ final class SmallDisks {
             var _ = sampler.scheduleWithFixedDelay(
                     () -> leastFreeBytes.accumulateAndGet(leastFree(), Math::min), 0, 5, TimeUnit.MILLISECONDS);
             dipBesideASmallHistory();
+            check("a dip");
             write("live/", 100, reserveBytes);
             for (int round = 0; round < rounds; round++) {
                 List<Step> steps = new ArrayList<>(List.of(Step.values()));
@@ -133,11 +136,12 @@ final class SmallDisks {
         }
     }
 
-    /** A rewrite may borrow half of the reserve. The rest of the allowance is for a flush at that moment. */
+    /** If a foreign file has made a disk low, a rewrite may borrow half of the reserve, and a flush a little more. */
     private void check(Object after) {
         long least = Math.min(leastFreeBytes.getAndSet(Long.MAX_VALUE), leastFree());
         System.out.println(after + ": at least " + (least >> 20) + " MiB free, reserve " + (reserveBytes >> 20));
-        assertThat(least).as("free bytes during %s", after).isGreaterThan(reserveBytes / 3);
+        assertThat(least).as("free bytes during %s", after).isGreaterThan(squeezed ? reserveBytes / 3 : reserveBytes);
+        squeezed &= cluster.nodes().stream().anyMatch(node -> Files.exists(foreignFile(node)));
         for (LocalNode node : cluster.nodes()) {
             assertThat(node.log().lines()).noneMatch(line -> line.matches(".*(No space left|ERROR.* halt).*"));
         }
@@ -230,7 +234,8 @@ final class SmallDisks {
     }
 
     /** Grows like a log. */
-    private static void fill(LocalNode node, long leftBytes) throws IOException {
+    private void fill(LocalNode node, long leftBytes) throws IOException {
+        squeezed |= leftBytes < 2 * reserveBytes;
         byte[] lines = new byte[1 << 20];
         try (OutputStream file = Files.newOutputStream(foreignFile(node))) {
             while (free(node) > leftBytes) {
