@@ -89,8 +89,10 @@ final class FileTree {
         Files.move(Files.createSymbolicLink(state.resolve("next"), text), link, ATOMIC_MOVE);
     }
 
-    static boolean leadsTo(Path link, Path tree) throws IOException {
-        return Files.exists(link) && Files.isSameFile(link, tree);
+    /** The matching entries, except the one that {@code current} leads to. */
+    static List<Path> unused(Path state, Path folder, String pattern) throws IOException {
+        Path current = Files.exists(state.resolve("current")) ? state.resolve("current").toRealPath() : state;
+        return list(folder.toRealPath(), pattern).stream().filter(entry -> !entry.equals(current)).toList();
     }
 
     static List<Path> list(Path folder, String pattern) throws IOException {
@@ -99,10 +101,14 @@ final class FileTree {
         }
     }
 
-    static void remove(Path folder, String pattern) throws IOException {
-        for (Path entry : list(folder, pattern)) {
-            FileSystemUtils.deleteRecursively(entry);
-            // That call skips a link without a target.
+    /** Renames each folder first, so that a slow reader misses all of it, and not some of its files. */
+    static void remove(List<Path> entries) throws IOException {
+        for (Path entry : entries) {
+            Path scratch = entry.resolveSibling("scratch");
+            FileSystemUtils.deleteRecursively(scratch);
+            if (Files.isDirectory(entry, NOFOLLOW_LINKS)) {
+                FileSystemUtils.deleteRecursively(Files.move(entry, scratch, ATOMIC_MOVE));
+            }
             Files.deleteIfExists(entry);
         }
     }

@@ -45,7 +45,8 @@ final class PulledFolder implements AutoCloseable {
 
     /** Time for a reader that has just read a link to open its target. */
     private static final long LINK_GRACE_MILLIS = 200;
-    private static final String STAGED = "switch|old|new|ready|next";
+    private static final String STAGED = "switch|old|new|ready|next|scratch";
+    private static final String NUMBERED = "\\d+(\\.before)?";
 
     final Path root;
     private final Path state;
@@ -156,7 +157,7 @@ final class PulledFolder implements AutoCloseable {
         }
         remember(files.entrySet().stream().map(file -> line(file.getKey(), file.getValue())));
         replace(changed, files, undo.access());
-        copy.publish(root, files);
+        finish(files);
     }
 
     /** Ends an update. The copy gets the permissions that a command has set. */
@@ -183,7 +184,7 @@ final class PulledFolder implements AutoCloseable {
         undo.files().forEach((name, content) -> files.put(name, Bytes.wrap(content)));
         replace(names, files, undo.access());
         remember(undo.written().stream());
-        copy.publish(root, read(names()));
+        finish(read(names()));
         Files.delete(state.resolve("undo"));
     }
 
@@ -192,7 +193,7 @@ final class PulledFolder implements AutoCloseable {
      * becomes a file again. A file that replaces a folder, or the reverse, appears only then.
      */
     private void replace(Set<String> names, Map<String, Bytes> all, Access access) throws IOException {
-        FileTree.remove(state, STAGED);
+        FileTree.remove(FileTree.list(state, STAGED));
         if (names.isEmpty()) {
             return;
         }
@@ -221,8 +222,6 @@ final class PulledFolder implements AutoCloseable {
         if (!read(files.keySet()).equals(files)) {
             throw new IOException("A file was overwritten. The file system may take two names for the same");
         }
-        new CompletableFuture<>().completeOnTimeout(0, names.size() > 1 ? LINK_GRACE_MILLIS : 0, MILLISECONDS).join();
-        clear(STAGED);
     }
 
     /** No program takes a file with this name for its configuration. Its folders stay, for their permissions. */
@@ -231,9 +230,15 @@ final class PulledFolder implements AutoCloseable {
     }
 
     /** A program that has stumbled over the bookkeeping, such as Traefik, may watch only the folder's own entries. */
-    private void clear(String pattern) throws IOException {
-        FileTree.remove(state, pattern);
-        Files.setLastModifiedTime(state, FileTime.fromMillis(System.currentTimeMillis()));
+    private void finish(Map<String, Bytes> files) throws IOException {
+        copy.publish(root, files);
+        List<Path> old = FileTree.unused(state, state, STAGED + "|" + NUMBERED + "|" + CurrentCopy.NAMES);
+        if (!old.isEmpty()) {
+            long graceMillis = old.equals(List.of(state.resolve("ready"))) ? 0 : LINK_GRACE_MILLIS;
+            new CompletableFuture<>().completeOnTimeout(0, graceMillis, MILLISECONDS).join();
+            FileTree.remove(old);
+            Files.setLastModifiedTime(state, FileTime.fromMillis(System.currentTimeMillis()));
+        }
     }
 
     private void remember(Stream<String> lines) throws IOException {
@@ -254,15 +259,14 @@ final class PulledFolder implements AutoCloseable {
         }
     }
 
-    /** Also converts the folder of an earlier release, which kept numbered copies of all files. */
+    /** Also reads the numbered copies of an earlier release. The next update removes them. */
     private void recover() throws IOException {
-        FileTree.remove(state, "next");
+        FileTree.remove(FileTree.list(state, "next"));
         // Always written, because its owner tells CurrentCopy who is pulling.
         note(".gitignore", "*\n");
         written = Set.copyOf(note("files").lines().filter(line -> !line.isEmpty()).toList());
-        List<Path> trees = FileTree.list(state, "\\d+(\\.before)?");
         Set<String> lines = new HashSet<>(written);
-        for (Path tree : trees) {
+        for (Path tree : FileTree.list(state, NUMBERED)) {
             for (Map.Entry<String, Bytes> file : FileTree.read(tree).entrySet()) {
                 if (Stream.of("/current/", "/switch/").anyMatch(by -> Files.exists(path(STATE + by + file.getKey())))) {
                     lines.add(line(file.getKey(), file.getValue()));
@@ -270,11 +274,7 @@ final class PulledFolder implements AutoCloseable {
                 settle(file.getKey());
             }
         }
-        if (!trees.isEmpty()) {
-            remember(lines.stream());
-            copy.publish(root, read(names()));
-            clear("switch|scratch|\\d+(\\.before)?");
-        }
+        remember(lines.stream());
         undo();
     }
 

@@ -18,9 +18,12 @@ import java.util.stream.Stream;
 import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.util.FileSystemUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -96,6 +99,31 @@ class PulledFolderTest {
         assertThat(followingLinks("a")).containsExactly("2");
         assertThat(top.toFile().list()).containsOnly("config", "volume");
         assertThat(warnings).isEmpty();
+    }
+
+    /** A mount point gets the same layout. */
+    @Test
+    void withoutAPlaceBesideItTheFolderKeepsOnlyTheCurrentCopy() throws Exception {
+        pull(Map.of("a", "0"));
+        Path beside = root.resolve(".kvctl/current/..").toRealPath();
+        FileSystemUtils.deleteRecursively(beside);
+        Files.createFile(beside);
+        pull(Map.of("a", "1", "secret", "1"));
+        pull(Map.of("a", "2"));
+        assertThat(followingLinks("a")).containsOnly("2");
+        assertThat(followingLinks("secret")).isEmpty();
+        assertThat(warnings).isEmpty();
+
+        root = Files.move(root, Files.createDirectory(top.resolve("container")).resolve("mounted"));
+        assertThat(root.resolve(".kvctl/current/a")).startsWith(root).hasContent("2");
+        pull(Map.of("a", "2"));
+        assertOnly("a", "2");
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void noCopyLeavesAMountPoint() throws IOException {
+        assertThat(new CurrentCopy("", warnings::add).places(Path.of("/dev"))).containsExactly(Path.of("/dev/.kvctl"));
     }
 
     @Test
