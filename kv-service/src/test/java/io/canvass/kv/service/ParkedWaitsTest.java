@@ -15,6 +15,7 @@ import io.canvass.kv.api.LocalStore;
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
 import io.canvass.kv.lease.QueueWatch;
+import io.canvass.kv.security.DeniedException;
 import io.canvass.kv.service.locks.QueueRequest;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.StoreFailures;
@@ -157,6 +158,18 @@ class ParkedWaitsTest {
 
         store.revoke(queue().waiting().get(1).getLease());
         assertThat(woken).containsExactly("a", "c");
+    }
+
+    /** The stream has just checked its right and the node's state, so only the read notices. */
+    @ParameterizedTest
+    @ValueSource(strings = {"revoked", "damaged"})
+    void aStreamSaysWhyItsReadHasFailed(String reason) throws IOException {
+        store.beforeQueueReads(() -> {
+            throw reason.equals("damaged")
+                    ? StoreFailures.damaged()
+                    : new DeniedException(DeniedException.Why.UNAUTHENTICATED, "The token has ended.");
+        });
+        Requests.readUntil(begin("GET /v1/locks/l/watch", "", ""), "\"reason\":\"" + reason);
     }
 
     @Test

@@ -6,10 +6,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 import io.canvass.kv.service.GuardedQueries;
-import io.canvass.kv.service.Refusal;
 import io.canvass.kv.service.Waiting;
 import io.canvass.kv.store.KvQueries;
-import io.canvass.kv.store.model.BusyStoreException;
 import io.canvass.kv.store.model.RangeQuery;
 import io.canvass.kv.store.model.RevisionCompactedException;
 import io.canvass.kv.store.model.StoredValue;
@@ -61,8 +59,8 @@ final class KeyStream implements Waiting {
             out.compacted(e.compactRevision());
             out.flush();
             return Optional.empty();
-        } catch (Refusal | BusyStoreException e) {
-            return monitor.retry(e);
+        } catch (RuntimeException e) {
+            return monitor.failed(e);
         } catch (IOException e) {
             if (monitor.host.nanoTime() - beganNanos >= BLOCKED_NANOS) {
                 monitor.countLagging();

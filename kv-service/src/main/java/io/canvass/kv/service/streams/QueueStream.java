@@ -8,10 +8,8 @@ import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.service.GuardedQueries;
-import io.canvass.kv.service.Refusal;
 import io.canvass.kv.service.Waiting;
 import io.canvass.kv.store.KvQueries;
-import io.canvass.kv.store.model.BusyStoreException;
 import io.canvass.kv.watch.ChangeSignal;
 import io.canvass.kv.watch.WatchFilter;
 
@@ -56,8 +54,8 @@ final class QueueStream implements Waiting {
         if (changed) {
             try {
                 show(queries.lock(queue.space(), queue.name(), SHOWN));
-            } catch (Refusal | BusyStoreException e) {
-                return monitor.retry(e);
+            } catch (RuntimeException e) {
+                return monitor.failed(e);
             }
             changed = false;
         }

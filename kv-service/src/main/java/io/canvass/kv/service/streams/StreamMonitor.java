@@ -9,6 +9,7 @@ import io.canvass.kv.service.ReadBarrier;
 import io.canvass.kv.service.Refusal;
 import io.canvass.kv.service.Wait;
 import io.canvass.kv.service.streams.StreamEvents.Goodbye;
+import io.canvass.kv.store.model.DamagedStateException;
 import io.canvass.kv.watch.Delivery;
 import io.canvass.kv.watch.WatchHub;
 import io.canvass.raft.runtime.Host;
@@ -100,8 +101,15 @@ final class StreamMonitor {
         return AT_ONCE;
     }
 
-    /** Tries again later if the node is overloaded, and otherwise throws the failure. */
-    Optional<CompletableFuture<?>> retry(RuntimeException failure) throws IOException {
+    /**
+     * Handles a failed read. It may be the first to notice a lost right or damage, which ends the stream as usual. An
+     * overloaded node tries again later. Any other failure is thrown.
+     */
+    Optional<CompletableFuture<?>> failed(RuntimeException failure) throws IOException {
+        if (failure instanceof DamagedStateException || Refusal.from(failure).filter(Refusal::isDenial).isPresent()) {
+            goodbye(failure instanceof DamagedStateException ? Goodbye.DAMAGED : Goodbye.REVOKED);
+            return Optional.empty();
+        }
         if (Refusal.from(failure).filter(refusal -> refusal.kind() == Refusal.Kind.OVERLOADED).isEmpty()) {
             throw failure;
         }
