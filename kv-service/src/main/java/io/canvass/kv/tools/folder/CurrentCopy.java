@@ -46,7 +46,8 @@ record CurrentCopy(String option, Consumer<String> warnings) {
             return option.equals(NONE) ? List.of() : List.of(Path.of(option, name));
         }
         Path inside = root.resolve(PulledFolder.STATE);
-        return root.getParent() instanceof Path parent && Files.getFileStore(parent).equals(Files.getFileStore(root))
+        Path parent = root.getParent();
+        return parent != null && Files.getFileStore(parent).equals(Files.getFileStore(root))
                 ? List.of(parent.resolve(name), inside) : List.of(inside);
     }
 
