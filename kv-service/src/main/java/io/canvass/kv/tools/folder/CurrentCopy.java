@@ -47,7 +47,7 @@ record CurrentCopy(String option, Consumer<String> warnings) {
         }
         Path inside = root.resolve(PulledFolder.STATE);
         Path parent = root.getParent();
-        return parent != null && Files.getFileStore(parent).equals(Files.getFileStore(root))
+        return parent != null && Files.getAttribute(parent, "unix:dev").equals(Files.getAttribute(root, "unix:dev"))
                 ? List.of(parent.resolve(name), inside) : List.of(inside);
     }
 
