@@ -101,6 +101,19 @@ class PulledFolderTest {
         assertThat(warnings).isEmpty();
     }
 
+    @Test
+    void bothCopiesStayInAFolderThatIsNamedAsTheirPlace() throws Exception {
+        copies = root.toString();
+        pull(Map.of("a", "1"));
+        Path first = root.toRealPath().relativize(root.resolve(".kvctl/current").toRealPath());
+        pull(Map.of("a", "2"));
+
+        Path mounted = Files.move(root, Files.createDirectory(top.resolve("container")).resolve("mounted"));
+        assertThat(mounted.resolve(".kvctl/current/a")).hasContent("2");
+        assertThat(mounted.resolve(first).resolve("a")).hasContent("1");
+        assertThat(warnings).isEmpty();
+    }
+
     /** A mount point gets the same layout. */
     @Test
     void withoutAPlaceBesideItTheFolderKeepsOnlyTheCurrentCopy() throws Exception {
