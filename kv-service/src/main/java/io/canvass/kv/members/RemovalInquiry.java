@@ -81,7 +81,7 @@ final class RemovalInquiry {
             boolean ours = info.clusterId().filter(status.clusterId()::equals).isPresent();
             if (!(ours
                     && info.state() instanceof NodeInfo.Formed formed
-                    && formed.index() > status.configurationIndex()
+                    && isNewer(formed, status)
                     && formed.configuration().members().stream().noneMatch(member -> member.key().matches(status.self())))) {
                 return;
             }
@@ -95,5 +95,23 @@ final class RemovalInquiry {
                 }
             }
         });
+    }
+
+    /**
+     * Whether the configuration follows this node's membership. The last one in the node's own log may be the removal,
+     * whose commit it has missed, or a change that was lost. The earlier ones are committed. A leader that reports one
+     * of those may have been deposed, so it proves nothing.
+     */
+    private boolean isNewer(NodeInfo.Formed formed, RaftStatus status) {
+        if (formed.index() > status.configurationIndex()) {
+            return true;
+        }
+        List<Configuration> earlier = status.configurations().subList(0, status.configurations().size() - 1);
+        boolean wasMember = earlier.stream()
+                .flatMap(configuration -> configuration.members().stream())
+                .anyMatch(member -> founder ? member.key().matches(status.self()) : member.key().equals(status.self()));
+        return wasMember
+                && formed.index() > status.log().commitIndex()
+                && (formed.index() == status.configurationIndex() || !earlier.contains(formed.configuration()));
     }
 }

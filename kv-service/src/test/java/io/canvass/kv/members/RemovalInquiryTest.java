@@ -9,6 +9,7 @@ import io.canvass.kv.replica.FakeRaft;
 import io.canvass.kv.replica.Statuses;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.Configuration.Member;
+import io.canvass.raft.runtime.RaftStatus;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -62,6 +63,37 @@ class RemovalInquiryTest {
         now.addAndGet(RemovalInquiry.AFTER.toNanos());
         ofOneThatJoined.tick();
         assertThat(ofOneThatJoined.tick().isPresent()).isEqualTo(named);
+    }
+
+    static Stream<Arguments> aPendingChangeHidesNoRemoval() {
+        Configuration other = Configuration.ofVoters(List.of(described(replica(1))));
+        return Stream.of(
+                arguments("the removal itself", List.of(WITH, WITHOUT), 7, true),
+                arguments("the removal of the newest member", List.of(WITHOUT, WITH, WITHOUT), 7, true),
+                arguments("a change after the removal", List.of(WITH, WITHOUT, WITHOUT), 7, true),
+                arguments("a lost change at the removal's index", List.of(WITH, other), 7, true),
+                arguments("a lost change at a higher index", List.of(WITH, other), 5, true),
+                arguments("a deposed leader from before the node was added", List.of(WITHOUT, WITH, other), 4, false),
+                arguments("the same after a compaction", List.of(WITH, other), 3, false),
+                arguments("a deposed leader from before the node returned", List.of(WITH, WITHOUT, WITH), 5, false),
+                arguments("a lost entry that added the node", List.of(WITHOUT, WITH), 7, false));
+    }
+
+    /** The node's last configuration is at index 7, and its commit index is 3. */
+    @ParameterizedTest(name = "{0}: {3}")
+    @MethodSource
+    void aPendingChangeHidesNoRemoval(String what, List<Configuration> log, long leadersIndex, boolean removed) {
+        raft.status(leaderless()
+                .log(new RaftStatus.Log(4, 7, 7, 3, 3, 3))
+                .configuration(log.getLast(), 7, false)
+                .configurations(log.toArray(Configuration[]::new)));
+        told.says(FakeMembers.formed(replica(0), WITHOUT, leadersIndex, true, true));
+
+        inquiry.tick();
+        now.addAndGet(RemovalInquiry.AFTER.toNanos());
+        inquiry.tick();
+
+        assertThat(inquiry.tick().isPresent()).as(what).isEqualTo(removed);
     }
 
     @Test
