@@ -36,6 +36,7 @@ lists_after() {
 }
 
 has_listed_after() { [ -n "$(lists_after "$1")" ]; }
+has_listed_widgets() { [[ $(lists_after 0) == *"kube-controller-manager /apis/example.test/"* ]]; }
 revision_now() { kubectl get --raw "/api/v1/namespaces?limit=1" | jq -r .metadata.resourceVersion; }
 
 canvass_ctl() { etcdctl --endpoints https://kv-1.example.net:2379 --cacert ca.crt --cert apiserver.crt --key apiserver.key "$@"; }
@@ -55,6 +56,8 @@ scenario_kubernetes() {
     [ "$(cached_lists)" -ge 5 ] || fail "the cache served no consistent lists"
     say "The API server's cache served $(cached_lists) consistent lists, without a fallback."
 
+    # The controllers look for new kinds every 30 s. Their first list must not count as one that a kill has caused.
+    await 120 "the controllers' first list of the custom objects" has_listed_widgets
     kill_leaders
 
     await 120 "a compaction" is_compacted "$first"
