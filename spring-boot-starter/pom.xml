@@ -166,6 +166,8 @@
           <environmentVariables>
             <!-- DockerIT stops its containers itself, so it needs no image from a registry. -->
             <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
+            <!-- Inside a container, Testcontainers may pull an image to find the engine's address. -->
+            <TESTCONTAINERS_HOST_OVERRIDE>127.0.0.1</TESTCONTAINERS_HOST_OVERRIDE>
           </environmentVariables>
         </configuration>
       </plugin>
