@@ -89,11 +89,14 @@ class RemovalInquiryTest {
                 .configurations(log.toArray(Configuration[]::new)));
         told.says(FakeMembers.formed(replica(0), WITHOUT, leadersIndex, true, true));
 
-        inquiry.tick();
-        now.addAndGet(RemovalInquiry.AFTER.toNanos());
-        inquiry.tick();
+        for (boolean founder : List.of(true, false)) {
+            RemovalInquiry asking = new RemovalInquiry(raft, told::ask, now::get, InstantSource.system(), founder);
+            asking.tick();
+            now.addAndGet(RemovalInquiry.AFTER.toNanos());
+            asking.tick();
 
-        assertThat(inquiry.tick().isPresent()).as(what).isEqualTo(removed);
+            assertThat(asking.tick().isPresent()).as("%s, founder: %s", what, founder).isEqualTo(removed);
+        }
     }
 
     @Test
