@@ -56,10 +56,13 @@ class MixedVersionsIT {
     /** With the third node stopped, the only peer left to ask does not support Pre-Vote. */
     private void electWithTheOldPeerAlone(LocalNode old, LocalNode asker) {
         LocalNode third = cluster.others(old).filter(node -> node != asker).findFirst().orElseThrow();
-        cluster.awaitLeader();
+        cluster.transferTo(old);
         third.kill();
-        for (int attempt = 0; fallbacks(asker) == 0; attempt++) {
+        double before = fallbacks(asker);
+        for (int attempt = 0; fallbacks(asker) == before; attempt++) {
             assertThat(attempt).as("failed attempts with the old peer").isLessThan(ATTEMPTS);
+            // If the old peer led, its first heartbeat would end the round before its response arrived.
+            cluster.transferTo(asker);
             old.pause();
             await(asker + " canvasses").atMost(LIMIT).until(() -> asker.health().role().equals("PROSPECTIVE"));
             old.resume();
