@@ -146,9 +146,11 @@ class ReleasedFilesIT {
         return Files.readString(folder.resolve("node.log"));
     }
 
-    private String kvctl(List<String> release, String... arguments) {
+    private String kvctl(List<String> release, String... arguments) throws IOException {
         Shell.Result result = run(release, arguments);
-        assertThat(result.exitValue()).as("%s: %s", List.of(arguments), result).isZero();
+        assertThat(result.exitValue())
+                .as("%s: %s%nNodes: %s%n%s", List.of(arguments), result, nodes, nodes.isEmpty() ? "" : log())
+                .isZero();
         return result.out();
     }
 
