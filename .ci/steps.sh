@@ -105,9 +105,10 @@ promises_tier() {
 }
 
 # The tests of the long tier whose verdict needs idle cores. Their names keep them out of every other run.
+# Their load clients get the optimizing compiler. Without it, they would also measure their own slow TLS.
 timed_tests() {
     tier -Plong,compiled -pl kv-service -am -Dforks.integration=1 '-Dit.test=Timed*,*Overload' \
-        -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false
+        -DargLine.compiler=-XX:TieredStopAtLevel=4 -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false
 }
 
 # DockerIT needs Compose 2, and the image under the name that docker-compose.yml gives it.

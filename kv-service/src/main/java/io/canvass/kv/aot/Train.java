@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Creates an AOT cache for the jar that it runs from. One node of a temporary cluster records its classes and method
@@ -37,7 +36,8 @@ public final class Train {
 
     private static void train(Path cache, Duration time, List<String> flags) throws IOException, InterruptedException {
         try (TrainingCluster cluster = new TrainingCluster(cache)) {
-            List<String> urls = time.isZero() ? cluster.start(2, withoutProfiles(flags)) : cluster.start(3, flags);
+            // The optimizing compiler stays on. A method recorded without it would never be optimized in a node.
+            List<String> urls = cluster.start(time.isZero() ? 2 : 3, flags);
             TrainingLoad load = new TrainingLoad(urls, cluster.trust(), cluster.adminToken());
             load.touchCommonRoutes();
             load.touchEtcdCalls(cluster.etcdPort());
@@ -53,9 +53,5 @@ public final class Train {
             cluster.writeCache();
         }
         System.out.println("Wrote " + cache + " (" + (Files.size(cache) >> 20) + " MiB).");
-    }
-
-    private static List<String> withoutProfiles(List<String> flags) {
-        return Stream.concat(flags.stream(), Stream.of("-XX:TieredStopAtLevel=1")).toList();
     }
 }
