@@ -31,9 +31,11 @@ import tools.jackson.databind.node.ObjectNode;
 public final class ClusterClient implements AutoCloseable {
     /** A TLS port answers plain HTTP with status 400. */
     private static final String HTTPS_HINT = " If the node uses TLS, its URL must begin with https://.";
+    private static final String TIMEOUT_HINT = "The connection timed out. Check the network and both machines' load.";
     static final String CLUSTER_ID = "Kv-Cluster-Id";
 
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+    private static final int MIN_CONNECT_SECONDS = 5;
+    private static final int MAX_CONNECT_SECONDS = 60;
     private static final int UNAUTHENTICATED = 401;
     /** The node's error message mentions an HTTP header, but kvctl users need to know the command-line options. */
     private static final String CREDENTIALS_HINT =
@@ -60,7 +62,9 @@ public final class ClusterClient implements AutoCloseable {
     private static HttpClient http(Duration timeout, Credentials access) {
         HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
         access.tls().ifPresent(builder::sslContext);
-        return builder.connectTimeout(CONNECT_TIMEOUT.compareTo(timeout) < 0 ? CONNECT_TIMEOUT : timeout).build();
+        // This includes the TLS handshake, which takes seconds in a new JVM on a busy machine.
+        var limit = Duration.ofSeconds(Math.clamp(timeout.toSeconds() / 2, MIN_CONNECT_SECONDS, MAX_CONNECT_SECONDS));
+        return builder.connectTimeout(limit.compareTo(timeout) < 0 ? limit : timeout).build();
     }
 
     /**
@@ -154,7 +158,8 @@ public final class ClusterClient implements AutoCloseable {
      */
     public ToolException noAnswer(IOException failure, int lost) {
         if (failure instanceof ConnectException || failure instanceof HttpConnectTimeoutException) {
-            return new ToolException(ExitStatus.UNAVAILABLE, "No node answers at " + root + ". Check that it is running.");
+            return new ToolException(ExitStatus.UNAVAILABLE, "No node answers at " + root + ". "
+                    + (failure instanceof ConnectException ? "Check that it is running." : TIMEOUT_HINT));
         }
         if (NestedExceptionUtils.getRootCause(failure) instanceof CertificateExpiredException expired) {
             return new ToolException(ExitStatus.UNAVAILABLE, "The certificate of " + root + " has expired ("

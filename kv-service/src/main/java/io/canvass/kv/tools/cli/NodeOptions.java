@@ -127,13 +127,13 @@ public final class NodeOptions {
     /** A client for the first ready node. */
     public ClusterClient client(Duration timeout) {
         Credentials credentials = access();
-        return new ClusterClient(NodeUrls.choose(urls(), credentials), timeout, credentials);
+        return new ClusterClient(NodeUrls.choose(urls(), credentials, timeout), timeout, credentials);
     }
 
     /** Like {@link #client(Duration)}, with another token. */
     public ClusterClient client(Duration timeout, Optional<String> token) {
         Credentials credentials = new Credentials(tls(), token);
-        return new ClusterClient(NodeUrls.choose(urls(), credentials), timeout, credentials);
+        return new ClusterClient(NodeUrls.choose(urls(), credentials, timeout), timeout, credentials);
     }
 
     /** Checks the value of {@code --timeout}, whose default depends on the command. */

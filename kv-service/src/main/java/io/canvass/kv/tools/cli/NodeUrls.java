@@ -23,16 +23,18 @@ public final class NodeUrls {
      * Returns the first ready node, or else the first that answers. A single node is not probed. Choosing before the
      * request means that a change is sent only once.
      *
+     * @param timeout the nodes share it in a second round, if none has answered a short probe
      * @throws ToolException if none of several nodes answers
      */
-    public static URI choose(List<URI> urls, Credentials access) {
-        if (urls.size() == 1) {
-            return urls.getFirst();
-        }
+    public static URI choose(List<URI> urls, Credentials access, Duration timeout) {
+        return urls.size() == 1 ? urls.getFirst() : probe(urls, access, PROBE_TIMEOUT, timeout.dividedBy(urls.size()));
+    }
+
+    private static URI probe(List<URI> urls, Credentials access, Duration limit, Duration longest) {
         List<URI> unready = new ArrayList<>();
         StringBuilder failures = new StringBuilder("None of the " + urls.size() + " nodes answers.");
         for (URI url : urls) {
-            try (ClusterClient node = new ClusterClient(url, PROBE_TIMEOUT, access)) {
+            try (ClusterClient node = new ClusterClient(url, limit, access)) {
                 if (node.getAnyStatus("/readyz").status() == 200) {
                     return url;
                 }
@@ -43,6 +45,9 @@ public final class NodeUrls {
                 }
                 failures.append("\n  ").append(e.getMessage());
             }
+        }
+        if (unready.isEmpty() && limit.compareTo(longest) < 0) {
+            return probe(urls, access, longest, longest);
         }
         return unready.stream().findFirst().orElseThrow(() -> new ToolException(ExitStatus.UNAVAILABLE, failures.toString()));
     }

@@ -31,7 +31,7 @@ public final class Session implements AutoCloseable {
     Session(List<URI> urls, Credentials access, Duration timeout) {
         this.urls = urls;
         retries = new Retries(urls.size(), timeout, _ -> {});
-        current = urls.indexOf(NodeUrls.choose(urls, access));
+        current = urls.indexOf(NodeUrls.choose(urls, access, timeout));
         client = new ClusterClient(urls.get(current), urls.size() == 1 ? timeout : retries.attemptTimeout(), access);
     }
 

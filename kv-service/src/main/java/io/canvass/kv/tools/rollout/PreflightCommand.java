@@ -145,7 +145,7 @@ public final class PreflightCommand implements Callable<Integer> {
         Preflight.Limits limits =
                 new Preflight.Limits(replicas, pods, maxLag, snapshot, Duration.ofHours(maxSnapshotAgeHours));
         Credentials credentials = beforeTls ? nodes.withoutTls() : nodes.access();
-        URI node = NodeUrls.choose(candidates, credentials);
+        URI node = NodeUrls.choose(candidates, credentials, TIMEOUT);
         try (ClusterClient client = new ClusterClient(node, TIMEOUT, credentials)) {
             Preflight preflight = new Preflight(client, limits, Clock.systemUTC());
             List<Preflight.Check> checks = new ArrayList<>(

@@ -1,0 +1,71 @@
+package io.canvass.kv.tools.cli;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+import io.canvass.raft.transport.Ports;
+import io.canvass.raft.transport.TestAuthority;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+@Tag("promise")
+class ClusterClientTest {
+    private final TestAuthority authority = new TestAuthority("nodes");
+    private final SSLContext tls = SSLContext.getInstance("TLS");
+    private final Credentials credentials = new Credentials(Optional.of(tls), Optional.empty());
+
+    ClusterClientTest() throws GeneralSecurityException {
+        tls.init(TestAuthority.keyManagers(authority.issue("localhost")).toArray(KeyManager[]::new),
+                TestAuthority.trustManagers(authority).toArray(TrustManager[]::new), null);
+    }
+
+    @Test
+    void aSlowHandshakeIsAwaitedIfNoOtherNodeAnswers() throws IOException {
+        HttpsServer node = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        node.setHttpsConfigurator(new HttpsConfigurator(tls));
+        node.setExecutor(CompletableFuture.delayedExecutor(6, TimeUnit.SECONDS, Thread::startVirtualThread));
+        node.createContext("/", exchange -> exchange.sendResponseHeaders(204, -1));
+        node.start();
+        try {
+            URI slow = url(node.getAddress().getPort());
+            assertThat(NodeUrls.choose(List.of(url(Ports.next()), slow), credentials, Duration.ofMinutes(4)))
+                    .isEqualTo(slow);
+        } finally {
+            node.stop(0);
+        }
+    }
+
+    @Test
+    void aHandshakeThatNeverEndsIsReportedAsATimeoutThatChangedNothing() throws IOException {
+        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                var client = new ClusterClient(url(silent.getLocalPort()), Duration.ofSeconds(14), credentials)) {
+            assertThatThrownBy(() -> client.change("DELETE", "/", Map.of()))
+                    .hasMessageContainingAll("The connection timed out", "Nothing was done")
+                    .isInstanceOfSatisfying(ToolException.class,
+                            failure -> assertThat(failure.exitStatus()).isEqualTo(ExitStatus.UNAVAILABLE));
+        }
+    }
+
+    private static URI url(int port) {
+        return URI.create("https://localhost:" + port);
+    }
+}
