@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 public final class NodeUrls {
     private static final Pattern UNUSUAL = Pattern.compile("(?<host>[A-Za-z0-9._-]+)(?<port>:[0-9]{1,5})?");
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration MAX_SECOND_ROUND = Duration.ofMinutes(2);
 
     private NodeUrls() {}
 
@@ -23,11 +24,12 @@ public final class NodeUrls {
      * Returns the first ready node, or else the first that answers. A single node is not probed. Choosing before the
      * request means that a change is sent only once.
      *
-     * @param timeout the nodes share it in a second round, if none has answered a short probe
+     * @param timeout the nodes share up to two minutes of it in a second round, if none has answered a short probe
      * @throws ToolException if none of several nodes answers
      */
     public static URI choose(List<URI> urls, Credentials access, Duration timeout) {
-        return urls.size() == 1 ? urls.getFirst() : probe(urls, access, PROBE_TIMEOUT, timeout.dividedBy(urls.size()));
+        Duration round = timeout.compareTo(MAX_SECOND_ROUND) < 0 ? timeout : MAX_SECOND_ROUND;
+        return urls.size() == 1 ? urls.getFirst() : probe(urls, access, PROBE_TIMEOUT, round.dividedBy(urls.size()));
     }
 
     private static URI probe(List<URI> urls, Credentials access, Duration limit, Duration longest) {

@@ -7,6 +7,8 @@ import java.net.ServerSocket;
 import java.net.URI;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +25,7 @@ import io.canvass.raft.transport.Ports;
 import io.canvass.raft.transport.TestAuthority;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -62,6 +65,18 @@ class ClusterClientTest {
                     .hasMessageContainingAll("The connection timed out", "Nothing was done")
                     .isInstanceOfSatisfying(ToolException.class,
                             failure -> assertThat(failure.exitStatus()).isEqualTo(ExitStatus.UNAVAILABLE));
+        }
+    }
+
+    @Test
+    @Timeout(value = 2, unit = TimeUnit.MINUTES)
+    void aFrozenNodeIsNotProbedForAllOfALongTimeout() throws IOException {
+        try (ServerSocket frozen = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
+            // Each stopped node shortens the frozen node's share, and so this test.
+            List<URI> urls = new ArrayList<>(Collections.nCopies(19, url(Ports.next())));
+            urls.add(URI.create("http://localhost:" + frozen.getLocalPort()));
+            assertThatThrownBy(() -> NodeUrls.choose(urls, credentials, Duration.ofHours(1)))
+                    .hasMessageContainingAll("None of the 20 nodes answers", urls.getLast().toString(), "timed out");
         }
     }
 
