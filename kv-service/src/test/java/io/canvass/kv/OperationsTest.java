@@ -5,6 +5,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.List;
 
 import io.canvass.kv.replica.FakeRaft;
@@ -24,6 +25,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /** The health and metrics endpoints, over HTTP. */
 class OperationsTest {
@@ -32,7 +34,7 @@ class OperationsTest {
 
     @BeforeAll
     static void start() {
-        node = SpringApplication.run(FakeNode.class, "--server.port=0");
+        node = SpringApplication.run(FakeNode.class, "--server.port=0", "--kv.health.liveness.stuck-limit=1s");
     }
 
     @AfterAll
@@ -73,7 +75,8 @@ class OperationsTest {
     @Test
     void onlyAStuckLoopFailsLiveness() throws Exception {
         raft().status(Statuses.follower().loopAge(30_001));
-        assertThat(get("/livez").statusCode()).isEqualTo(503);
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(get("/livez").statusCode()).isEqualTo(503));
     }
 
     @Test

@@ -24,6 +24,7 @@ import io.canvass.raft.progress.Impairment;
 import io.canvass.raft.runtime.Election;
 import io.canvass.raft.runtime.Host;
 import io.canvass.raft.runtime.RaftStatus;
+import io.canvass.raft.system.ListeningClock;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.Status;
 
@@ -43,7 +44,10 @@ public final class NodeHealth implements NodeAlarms, Outages, AutoCloseable {
     private final List<Alarms> others;
     private final VoterHealth voters;
     private final LastingFault lasting;
-    private final LeaderSilence silence = new LeaderSilence();
+    private final ObservedAge silence = new ObservedAge();
+    private final ObservedAge hang = new ObservedAge();
+    /** Stands still while the whole process does. The replica's clock also stands still while its loop hangs. */
+    private final ListeningClock awake;
     private final GuardedScheduler thread;
     /** The number of rejected messages that an operator has acknowledged. */
     private final AtomicLong seenMessages = new AtomicLong();
@@ -67,6 +71,7 @@ public final class NodeHealth implements NodeAlarms, Outages, AutoCloseable {
         this.urls = Map.copyOf(urls);
         this.properties = properties;
         this.others = List.copyOf(others);
+        awake = new ListeningClock(TimeUnit.MILLISECONDS.toNanos(OBSERVE_MILLIS), host.nanoTime());
         voters = VoterHealth.of(properties);
         lasting = new LastingFault(properties.raft().electionTimeout());
     }
@@ -75,9 +80,12 @@ public final class NodeHealth implements NodeAlarms, Outages, AutoCloseable {
         var _ = thread.scheduleWithFixedDelay(this::tick, OBSERVE_MILLIS, OBSERVE_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private void tick() {
+    void tick() {
+        awake.tick(thread.host().nanoTime());
         long listenedNanos = raft.listeningNanos();
-        silence.observe(raft.status().leaderContactAgeMillis(), listenedNanos);
+        RaftStatus status = raft.status();
+        silence.observe(status.leaderContactAgeMillis(), listenedNanos);
+        hang.observe(longestWaitMillis(status), awake.at(thread.host().nanoTime()));
         observe(listenedNanos);
     }
 
@@ -131,7 +139,13 @@ public final class NodeHealth implements NodeAlarms, Outages, AutoCloseable {
     NodeStatus nodeStatus() {
         RaftStatus status = raft.status();
         long silenceMillis = silence.millis(status.leaderContactAgeMillis(), status.loopAgeMillis(), raft.listeningNanos());
-        return new NodeStatus(status, gate.state(), members.state(), properties, lasting.outage(), silenceMillis);
+        long hangMillis = hang.millis(longestWaitMillis(status), 0, awake.at(thread.host().nanoTime()));
+        return new NodeStatus(
+                status, gate.state(), members.state(), properties, lasting.outage(), silenceMillis, hangMillis);
+    }
+
+    private static long longestWaitMillis(RaftStatus status) {
+        return Math.max(status.loopAgeMillis(), status.stalledWriteMillis());
     }
 
     List<Election> elections() {

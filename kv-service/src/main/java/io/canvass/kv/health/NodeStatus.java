@@ -19,11 +19,12 @@ import io.canvass.raft.runtime.RaftStatus;
  * Interprets the replica's status for the health probes. See the probe table in docs/reference/health.md.
  *
  * @param lasting see {@link LastingFault}
- * @param silenceMillis see {@link LeaderSilence}
+ * @param silenceMillis the {@link ObservedAge} of the last contact with a leader
+ * @param hangMillis the {@link ObservedAge} of the loop's last pass or of a waiting write, whichever is older
  */
 record NodeStatus(
         RaftStatus status, NodeGate.State gate, MemberState membership, KvProperties properties, Optional<Outage> lasting,
-        long silenceMillis) {
+        long silenceMillis, long hangMillis) {
     /** Election timeouts without a leader before readiness fails, so that a normal election does not affect it. */
     private static final int GRACE_TIMEOUTS = 3;
 
@@ -65,7 +66,7 @@ record NodeStatus(
         if (status.halted().isPresent()) {
             return status.damaged() ? Optional.empty() : Optional.of("The replica has halted: " + status.halted().get());
         }
-        if (status.loopAgeMillis() > stuckMillis()) {
+        if (Math.min(status.loopAgeMillis(), hangMillis) > stuckMillis()) {
             return Optional.of("The consensus loop has been stuck for " + formatAge(status.loopAgeMillis()));
         }
         if (isWriteStuck()) {
@@ -171,7 +172,7 @@ record NodeStatus(
     }
 
     boolean isWriteStuck() {
-        return status.stalledWriteMillis() > stuckMillis();
+        return Math.min(status.stalledWriteMillis(), hangMillis) > stuckMillis();
     }
 
     long electionTimeoutMillis() {

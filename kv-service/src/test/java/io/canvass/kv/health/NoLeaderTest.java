@@ -72,7 +72,7 @@ class NoLeaderTest {
 
     private static String explain(Statuses status) {
         return NoLeader.explain(new NodeStatus(status.get(), Gates.open().state(), new MemberState.Member(), HealthSettings.DEFAULTS, Optional.empty(),
-                status.get().leaderContactAgeMillis()));
+                status.get().leaderContactAgeMillis(), 0));
     }
 
     private static RaftStatus.PreVote round(Phase phase, Ending ending, long ageMillis, Map<String, VoteRefusal> refusedBy) {

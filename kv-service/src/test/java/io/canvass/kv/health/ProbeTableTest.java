@@ -182,7 +182,7 @@ class ProbeTableTest {
         String why = "Another process runs on a copy of this node's data directory";
         RaftStatus halted = Statuses.follower().damaged(why).get();
         NodeStatus nodeStatus = new NodeStatus(halted, Gates.open().state(), new MemberState.Member(), DEFAULTS, Optional.empty(),
-                halted.leaderContactAgeMillis());
+                halted.leaderContactAgeMillis(), 0);
         assertThat(AlarmList.of(nodeStatus, 0, List.of(Alarms.of("DUPLICATE_NODE", why))))
                 .map(Alarm::getCode)
                 .containsExactly("DUPLICATE_NODE");

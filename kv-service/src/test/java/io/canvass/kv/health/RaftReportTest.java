@@ -179,7 +179,7 @@ class RaftReportTest {
     private static Map<String, Object> report(Statuses status, NodeGate gate) {
         NodeStatus nodeStatus =
                 new NodeStatus(status.get(), gate.state(), new MemberState.Member(), HealthSettings.DEFAULTS, Optional.empty(),
-                status.get().leaderContactAgeMillis());
+                status.get().leaderContactAgeMillis(), status.get().stalledWriteMillis());
         return RaftReport.of(nodeStatus, URLS, EmptyStore.REVISION, EmptyStore.COMPACT_REVISION,
                 AlarmList.of(nodeStatus, 0, List.of()).stream().map(AlarmList::text).toList(),
                 VoterHealth.of(HealthSettings.DEFAULTS).tolerance(status.get(), Map.of()));

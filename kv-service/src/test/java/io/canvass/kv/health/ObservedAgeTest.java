@@ -4,10 +4,10 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-class LeaderSilenceTest {
+class ObservedAgeTest {
     private static final long SECOND = 1_000_000_000;
 
-    private final LeaderSilence silence = new LeaderSilence();
+    private final ObservedAge silence = new ObservedAge();
 
     @Test
     void aPauseDoesNotCountButTheSilenceAroundItDoes() {
