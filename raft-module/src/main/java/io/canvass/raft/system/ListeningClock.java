@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * the clock stands still until the tick comes. Each tick still adds its share, so a slow node reaches every verdict later,
  * but does reach it.
  *
- * <p>A proof needs real time instead, such as that of a leader lease or a fresh pre-vote grant. So does a verdict of the node
- * about itself. Thread-safe.
+ * <p>A proof needs real time instead, such as that of a leader lease or a fresh pre-vote grant. A verdict about
+ * the ticking thread itself needs real time too, or a clock that another thread ticks. Thread-safe.
  */
 public final class ListeningClock {
     /** The usual time between two ticks. */
