@@ -138,8 +138,9 @@ public final class NodeHealth implements NodeAlarms, Outages, AutoCloseable {
 
     NodeStatus nodeStatus() {
         RaftStatus status = raft.status();
-        long silenceMillis = silence.millis(status.leaderContactAgeMillis(), status.loopAgeMillis(), raft.listeningNanos());
         long hangMillis = hang.millis(longestWaitMillis(status), 0, awake.at(thread.host().nanoTime()));
+        long loopHangMillis = Math.min(status.loopAgeMillis(), hangMillis);
+        long silenceMillis = silence.millis(status.leaderContactAgeMillis(), loopHangMillis, raft.listeningNanos());
         return new NodeStatus(
                 status, gate.state(), members.state(), properties, lasting.outage(), silenceMillis, hangMillis);
     }

@@ -11,6 +11,7 @@ import io.canvass.kv.replica.Gates;
 import io.canvass.kv.replica.Statuses;
 import io.canvass.raft.runtime.Host;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.boot.health.contributor.Status;
@@ -18,12 +19,13 @@ import org.springframework.boot.health.contributor.Status;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.CALLS_REAL_METHODS;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.spy;
 import static org.mockito.Mockito.when;
 
 /** After a pause of the whole process, the loop and a waiting write look as old as if they had hung. */
 class ProcessPauseTest {
     private final Host host = mock(Host.class, CALLS_REAL_METHODS);
-    private final FakeRaft raft = new FakeRaft(Statuses.follower().get());
+    private final FakeRaft raft = spy(new FakeRaft(Statuses.follower().get()));
     private final NodeHealth health = new NodeHealth(host, raft, Gates.open(), MemberState.Member::new,
             new EmptyStore(), Map.of(), HealthSettings.DEFAULTS, List.of());
     private long nowMillis;
@@ -47,6 +49,21 @@ class ProcessPauseTest {
         run(1000, wait);
         assertThat(health.liveness().getStatus()).isEqualTo(Status.DOWN);
         assertThat(health.cannotServe()).isPresent();
+    }
+
+    @Test
+    void aNodeStaysReadyAfterAPauseUnlessItsLoopHangs() {
+        // A loop that does not run hears no leader, and its clock stands still.
+        LongFunction<Statuses> wait = millis -> Statuses.follower().leader(Statuses.replica(0), millis).loopAge(millis);
+        when(raft.listeningNanos()).thenReturn(0L);
+        run(250, wait);
+
+        advance(60_000, wait);
+        assertThat(health.notReady()).isEmpty();
+        assertThat(health.cluster().getStatus()).as("no leader has been heard yet").isEqualTo(Status.DOWN);
+
+        run(10_000, wait);
+        assertThat(health.readiness().getStatus()).isEqualTo(Status.OUT_OF_SERVICE);
     }
 
     private void run(long millis, LongFunction<Statuses> wait) {
