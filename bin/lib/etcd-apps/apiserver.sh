@@ -41,8 +41,11 @@ create_many() {
     local field=binaryData
     [ "$1" != secrets ] || field=data
     printf '{"metadata":{"generateName":"o-"},"%s":{"random":"%s"}}' "$field" "$(head -c "$3" /dev/urandom | base64 -w0)" >"$1.json"
+    rm -rf "$1.responses"
+    # Each response has its own file, because curl mixes the chunks of parallel responses in one.
     api "/api/v1/namespaces/default/$1?fieldManager=m[1-$2]" --parallel --parallel-max "$4" -m 120 --json "@$1.json" \
-        -H 'Accept: application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1' >"$1.responses"
-    grep '"message"' "$1.responses" | sort | uniq -c || true
-    same "created $1" "$2" "$(grep -o '"uid"' "$1.responses" | wc -l)"
+        -H 'Accept: application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1' \
+        --create-dirs -o "$1.responses/#1"
+    grep -rh '"message"' "$1.responses" | sort | uniq -c || true
+    same "created $1" "$2" "$(grep -rl '"uid"' "$1.responses" | wc -l)"
 }
