@@ -37,7 +37,6 @@ import picocli.CommandLine.Spec;
             "Exit status 0: ready. 1: not ready, see the FAILED lines. 3: no node responded."
         })
 public final class PreflightCommand implements Callable<Integer> {
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
     /** Ten years. */
     private static final long MAX_SNAPSHOT_AGE_HOURS = 87_600;
     private static final Pattern RELEASE = Pattern.compile("\\d{1,6}\\.\\d{1,6}([.-].*)?");
@@ -126,6 +125,10 @@ public final class PreflightCommand implements Callable<Integer> {
                     + " broken pods fail the check, they are replaced first. Default: KVCTL_REPAIR, or none.")
     private String repair = "";
 
+    @Option(names = "--timeout", paramLabel = "SECONDS", description = "Maximum time to wait for each response."
+            + " Default: 30, or 5 with --revision, because the chart's Job has a deadline and asks several times.")
+    private Optional<Integer> timeoutSeconds = Optional.empty();
+
     @Mixin
     private NodeOptions nodes = new NodeOptions();
 
@@ -145,8 +148,9 @@ public final class PreflightCommand implements Callable<Integer> {
         Preflight.Limits limits =
                 new Preflight.Limits(replicas, pods, maxLag, snapshot, Duration.ofHours(maxSnapshotAgeHours));
         Credentials credentials = beforeTls ? nodes.withoutTls() : nodes.access();
-        URI node = NodeUrls.choose(candidates, credentials, TIMEOUT);
-        try (ClusterClient client = new ClusterClient(node, TIMEOUT, credentials)) {
+        Duration timeout = NodeOptions.timeout(timeoutSeconds.orElse(revision.isEmpty() ? 30 : 5));
+        URI node = NodeUrls.choose(candidates, credentials, timeout);
+        try (ClusterClient client = new ClusterClient(node, timeout, credentials)) {
             Preflight preflight = new Preflight(client, limits, Clock.systemUTC());
             List<Preflight.Check> checks = new ArrayList<>(
                     revision.isEmpty() ? preflight.run(node) : new PodRollout(preflight, limits, plan()).run(node));

@@ -17,6 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
+import com.google.common.util.concurrent.Uninterruptibles;
+import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.canvass.kv.backup.Copies;
 import io.canvass.kv.backup.archive.Age;
@@ -61,13 +63,7 @@ class PreflightTest {
     @BeforeEach
     void start() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext("/", exchange -> {
-            String answer = answers.get(exchange.getRequestURI().getPath());
-            byte[] body = (answer == null ? "{}" : answer).getBytes(StandardCharsets.UTF_8);
-            exchange.sendResponseHeaders(answer == null ? 404 : 200, body.length);
-            exchange.getResponseBody().write(body);
-            exchange.close();
-        });
+        server.createContext("/", this::respond);
         server.start();
         for (int n = 1; n <= 3; n++) {
             answers.put("/n" + n + "/v1/version", "{\"version\":\"1.3.2\"}");
@@ -80,6 +76,14 @@ class PreflightTest {
     @AfterEach
     void stop() {
         server.stop(0);
+    }
+
+    private void respond(HttpExchange exchange) throws IOException {
+        String answer = answers.get(exchange.getRequestURI().getPath());
+        byte[] body = (answer == null ? "{}" : answer).getBytes(StandardCharsets.UTF_8);
+        exchange.sendResponseHeaders(answer == null ? 404 : 200, body.length);
+        exchange.getResponseBody().write(body);
+        exchange.close();
     }
 
     private String url(int node) {
@@ -123,6 +127,25 @@ class PreflightTest {
                 "OK        n3         runs 1.3.2",
                 "WARNING   snapshot",
                 "The rollout may begin.");
+    }
+
+    @Test
+    void aSlowResponseIsAwaitedUntilTheTimeout() {
+        server.createContext("/n2/v1/cluster", exchange -> {
+            Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(6));
+            respond(exchange);
+        });
+
+        assertThat(preflight()).as(out + "" + err).isEqualTo(ExitStatus.DONE);
+    }
+
+    @Test
+    void aNodeThatNeverRespondsIsReportedAfterTheTimeout() {
+        server.createContext("/n2/v1/cluster", _ -> {});
+
+        assertThat(preflight("--timeout", "1")).as(out + "" + err).isEqualTo(ExitStatus.UNAVAILABLE);
+        assertThat(preflight("--timeout", "0")).isEqualTo(ExitStatus.USAGE);
+        assertThat(err.toString()).contains("timed out", "--timeout must be at least 1");
     }
 
     @Test
