@@ -6,4 +6,4 @@ ignore:
   - vulnerability: CVE-2026-93492
     package:
       name: netty-codec-http2
-    reason: The etcd port limits the HPACK table itself (HeaderTableTest). The peer port trusts its peers (SECURITY.md).
+    reason: The etcd port limits the HPACK table, and the peer port keeps a caller's text out of it (HeaderTableTest).

@@ -72,6 +72,12 @@ final class PeerServer {
             builder.withChildOption(
                     EpollChannelOption.TCP_USER_TIMEOUT, Math.toIntExact(config.keepAliveTimeout().toMillis()));
         }
+        try {
+            // Error messages quote the caller, who could fill an HPACK table of 4 GiB with them (CVE-2026-93492).
+            builder.neverIndexMetadataKey(Metadata.Key.of("grpc-message", Metadata.ASCII_STRING_MARSHALLER));
+        } catch (NoSuchMethodError _) {
+            // An application that embeds this module may bring a gRPC before 1.85, as Spring Boot 4.2 does.
+        }
         server = builder.build();
     }
 

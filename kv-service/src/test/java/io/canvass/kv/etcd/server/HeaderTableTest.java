@@ -3,6 +3,7 @@ package io.canvass.kv.etcd.server;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.core.env.Environment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -27,16 +29,16 @@ class HeaderTableTest {
     private static final short HEADER_TABLE_SIZE = 1;
     private static final int NAME_BYTES = 400;
 
-    private final Socket socket;
+    private final EtcdNode node = EtcdNode.shared();
+    private final Socket socket = new Socket();
     private int stream = -1;
 
     HeaderTableTest() throws IOException {
         // A node closes new connections until it has caught up.
-        var _ = KVGrpc.newBlockingStub(EtcdNode.shared().channel())
+        var _ = KVGrpc.newBlockingStub(node.channel())
                 .withWaitForReady()
                 .withDeadlineAfter(Duration.ofMinutes(2))
                 .put(Clients.put("header-table", 1));
-        socket = new Socket(InetAddress.getLoopbackAddress(), EtcdNode.shared().etcdPort());
         socket.setSoTimeout(120_000);
     }
 
@@ -48,7 +50,7 @@ class HeaderTableTest {
     @ParameterizedTest
     @ValueSource(ints = {65_536, Integer.MAX_VALUE, 0xffff_ffff})
     void aClientCannotEnlargeTheTable(int size) throws IOException {
-        beginWithTableSizes(size);
+        beginWithTableSizes(node.etcdPort(), size);
         for (int method = 0; method < 20; method++) {
             assertThat(bytesOfRefusal(method)).isGreaterThan(NAME_BYTES / 2);
         }
@@ -59,7 +61,7 @@ class HeaderTableTest {
 
     @Test
     void aClientCanTurnTheTableOff() throws IOException {
-        beginWithTableSizes(0);
+        beginWithTableSizes(node.etcdPort(), 0);
 
         assertThat(bytesOfRefusal(0)).isGreaterThan(NAME_BYTES / 2);
         assertThat(bytesOfRefusal(0)).as("a repeated message").isGreaterThan(NAME_BYTES / 2);
@@ -67,12 +69,25 @@ class HeaderTableTest {
 
     @Test
     void changesOfTheSizeDoNotPileUpUntilTheNextResponse() throws IOException {
-        beginWithTableSizes(IntStream.range(0, 1000).map(i -> 2048 + i % 2).toArray());
+        beginWithTableSizes(node.etcdPort(), IntStream.range(0, 1000).map(i -> 2048 + i % 2).toArray());
 
         assertThat(bytesOfRefusal(0)).isLessThan(2 * NAME_BYTES);
     }
 
-    private void beginWithTableSizes(int... sizes) throws IOException {
+    @ParameterizedTest
+    @ValueSource(ints = {65_536, Integer.MAX_VALUE})
+    void thePeerPortRemembersNoErrorMessage(int size) throws IOException {
+        beginWithTableSizes(node.bean(Environment.class).getRequiredProperty("kv.peer.port", Integer.class), size);
+        for (int method = 0; method < 20; method++) {
+            assertThat(bytesOfRefusal(method)).isGreaterThan(NAME_BYTES / 2);
+        }
+
+        assertThat(bytesOfRefusal(0)).as("the oldest message").isGreaterThan(NAME_BYTES / 2);
+        assertThat(bytesOfRefusal(19)).as("the newest message").isGreaterThan(NAME_BYTES / 2);
+    }
+
+    private void beginWithTableSizes(int port, int... sizes) throws IOException {
+        socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
         Http2 frames = Http2.begun();
         for (int size : sizes) {
             frames.frame(Http2.SETTINGS, 0, 0, ByteBuffer.allocate(6).putShort(HEADER_TABLE_SIZE).putInt(size).array());
