@@ -16,8 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.TimeUnit;
 
-import com.google.common.util.concurrent.Uninterruptibles;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.canvass.kv.backup.Copies;
@@ -86,6 +87,15 @@ class PreflightTest {
         exchange.close();
     }
 
+    private void delayTheMemberList(int seconds) {
+        server.createContext("/n2/v1/cluster", exchange -> {
+            var _ = ForkJoinPool.commonPool().schedule(() -> {
+                respond(exchange);
+                return exchange;
+            }, seconds, TimeUnit.SECONDS);
+        });
+    }
+
     private String url(int node) {
         return "http://127.0.0.1:" + server.getAddress().getPort() + "/n" + node;
     }
@@ -131,17 +141,14 @@ class PreflightTest {
 
     @Test
     void aSlowResponseIsAwaitedUntilTheTimeout() {
-        server.createContext("/n2/v1/cluster", exchange -> {
-            Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(6));
-            respond(exchange);
-        });
+        delayTheMemberList(6);
 
         assertThat(preflight()).as(out + "" + err).isEqualTo(ExitStatus.DONE);
     }
 
     @Test
-    void aNodeThatNeverRespondsIsReportedAfterTheTimeout() {
-        server.createContext("/n2/v1/cluster", _ -> {});
+    void aShorterTimeoutReplacesTheDefault() {
+        delayTheMemberList(25);
 
         assertThat(preflight("--timeout", "1")).as(out + "" + err).isEqualTo(ExitStatus.UNAVAILABLE);
         assertThat(preflight("--timeout", "0")).isEqualTo(ExitStatus.USAGE);
