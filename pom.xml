@@ -78,6 +78,12 @@
     <!-- With MarkSweepDeadRatio=0, tests that measure the live heap need fewer full collections. -->
     <!-- With the default iteration count, encrypting a test's key in memory takes a tenth of a second. -->
     <argLine.forks>${argLine.pages} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xms256m -Xmx1g -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m -Dkeystore.pkcs12.keyPbeIterationCount=1 -Dtest.process=${surefire.forkNumber}</argLine.forks>
+    <!-- Tests choose the collectors of their JVMs, and their servers are local. -->
+    <surefire.excludedEnvironmentVariables>JAVA_TOOL_OPTIONS,JDK_JAVA_OPTIONS,_JAVA_OPTIONS,${proxy.variables}</surefire.excludedEnvironmentVariables>
+    <failsafe.excludedEnvironmentVariables>${surefire.excludedEnvironmentVariables}</failsafe.excludedEnvironmentVariables>
+    <proxy.variables>http_proxy,https_proxy,all_proxy,HTTP_PROXY,HTTPS_PROXY,ALL_PROXY</proxy.variables>
+    <!-- With -am, spring-boot:run also visits the libraries. The applications turn it on. -->
+    <spring-boot.run.skip>true</spring-boot.run.skip>
   </properties>
 
   <dependencyManagement>
@@ -316,7 +322,6 @@
             <!-- Halves the CPU time of these short runs. -->
             <additionalJOptions>
               <option>-J-XX:TieredStopAtLevel=1</option>
-              <option>-J-XX:+UseSerialGC</option>
             </additionalJOptions>
           </configuration>
           <executions>
@@ -504,7 +509,6 @@
                 <arg>-Werror</arg>
                 <!-- If Maven runs on an older JDK, each compiler is a process, too short-lived to gain from the optimizing JIT. -->
                 <arg>-J-XX:TieredStopAtLevel=1</arg>
-                <arg>-J-XX:+UseParallelGC</arg>
                 <!-- Avoids full collections while the compiler loads and warms up. -->
                 <arg>-J-XX:ReservedCodeCacheSize=240m</arg>
                 <arg>-J-XX:MetaspaceSize=256m</arg>

@@ -15,6 +15,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <!-- This module is not published. -->
     <maven.deploy.skip>true</maven.deploy.skip>
+    <spring-boot.run.skip>false</spring-boot.run.skip>
   </properties>
 
   <dependencies>

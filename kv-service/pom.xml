@@ -20,6 +20,8 @@
     <aws-sdk.version>2.61.5</aws-sdk.version>
     <tomcat.version>11.0.29</tomcat.version>
     <logback.version>1.6.8</logback.version>
+    <spring-boot.run.skip>false</spring-boot.run.skip>
+    <spring-boot.run.jvmArguments>--enable-native-access=ALL-UNNAMED</spring-boot.run.jvmArguments>
   </properties>
 
   <!-- Newer patch releases than Spring Boot and gRPC choose. Delete an entry when they catch up. -->

@@ -50,7 +50,6 @@
           <!-- Every other module waits for this one, and its compiler is too short-lived to gain from the optimizing JIT. -->
           <compilerArgs>
             <arg>-J-XX:TieredStopAtLevel=1</arg>
-            <arg>-J-XX:+UseSerialGC</arg>
           </compilerArgs>
         </configuration>
       </plugin>

@@ -52,7 +52,6 @@
           <!-- The compiler is too short-lived to gain from the optimizing JIT. -->
           <compilerArgs>
             <arg>-J-XX:TieredStopAtLevel=1</arg>
-            <arg>-J-XX:+UseSerialGC</arg>
           </compilerArgs>
         </configuration>
       </plugin>

@@ -129,7 +129,6 @@
               <showWarnings>false</showWarnings>
               <compilerArgs combine.self="override">
                 <arg>-J-XX:TieredStopAtLevel=1</arg>
-                <arg>-J-XX:+UseSerialGC</arg>
               </compilerArgs>
               <annotationProcessorPaths combine.self="override"/>
             </configuration>
