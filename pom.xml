@@ -22,13 +22,11 @@
     <module>proto/etcd</module>
     <module>raft-module</module>
     <module>client</module>
-    <module>tests/embedding</module>
     <module>kv-service</module>
     <module>test-support</module>
     <module>spring-boot-starter</module>
     <module>examples</module>
-    <module>tests/chart</module>
-    <module>tests/lint</module>
+    <module>tests/e2e</module>
   </modules>
 
   <properties>
@@ -55,11 +53,12 @@
     <jspecify.version>1.0.1</jspecify.version>
     <archunit.version>1.5.1</archunit.version>
     <jimfs.version>1.3.2</jimfs.version>
-    <jqwik.version>1.10.1</jqwik.version>
+    <!-- From 1.10 on, jqwik writes an unrelated notice into the test reports. -->
+    <jqwik.version>1.9.3</jqwik.version>
     <picocli.version>4.7.7</picocli.version>
 
-    <!-- The tags of the second and third tier (docs/design/testing.md). -Dexcluded.tags=none runs all three tiers. -->
-    <excluded.tags>promise,long</excluded.tags>
+    <!-- A test's tag names its tier, and the profile of that name runs it (docs/design/testing.md). -->
+    <excluded.tags>gate,full,long,timed</excluded.tags>
     <!-- Only results reach the console. Each class's output is in target/*-reports/CLASS-output.txt. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- Time limit for one unit test. Raise it for long runs. -->
@@ -409,7 +408,7 @@
 
   <profiles>
     <profile>
-      <!-- A test that is selected by name runs even if it is in the second tier, and prints its output. -->
+      <!-- A test that is selected by name runs unless it is in the long tier, and prints its output. -->
       <id>named-unit-tests</id>
       <activation>
         <property>
@@ -437,33 +436,59 @@
       <!-- The modules that have no test in the first tier. -->
       <id>all-modules</id>
       <modules>
-        <module>tests/generated-client</module>
+        <module>tests/chart</module>
+        <module>tests/embedding</module>
         <module>tests/etcd-clients</module>
+        <module>tests/generated-client</module>
+        <module>tests/lint</module>
         <module>tests/spring-security</module>
       </modules>
     </profile>
     <profile>
-      <!-- Only the second tier. -->
-      <id>promises</id>
+      <id>gate</id>
       <modules>
-        <module>tests/generated-client</module>
+        <module>tests/chart</module>
+        <module>tests/embedding</module>
         <module>tests/etcd-clients</module>
+        <module>tests/generated-client</module>
+        <module>tests/lint</module>
         <module>tests/spring-security</module>
       </modules>
       <properties>
-        <groups>promise</groups>
+        <groups>gate</groups>
         <forks.integration>3</forks.integration>
-        <excluded.tags>long</excluded.tags>
+        <excluded.tags>full,long,timed</excluded.tags>
       </properties>
     </profile>
     <profile>
-      <!-- Only the third tier. -->
+      <id>full</id>
+      <properties>
+        <groups>full</groups>
+        <forks.integration>3</forks.integration>
+        <excluded.tags>long,timed</excluded.tags>
+      </properties>
+    </profile>
+    <profile>
       <id>long</id>
       <properties>
         <groups>long</groups>
         <forks.integration>3</forks.integration>
         <argLine.compiler>-XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:MaxInlineLevel=8</argLine.compiler>
+        <excluded.tags>timed</excluded.tags>
+      </properties>
+    </profile>
+    <profile>
+      <id>timed</id>
+      <properties>
+        <groups>timed</groups>
         <excluded.tags>none</excluded.tags>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Skips the tests of every module but tests/e2e. -->
+      <id>e2e</id>
+      <properties>
+        <skipTests>true</skipTests>
       </properties>
     </profile>
     <profile>

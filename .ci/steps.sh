@@ -7,7 +7,7 @@
 # Tests that need what this script cannot install: a container engine, or the right to mount or to create namespaces.
 readonly MAY_SKIP='DockerIT|FullDiskIT|AgedClusterIT|TimedAgedCluster|ReadOnlyDiskIT|PowerCutIT|NetworkFaultsIT|FaultTableIT|PreferredLeaderIT|TimedFaultTable|TimedStability'
 readonly TIER_BEGUN=target/tier-begun STEP_LOG=target/ci-step.log
-MAVEN=(mvn -B -ntp -Pall-modules) RAM_DISK="" STRICT="" RESULTS="" PASSED="" FAILED="" PROVIDED=" "
+MAVEN=(mvn -B -ntp) RAM_DISK="" STRICT="" RESULTS="" PASSED="" FAILED="" PROVIDED=" "
 
 # step COMMAND...: sets PASSED. A command reports what it left out in lines that begin with "SKIPPED:".
 step() {
@@ -53,7 +53,7 @@ finish() {
     printf '\n%sTotal: %s\n' "$RESULTS" "$(minutes $SECONDS)"
 }
 
-build() { "${MAVEN[@]}" -q -DskipTests package; }
+build() { "${MAVEN[@]}" -q -Pall-modules -DskipTests package; }
 
 check_scripts() {
     local file scripts=()
@@ -95,37 +95,38 @@ with_reports() {
     fi
 }
 
-# tier [MAVEN OPTION]...: without options, this is the command of the README, with the modules of the later tiers.
+# tier [MAVEN OPTION]...
 tier() { with_reports "${MAVEN[@]}" verify "$@"; }
 
-# promises_tier [MAVEN OPTION]...
-promises_tier() {
-    tier --fail-at-end -Ppromises,overload,compiled "$@"
-    [ kv-service/target/failsafe-reports/overload-summary.xml -nt "$TIER_BEGUN" ] || fail "the overload test did not run"
-}
+# verify [MAVEN OPTION]...: without options, this is the command of the README.
+verify() { tier ${RAM_DISK:+"-Dunit.tmpdir=$RAM_DISK"} "$@"; }
 
-# The tests of the long tier whose verdict needs idle cores. Their names keep them out of every other run.
-# Their load clients get the optimizing compiler. Without it, they would also measure their own slow TLS.
-timed_tests() {
-    tier -Plong,compiled -pl kv-service -am -Dforks.integration=1 '-Dit.test=Timed*,*Overload' \
-        -DargLine.compiler=-XX:TieredStopAtLevel=4 -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false
+# module_tests TIER: the tests outside tests/e2e. Its clusters would compete with them for the cores.
+module_tests() { verify --fail-at-end "-P$1,all-modules,compiled" -pl '!tests/e2e'; }
+
+# e2e_tests TIER
+e2e_tests() {
+    verify "-P$1,e2e,compiled" -pl tests/e2e -am
+    reports_since "$TIER_BEGUN" | grep 'Overload[.]xml$' >/dev/null || fail "no overload test ran"
 }
 
 # DockerIT needs Compose 2, and the image under the name that docker-compose.yml gives it.
 long_tier() {
     if ! docker version >/dev/null 2>&1 || ! docker compose version >/dev/null 2>&1; then
-        tier --fail-at-end -Plong,compiled
+        tier --fail-at-end -Plong,all-modules,compiled
         return
     fi
     docker build -q --build-arg "BUILD_BASE=${CANVASS_BUILD_BASE:-eclipse-temurin:25-jdk}" \
         --build-arg "JRE_BASE=${CANVASS_JRE_BASE:-eclipse-temurin:25-jre}" \
         --build-arg JAR=kv-service/target/canvass-kv-service.jar -t canvass:local .
-    tier --fail-at-end -Plong,compiled -Ddocker=true
+    tier --fail-at-end -Plong,all-modules,compiled -Ddocker=true
 }
 
 releases() { grep -v '^#' tests/releases.txt; }
 
-# The tests would do this and the next step themselves, but several at once and within their time limits.
+# The tests would do the next steps themselves, but several at once and within their time limits.
+build_last_release() { bin/lib/released-jar "$(releases | tail -n 1)"; }
+
 build_releases() {
     local commit
     for commit in $(releases); do

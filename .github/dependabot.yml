@@ -10,6 +10,8 @@ updates:
     ignore:
       # Built here.
       - dependency-name: io.canvass:*
+      # See jqwik.version in pom.xml.
+      - dependency-name: net.jqwik:*
   - package-ecosystem: npm
     directory: /tests/console
     schedule:

@@ -16,7 +16,6 @@
     <!-- This module is not published as a library. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <forks.unit>3</forks.unit>
-    <forks.integration>3</forks.integration>
     <aws-sdk.version>2.61.5</aws-sdk.version>
     <tomcat.version>11.0.29</tomcat.version>
     <logback.version>1.6.8</logback.version>
@@ -326,11 +325,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.junit.platform</groupId>
-      <artifactId>junit-platform-suite</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit-junit6</artifactId>
       <scope>test</scope>
@@ -345,22 +339,6 @@
       <groupId>com.google.jimfs</groupId>
       <artifactId>jimfs</artifactId>
       <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.github.siom79.japicmp</groupId>
-      <artifactId>japicmp</artifactId>
-      <scope>test</scope>
-      <!-- A test library must not choose the versions in the server's jar. -->
-      <exclusions>
-        <exclusion>
-          <groupId>com.google.guava</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>org.glassfish.jaxb</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
   </dependencies>
 
@@ -408,6 +386,30 @@
             </manifestEntries>
           </archive>
         </configuration>
+        <!-- For tests/e2e. Only Spring Boot's loader can find the classes in the runnable jar. -->
+        <executions>
+          <execution>
+            <id>plain</id>
+            <goals>
+              <goal>jar</goal>
+            </goals>
+            <configuration>
+              <classifier>plain</classifier>
+              <outputDirectory>${project.build.directory}/for-tests</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <id>test-helpers</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <!-- The dependency must exist even with -Dmaven.test.skip. -->
+              <skip>false</skip>
+              <outputDirectory>${project.build.directory}/for-tests</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.springframework.boot</groupId>
@@ -495,14 +497,6 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <!-- Use the classes directory, because only Spring Boot's loader can find classes in the repackaged jar. -->
-          <classesDirectory>${project.build.outputDirectory}</classesDirectory>
-        </configuration>
-      </plugin>
     </plugins>
   </build>
 
@@ -538,35 +532,12 @@
       </build>
     </profile>
     <profile>
-      <!-- Adds the overload tests of the selected tiers. They need the machine's cores to themselves, so they run one at
-           a time, while the modules with other integration tests still wait for this one. -->
-      <id>overload</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>overload</id>
-                <goals>
-                  <goal>integration-test</goal>
-                  <goal>verify</goal>
-                </goals>
-                <configuration>
-                  <includes>
-                    <include>**/e2e/*/*Overload.java</include>
-                    <include>**/e2e/*/Timed*.java</include>
-                  </includes>
-                  <forkCount>1</forkCount>
-                  <failIfNoTests>true</failIfNoTests>
-                  <summaryFile>${project.build.directory}/failsafe-reports/overload-summary.xml</summaryFile>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
+      <id>timed</id>
+      <properties>
+        <argLine.compiler>-XX:TieredStopAtLevel=4</argLine.compiler>
+        <forks.unit>1</forks.unit>
+        <surefire.includes>**/*.java</surefire.includes>
+      </properties>
     </profile>
     <profile>
       <!-- Generates the settings metadata. -->

@@ -1,4 +1,4 @@
-# One job for each part of .ci/run. A skipped test fails its job.
+# One job for each part of .ci/run --full. A skipped test fails its job.
 name: Build
 on:
   push:
@@ -14,7 +14,7 @@ on:
 permissions:
   contents: read
 env:
-  LONG: ${{ inputs.long && '--long' || '' }}
+  TIER: ${{ inputs.long && '--long' || '--full' }}
 jobs:
   list:
     runs-on: ubuntu-24.04
@@ -26,7 +26,7 @@ jobs:
         shell: bash
         run: |
           {
-            .ci/run --list ${LONG:+"$LONG"}
+            .ci/run --list "$TIER"
             [ "$TIMED" != true ] || .ci/run --list timed
           } | jq -Rnr '"parts=\([inputs])"' >>"$GITHUB_OUTPUT"
         env:
@@ -62,7 +62,7 @@ jobs:
             echo "CANVASS_HELM3=$RUNNER_TEMP/helm3/bin/helm"
             echo CANVASS_KUBE_CONTEXT=kind-test
           } >>"$GITHUB_ENV"
-      - run: .github/as-root .ci/run --strict ${LONG:+"$LONG"} ${{ matrix.part }}
+      - run: .github/as-root .ci/run --strict "$TIER" ${{ matrix.part }}
       - if: failure()
         uses: actions/upload-artifact@v6
         with:

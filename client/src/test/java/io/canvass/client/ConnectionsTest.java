@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 /** One URL is as good as several, a cancelled call sends nothing more, and a call ends in time. */
 @Timeout(60)
+@Tag("gate")
 class ConnectionsTest {
     private static final FakeNode.Behaviour OK = FakeNode.answers(200, "{\"revision\":7,\"token\":1,\"id\":\"a\",\"value\":1}");
     private static final Duration LONG = Duration.ofHours(1);

@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +22,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 /** Tests failover when nodes hang, reject requests or disappear. */
 @Timeout(60)
+@Tag("gate")
 class FailoverTest {
     private static final Duration LONG = Duration.ofHours(1);
     private static final String WRITTEN = "{\"revision\":7,\"createRevision\":7,\"version\":1,\"lease\":null}";

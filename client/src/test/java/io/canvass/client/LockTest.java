@@ -19,6 +19,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 @Timeout(60)
+@Tag("gate")
 class LockTest {
     private static final Duration LONG = Duration.ofHours(1);
     private static final FakeNode.Behaviour GRANTS = FakeNode.answers(200, "{\"token\":7,\"id\":\"a\",\"released\":true}");

@@ -42,6 +42,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 @Timeout(60)
 @ParameterizedClass
 @EnumSource
+@Tag("gate")
 class TransportsTest {
     private static final String OK = "HTTP/1.1 200 OK|Kv-Request-Id: 1|Kv-Revision: 7|";
     static final String RESULT = OK + "Content-Length: 14||{\"revision\":7}";
@@ -323,7 +324,6 @@ class TransportsTest {
     }
 
     @Test
-    @Tag("promise")
     void aSlowLinkCarriesEachValueOnce() {
         int bytes = 250;
         RawServer node = server((request, socket) -> {
@@ -359,7 +359,6 @@ class TransportsTest {
     }
 
     @Test
-    @Tag("promise")
     void aLargeWriteDoesNotWaitForASilentNode() {
         RawServer.Script hangs = first(Socket::getLocalPort, (request, socket) -> {});
         RawServer.Script script = (request, socket) -> (request.contains("/v1/leases") ? sends(RESULT) : hangs).answer(request, socket);

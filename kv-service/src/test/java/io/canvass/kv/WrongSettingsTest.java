@@ -39,7 +39,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-@Tag("promise")
+@Tag("gate")
 class WrongSettingsTest {
     /** Sets {@code server.address} to its default from application.yaml. */
     private final ApplicationContextRunner runner = new ApplicationContextRunner()

@@ -32,7 +32,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** Compares the public types of the client, the starter and {@code canvass-test} with those of earlier releases, using japicmp. */
-@Tag("promise")
+@Tag("gate")
 class CompatibilityTest {
     private static final String CLASS_PATH = System.getProperty("java.class.path");
 

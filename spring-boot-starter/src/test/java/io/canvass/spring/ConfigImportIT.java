@@ -39,7 +39,7 @@ import static org.awaitility.Awaitility.await;
 
 @CanvassTest
 @Timeout(120)
-@Tag("promise")
+@Tag("gate")
 class ConfigImportIT {
     private final String prefix = UUID.randomUUID() + "/";
     private final String imported = "spring.config.import=canvass:" + prefix;

@@ -64,7 +64,7 @@ import static org.awaitility.Awaitility.await;
 /** A running application has the values that a new one would have, or says that it has not. */
 @CanvassTest
 @Timeout(300)
-@Tag("promise")
+@Tag("gate")
 @ExtendWith(OutputCaptureExtension.class)
 class ConfigReloadIT {
     private static final Duration LIMIT = Duration.ofMinutes(1);

@@ -49,7 +49,7 @@ import static org.awaitility.Awaitility.await;
 
 @CanvassTest
 @Timeout(120)
-@Tag("promise")
+@Tag("gate")
 class LocksIT {
     private final CanvassClient client = CanvassServer.shared().client();
     private final String name = UUID.randomUUID().toString();

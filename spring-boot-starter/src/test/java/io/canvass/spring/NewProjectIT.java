@@ -24,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 @CanvassTest
 @Timeout(1200)
-@Tag("promise")
+@Tag("full")
 class NewProjectIT {
     private static final String POM = """
             <project>

@@ -35,7 +35,7 @@ import static org.awaitility.Awaitility.await;
  */
 @CanvassTest
 @Timeout(120)
-@Tag("promise")
+@Tag("gate")
 class ServiceConnectionIT {
     private static int mapped(Object containerPort) {
         assertThat(containerPort).isEqualTo(8080);

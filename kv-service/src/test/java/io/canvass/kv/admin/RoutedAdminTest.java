@@ -33,7 +33,7 @@ import static org.awaitility.Awaitility.await;
 
 /** The follower kv-1 forwards admin requests to kv-2 over real sockets. */
 @Timeout(60)
-@Tag("promise")
+@Tag("gate")
 class RoutedAdminTest {
     private static final Duration LONG = Duration.ofSeconds(20);
     private static final Duration SHORT = Duration.ofSeconds(4);

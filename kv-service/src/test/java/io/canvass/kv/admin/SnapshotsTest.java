@@ -16,6 +16,7 @@ import io.canvass.kv.api.Wire;
 import io.canvass.kv.backup.Backups;
 import io.canvass.kv.backup.Copies;
 import io.canvass.kv.replica.ReplicationException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,6 +25,7 @@ import tools.jackson.databind.JsonNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** {@code GET /v1/snapshot} and {@code POST /v1/snapshot/verify}. */
+@Tag("gate")
 class SnapshotsTest extends ApiTest {
     private static final String GET = "/v1/snapshot";
     private static final String VERIFY = "/v1/snapshot/verify";

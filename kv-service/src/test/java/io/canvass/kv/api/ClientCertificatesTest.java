@@ -20,7 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Authentication with optional and required client certificates, over real TLS. */
-@Tag("promise")
+@Tag("gate")
 class ClientCertificatesTest {
     private static final TestAuthority AUTHORITY = new TestAuthority("clients");
     private static final Issued WEB = AUTHORITY.issue("web.example.net");

@@ -35,6 +35,7 @@ import io.canvass.client.WatchTarget;
 import io.canvass.client.WriteOption;
 import io.canvass.kv.replica.ReplicationException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -43,6 +44,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The Java client's read options, ranges, conditions and batches against the real API. */
 @Timeout(120)
+@Tag("gate")
 class JavaKeysTest extends ApiTest {
     private final CanvassClient client = CanvassClient.builder().nodes("http://localhost:" + server.port()).timeout(Duration.ofSeconds(30)).build();
 

@@ -25,7 +25,7 @@ import org.springframework.boot.support.EnvironmentPostProcessorApplicationListe
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-@Tag("promise")
+@Tag("gate")
 class ConfigurationFilesTest {
     private static final String MAIN = CanvassApplication.class.getName().replace('.', '/') + ".class";
     private static final long LIMIT_SECONDS = 120;

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-import io.canvass.kv.e2e.harness.Shell;
+import io.canvass.kv.Shell;
 import io.canvass.proto.etcd.KVGrpc;
 import io.canvass.proto.etcd.MaintenanceGrpc;
 import io.canvass.proto.etcd.RangeRequest;

@@ -9,6 +9,7 @@ import java.util.stream.LongStream;
 
 import io.canvass.kv.lease.CheckpointRun.Change;
 import io.canvass.kv.store.model.Commands;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** {@code -Dcheckpoint.seeds=N} sets the number of runs for each kind of change. Times are in milliseconds. */
+@Tag("gate")
 class CheckpointRunsTest {
     private static final int SEEDS = Integer.getInteger("checkpoint.seeds", 1);
     private static final long MINUTE = 60_000;

@@ -38,6 +38,7 @@ import io.canvass.raft.runtime.Applied;
 import io.canvass.raft.runtime.RaftException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,6 +47,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Uses a real store. The test controls the clock and when proposals are applied. */
+@Tag("gate")
 class LeaseExpirerTest {
     private static final Duration TICK = Duration.ofMillis(100);
     private static final Duration TIMEOUT = Duration.ofSeconds(1);

@@ -48,6 +48,7 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,6 +57,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** The follower kv-1 renews at the leader kv-0, with real stores and sockets. */
 @Timeout(60)
+@Tag("gate")
 class LeaseRenewerTest {
     private static final long EPOCH = 7;
     private static final long TTL_MILLIS = 10_000;

@@ -7,12 +7,14 @@ import java.util.stream.LongStream;
 
 import io.canvass.kv.lease.LeaseExpirer.Progress;
 import io.canvass.kv.lease.StallRun.Fault;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("gate")
 class StallRunsTest {
     private static final int SEEDS = Integer.getInteger("stall.seeds", 200);
 

@@ -37,6 +37,7 @@ import io.canvass.raft.transport.ServicePort;
 import io.canvass.raft.transport.SilentProxy;
 import io.canvass.raft.transport.Transport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +48,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Nodes discover each other over loopback sockets. */
 @Timeout(60)
+@Tag("gate")
 class DiscoveryTest {
     private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final UUID CLUSTER = new UUID(1, 1);

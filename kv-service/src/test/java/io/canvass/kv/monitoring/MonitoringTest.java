@@ -30,7 +30,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Checks docs/reference/metrics.md, the alerts and the dashboard against the metrics of real nodes. */
 @Timeout(300)
-@Tag("promise")
+@Tag("gate")
 class MonitoringTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Path ROOT = root();

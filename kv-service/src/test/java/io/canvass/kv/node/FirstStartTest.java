@@ -27,7 +27,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Probes a new node from inside its own start, so that the result does not depend on the speed of the start. */
-@Tag("promise")
+@Tag("gate")
 @Timeout(120)
 class FirstStartTest {
     private final int port = Ports.next();

@@ -5,6 +5,7 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 
 import io.canvass.kv.CanvassApplication;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -13,6 +14,7 @@ import org.springframework.boot.SpringApplication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+@Tag("gate")
 class TakenHttpPortTest {
     @TempDir
     private Path folder;

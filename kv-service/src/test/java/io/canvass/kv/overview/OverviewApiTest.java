@@ -29,7 +29,7 @@ import static io.canvass.kv.overview.Reports.survey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** {@code /v1/cluster/status} and {@code /v1/cluster/elections}, as JSON and in the Java client. */
-@Tag("promise")
+@Tag("gate")
 class OverviewApiTest extends ApiTest {
     private static Survey.Member reporting(int number, StatusReport.Builder report) {
         return member(number, AlarmsResponse.newBuilder().setStatus(report));

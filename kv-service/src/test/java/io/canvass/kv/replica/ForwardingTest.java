@@ -29,6 +29,7 @@ import io.canvass.raft.runtime.Host;
 import io.canvass.raft.runtime.RaftException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.canvass.kv.replica.FakeRaft.applied;
@@ -37,6 +38,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** The follower kv-1 forwards writes over real sockets. The test controls its clock. */
+@Tag("gate")
 class ForwardingTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration RETRY = Duration.ofNanos(LeaderChanges.LONGEST_PAUSE_NANOS);

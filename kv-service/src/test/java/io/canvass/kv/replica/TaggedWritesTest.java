@@ -34,7 +34,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Writes on the follower kv-1, with its real store. kv-0 leads epoch 7, and kv-2 leads epoch 8. The test moves the clock. */
-@Tag("promise")
+@Tag("gate")
 class TaggedWritesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration BACKOFF = Duration.ofNanos(LeaderChanges.LONGEST_PAUSE_NANOS);

@@ -31,6 +31,7 @@ import io.canvass.kv.security.DeniedException.Why;
 import io.canvass.raft.transport.GrowingLimit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +41,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Which tokens are valid, and where their keys come from. */
+@Tag("gate")
 class JwtVerifierTest {
     private final TestIssuer issuer = new TestIssuer();
     private final long now = Instant.now().getEpochSecond();

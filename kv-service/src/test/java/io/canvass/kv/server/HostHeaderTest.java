@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Any plausible host name is accepted. */
-@Tag("promise")
+@Tag("gate")
 class HostHeaderTest extends ApiTest {
     private int status(String target, String host) {
         return new Wire(server.port())

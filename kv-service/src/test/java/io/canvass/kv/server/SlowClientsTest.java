@@ -43,7 +43,7 @@ import static org.awaitility.Awaitility.await;
 /** Clients that send nothing, or that send endlessly with pauses too short to time out. */
 @Timeout(120)
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("promise")
+@Tag("gate")
 class SlowClientsTest {
     private static final int BETWEEN_BYTES_MILLIS = 50;
     private static final int PATIENCE_MILLIS = 60_000;

@@ -22,7 +22,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Asks the kernel when it will probe a quiet client. A firewall forgets a connection that stays silent. */
 @EnabledOnOs(OS.LINUX)
-@Tag("promise")
+@Tag("gate")
 class TcpKeepAliveTest {
     private static final String KEEPALIVE_TIMER = "02:";
     private static final Duration LIMIT = Duration.ofSeconds(20);

@@ -26,6 +26,7 @@ import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -40,6 +41,7 @@ import static org.awaitility.Awaitility.await;
 @Timeout(120)
 @ParameterizedClass
 @EnumSource(HttpPath.class)
+@Tag("gate")
 class ParkedWaitsTest {
     private static final String JSON = "Content-Type: application/json\r\n";
     private static final Bytes LOCK = Bytes.ofUtf8("l");

@@ -14,6 +14,7 @@ class NodeRunsTest {
     /** The first storm and the first run with a faulty minority that have every kind of client. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
+    @Tag("gate")
     void theGuaranteesHoldForEveryKindOfClient(long first) {
         long seed = LongStream.iterate(first, last -> last + 2)
                 .filter(one -> Plan.of(one).mix() == Plan.Mix.EVERYTHING).findFirst().orElseThrow();
@@ -30,12 +31,14 @@ class NodeRunsTest {
 
     @ParameterizedTest
     @ValueSource(longs = {11, 27})
+    @Tag("gate")
     void nodesThatPauseKeepTheirLeaderAndTheirLeases(long seed) {
         assertThat(NodeRuns.requirePassing(seed, 0).counts()).containsKeys("pause of FOLLOWERS_THEN_LEADER", "pause of ALL_TOGETHER");
     }
 
     /** The node allows fewer pending reads than it has waiters for a lock, and they all retry together. */
     @Test
+    @Tag("gate")
     void lockWaitersThatOutnumberThePendingReadsAreServed() {
         assertThat(NodeRuns.requirePassing(930, 0).counts()).containsKey("lock held");
     }
@@ -51,6 +54,7 @@ class NodeRunsTest {
     /** Objects have other identity hashes in the second run, and RocksDB's threads another timing. */
     @ParameterizedTest
     @ValueSource(longs = {17, 22})
+    @Tag("gate")
     void aSeedGivesTheSameTraceTwice(long seed) {
         List<String> first = NodeRun.of(seed, true).trace();
 

@@ -30,6 +30,7 @@ import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.simulation.ClusterRun;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -41,6 +42,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * The round trips between three voters, and the syncs, for which each common call waits with the default settings. Node 0 leads. A
  * call that waits for a timer has a different cost.
  */
+@Tag("gate")
 class RoundTripsTest {
     /** Enough to show a rule that slows only steady load. */
     private static final int CALLS = 40;

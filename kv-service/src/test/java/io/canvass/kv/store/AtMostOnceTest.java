@@ -33,7 +33,7 @@ import static io.canvass.kv.store.model.ApplyLimits.RECEIPT_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The limits and boundaries of stored results from protocol version 8 on. */
-@Tag("promise")
+@Tag("gate")
 class AtMostOnceTest extends StoreTest {
     private static final Command ADD = keyed("k", add("n", 1));
     private static final String LARGE = "x".repeat(2000);

@@ -15,11 +15,13 @@ import io.canvass.kv.store.model.StoreState;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Entry;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("gate")
 class BatchChangesTest implements StoreObserver {
     private static final List<Bytes> KEYS = List.of(Bytes.ofUtf8("a"), Bytes.ofUtf8("ab"), Bytes.ofUtf8("b"));
 

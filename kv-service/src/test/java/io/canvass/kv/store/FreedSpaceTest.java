@@ -19,6 +19,7 @@ import io.canvass.proto.kv.v1.Command;
 import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,7 @@ import static org.awaitility.Awaitility.await;
 
 /** The store on a disk of simulated size. Its large values do not compress, and each flush spans all their keys. */
 @Timeout(180)
+@Tag("gate")
 class FreedSpaceTest {
     private static final long MIB = 1 << 20;
     private static final int VALUE_BYTES = 64 << 10;

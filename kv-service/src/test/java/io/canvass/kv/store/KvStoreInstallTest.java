@@ -19,7 +19,7 @@ import static io.canvass.kv.store.TestLog.SMALL;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-@Tag("promise")
+@Tag("gate")
 class KvStoreInstallTest {
     private static final long COPIED = 2000;
 

@@ -26,7 +26,7 @@ import static io.canvass.kv.store.TestLog.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Idempotency keys prevent a retried write from being applied twice. */
-@Tag("promise")
+@Tag("gate")
 class KvStoreReceiptTest extends StoreTest {
     private static final Command ADD = once("k", "digest", add("n", 1));
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static io.canvass.kv.store.TestLog.SMALL;
 import static org.assertj.core.api.Assertions.assertThat;
 
-@Tag("promise")
+@Tag("gate")
 class KvStoreRestartTest {
     @TempDir
     Path directory;

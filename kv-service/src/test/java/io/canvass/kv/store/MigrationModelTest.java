@@ -38,7 +38,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
  * Migrates a {@link MigrationSource} in random steps, amid takeovers, new copies, delayed steps, other commands, crashes and
  * snapshots. The property {@code canvass.migration.seeds} sets the number of runs.
  */
-@Tag("promise")
+@Tag("gate")
 class MigrationModelTest extends StoreTest {
     private final Random random = new Random(0);
     private final MigrationSource source = new MigrationSource(random);

@@ -14,7 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * elections, crashes, clock errors and snapshots. {@code -Dsimulation.seeds=N} sets the number of runs, and
  * {@code -Dsimulation.first=N} the first seed.
  */
-@Tag("promise")
+@Tag("gate")
 class ServiceRunsTest {
     private static final long SEEDS = 5;
     private static final long LONG_SEEDS = 15;

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.raft.transport.TestAuthority;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("gate")
 class CheckSettingsCommandTest {
     @TempDir
     private Path folder;

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The requests, output and exit statuses of kvctl's cluster commands. */
-@Tag("promise")
+@Tag("gate")
 class ClusterCommandsTest {
     private static final String CLUSTER = """
             {"clusterId":"0c2f","source":{"id":"kv-2","leads":true},"leader":{"id":"kv-2"},"epoch":7,"commitIndex":51,

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-@Tag("promise")
+@Tag("gate")
 class HealCommandTest {
     private static final long BEGIN = 20;
     private static final LogBase NOTED = new LogBase(

@@ -50,7 +50,7 @@ import static org.awaitility.Awaitility.await;
 
 /** The leader kv-1 checks kv-0 and kv-2 over real sockets. */
 @Timeout(60)
-@Tag("promise")
+@Tag("gate")
 class ReplicaChecksTest {
     private static final Duration INTERVAL = Duration.ofSeconds(5);
     private static final Command PUT = Command.newBuilder().setPut(Put.getDefaultInstance()).build();

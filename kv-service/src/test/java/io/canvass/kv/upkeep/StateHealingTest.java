@@ -33,7 +33,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Healing fetches the state from a peer. It survives a crash at any step, and keeps the node's vote and log. */
 @Timeout(120)
-@Tag("promise")
+@Tag("gate")
 class StateHealingTest {
     private static final long BEGIN = 20;
     private static final int IN_THE_MIDDLE = 4;

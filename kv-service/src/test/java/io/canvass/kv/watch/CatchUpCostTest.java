@@ -24,6 +24,7 @@ import io.canvass.raft.runtime.Host;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +40,7 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.withSettings;
 
 /** Counts the rows that resuming watchers read, and compares their events with the whole feed. */
+@Tag("gate")
 class CatchUpCostTest {
     private static final int WATCHERS = 200;
     private static final int LARGE = 6000;

@@ -21,6 +21,7 @@ import io.canvass.raft.core.Bytes;
 import io.canvass.raft.runtime.Host;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** The hub has no thread here, and reads when a test tells it to. */
+@Tag("gate")
 class WatchGroupTest {
     private static final int MIB = 1 << 20;
     private static final int PLACES = 600;

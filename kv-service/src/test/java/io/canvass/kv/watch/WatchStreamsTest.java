@@ -43,7 +43,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Tests {@code GET /v1/watch} on a separate server, so that the store is not reset while streams are open. */
 @Timeout(120)
-@Tag("promise")
+@Tag("gate")
 class WatchStreamsTest {
     /** The common pool may have only one thread. */
     private static final Executor OWN_THREAD = task -> Thread.ofVirtual().start(task);

@@ -24,6 +24,7 @@ import io.canvass.raft.core.Bytes;
 import io.canvass.raft.runtime.Host;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 @Timeout(120)
+@Tag("gate")
 class WatchTest {
     private static final KeySpan ALL = KeySpan.prefix(Bytes.EMPTY);
     private static final long PATIENCE_NANOS = Duration.ofSeconds(60).toNanos();

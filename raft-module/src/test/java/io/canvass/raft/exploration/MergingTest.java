@@ -20,7 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Checks that merged states really behave alike. An exploration steps renumbered copies of cores and caches the
  * results, while a walk steps unmodified cores. Both must reach the same state after every choice.
  */
-@Tag("promise")
+@Tag("gate")
 class MergingTest {
     private static final String WIDE = "--timeouts 5 --heartbeats 4 --epochs 3 --in-flight 6";
     private static final int WALKS = 100;

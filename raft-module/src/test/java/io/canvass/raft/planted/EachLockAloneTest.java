@@ -15,7 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * time from a copy of the core, and checks that the matching tests in {@code FourLocksTest} fail. See
  * {@code docs/design/elections.md}.
  */
-@Tag("promise")
+@Tag("gate")
 class EachLockAloneTest {
     private static final String CORE = "src/main/java/io/canvass/raft/core/";
 

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 import io.canvass.raft.core.RoundSummary;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -13,6 +14,7 @@ import static org.awaitility.Awaitility.await;
 
 /** The election records and counters of running nodes. */
 @Timeout(180)
+@Tag("gate")
 class ElectionsTest {
     @TempDir
     Path directory;

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.storage.FaultyRaftStore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import static org.awaitility.Awaitility.await;
 
 /** How a node and its peers react when its disk or state machine fails. */
 @Timeout(180)
+@Tag("gate")
 class RaftNodeFaultsTest {
     private static final Duration STALL_LIMIT = Duration.ofMillis(500);
 

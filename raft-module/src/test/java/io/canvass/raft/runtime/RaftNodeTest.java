@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.ReplicaKey;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+@Tag("gate")
 class RaftNodeTest {
     @TempDir
     Path directory;

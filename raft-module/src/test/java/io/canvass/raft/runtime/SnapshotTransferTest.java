@@ -29,7 +29,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Transfers between a sender and a receiver, with lost, corrupted and reordered chunks. */
-@Tag("promise")
+@Tag("gate")
 class SnapshotTransferTest {
     private static final int PART_BYTES = 2048;
     private static final int WINDOW = 3;

@@ -19,15 +19,17 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 
 /** {@code -Dsimulation.seeds=N} sets the number of runs. */
 class ProgressRunsTest {
+    private static final long FEW_SEEDS = 3;
+
     @Test
     void leadershipMovesIfThatHelpsAndStaysOtherwise() {
-        run(1, Long.getLong("simulation.seeds", 2L * ProgressRun.KINDS));
+        run(1, Long.getLong("simulation.seeds", FEW_SEEDS));
     }
 
     @Test
-    @Tag("promise")
+    @Tag("gate")
     void itDoesSoInMoreSeeds() {
-        run(2L * ProgressRun.KINDS + 1, 10L * ProgressRun.KINDS);
+        run(FEW_SEEDS + 1, 10L * ProgressRun.KINDS);
     }
 
     private static void run(long first, long last) {

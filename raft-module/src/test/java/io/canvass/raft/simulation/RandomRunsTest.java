@@ -17,7 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class RandomRunsTest {
     private static final long SEEDS = 200;
-    private static final long FEW_SEEDS = 30;
+    private static final long FEW_SEEDS = 5;
     private static final long NO_SEED = -1;
 
     @Test
@@ -32,7 +32,7 @@ class RandomRunsTest {
     }
 
     @Test
-    @Tag("promise")
+    @Tag("gate")
     void moreSeedsSatisfyAllInvariantsAndRecover() {
         run(1, SEEDS);
     }
@@ -63,6 +63,7 @@ class RandomRunsTest {
     }
 
     @Test
+    @Tag("gate")
     void regressionSeedsPass() throws IOException {
         int runs = 0;
         for (String line : seedsThatFailed().lines().toList()) {
@@ -82,6 +83,7 @@ class RandomRunsTest {
     }
 
     @Test
+    @Tag("gate")
     void theSameSeedGivesTheSameRunLineByLine() {
         for (long seed = 1; seed <= 5; seed++) {
             List<String> once = RandomRun.trace(RunPlan.of(seed, RunOptions.ANY_SIZE));

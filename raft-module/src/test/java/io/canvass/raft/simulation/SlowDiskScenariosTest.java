@@ -3,11 +3,13 @@ package io.canvass.raft.simulation;
 import java.util.Objects;
 
 import io.canvass.raft.core.Entry;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Every log read takes up to 2T of virtual time. So does every sync, unless a test says otherwise. */
+@Tag("gate")
 class SlowDiskScenariosTest {
     private static final long T = RunOptions.TIMEOUT_NANOS;
     /** On a majority of the voters, a write must wait for the previous sync and then for its own sync. */

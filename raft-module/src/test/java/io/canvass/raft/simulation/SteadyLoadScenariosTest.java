@@ -1,5 +1,6 @@
 package io.canvass.raft.simulation;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -9,6 +10,7 @@ import static io.canvass.raft.simulation.Scenario.T;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** One caller writes without a pause to three voters, with a quick network and the service's default commit delay. */
+@Tag("gate")
 class SteadyLoadScenariosTest {
     private static final long HOP = T / 5000;
     private static final long COMMIT_DELAY = T / 500;

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDBException;
@@ -11,6 +12,7 @@ import org.rocksdb.RocksDBException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** A corrupt log base stops a node from starting, like any other corruption. */
+@Tag("gate")
 class DamagedBaseTest {
     private static final long LAST = 6;
 

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import io.canvass.raft.core.HardState;
 import io.canvass.raft.core.ReplicaKey;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Corruption in RocksDB's manifest, which uses the write-ahead log format. */
+@Tag("gate")
 class DamagedManifestTest {
     @TempDir
     Path parent;

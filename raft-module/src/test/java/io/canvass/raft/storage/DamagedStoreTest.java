@@ -8,6 +8,7 @@ import java.util.List;
 import io.canvass.raft.core.Entry;
 import io.canvass.raft.core.EntryKind;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDBException;
@@ -16,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** A node refuses to start if acknowledged data is damaged. Otherwise it could vote twice or lose committed entries. */
+@Tag("gate")
 class DamagedStoreTest {
     private static final long LAST = 6;
 

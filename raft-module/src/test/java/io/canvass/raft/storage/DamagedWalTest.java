@@ -17,6 +17,7 @@ import io.canvass.raft.core.HardState;
 import io.canvass.raft.core.LogPosition;
 import io.canvass.raft.core.ReplicaKey;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
  * Damage at the end of the current write-ahead log. A record's checksum does not cover its length, so a flipped bit in
  * the length looks like a write torn by a crash.
  */
+@Tag("gate")
 class DamagedWalTest {
     private static final long LAST = 60;
     private static final HardState VOTE = new HardState(5, ReplicaKey.ofNode("b"), ReplicaKey.NONE);

@@ -20,7 +20,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
  * Crashes at each point between recording a snapshot installation and writing the new log base. All writes are synced,
  * so closing the store is equivalent to a crash.
  */
-@Tag("promise")
+@Tag("gate")
 class InterruptedInstallTest {
     private static final long LAST = 6;
     private static final long APPLIED = 2;

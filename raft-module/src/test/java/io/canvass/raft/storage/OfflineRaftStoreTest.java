@@ -12,12 +12,14 @@ import io.canvass.raft.core.Entry;
 import io.canvass.raft.core.EntryKind;
 import io.canvass.raft.core.LogPosition;
 import io.canvass.raft.core.StoredState;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+@Tag("gate")
 class OfflineRaftStoreTest {
     private static final UUID OTHER_CLUSTER = new UUID(8, 8);
     private static final Bytes COMMAND = Bytes.ofUtf8("raise");

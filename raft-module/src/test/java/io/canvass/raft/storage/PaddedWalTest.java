@@ -17,6 +17,7 @@ import io.canvass.raft.core.EntryKind;
 import io.canvass.raft.core.LogPosition;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
  * Commit 0abdca9a appended zeros to the write-ahead log, which RocksDB then overwrote. These tests add them in the same way. A
  * copy of an open store stands for what a crash leaves behind.
  */
+@Tag("gate")
 class PaddedWalTest {
     private static final int ENTRY_BYTES = 4000;
     private static final int PADDING_BYTES = 256 << 10;

@@ -13,6 +13,7 @@ import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.core.StoredState;
 import io.canvass.raft.core.StoredState.EpochStart;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.DBOptions;
@@ -22,6 +23,7 @@ import org.rocksdb.WriteOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+@Tag("gate")
 class RocksRaftStoreTest {
     @TempDir
     Path parent;

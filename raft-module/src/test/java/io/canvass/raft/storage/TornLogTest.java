@@ -12,6 +12,7 @@ import io.canvass.raft.core.HardState;
 import io.canvass.raft.core.LogPosition;
 import io.canvass.raft.core.ReplicaKey;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** After a crash, a torn last record of the write-ahead log is dropped and all earlier records survive. */
+@Tag("gate")
 class TornLogTest {
     private static final int LAST_RECORD_DATA_BYTES = 200;
     private static final long FIRST_EPOCH = 3;

@@ -12,12 +12,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import io.canvass.raft.core.Configuration.Member;
 import io.canvass.raft.core.Lane;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.canvass.raft.transport.TestNode.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** When the transport reports that a peer's process is gone. A test that expects no report waits for several attempts. */
+@Tag("gate")
 class CrashEvidenceTest {
     private static final int SEVERAL = 8;
 

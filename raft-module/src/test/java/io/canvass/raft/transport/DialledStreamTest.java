@@ -9,6 +9,7 @@ import io.canvass.raft.core.Lane;
 import io.canvass.raft.core.Message;
 import io.canvass.raft.core.ReplicaKey;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.canvass.proto.raft.v1.Lane.CONTROL;
@@ -17,6 +18,7 @@ import static io.canvass.raft.transport.TestNode.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Outgoing streams to a misbehaving peer. */
+@Tag("gate")
 class DialledStreamTest {
     private static final ReplicaKey PEER = TestNode.key("n2");
     private static final Message ANSWER = Messages.voteResponse(ReplicaKey.NONE);

@@ -5,12 +5,14 @@ import java.util.List;
 import io.canvass.raft.core.Lane;
 import io.canvass.raft.core.Message;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.canvass.raft.transport.TestNode.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+@Tag("gate")
 class GrpcTransportExchangeTest {
     private final TestNode one = TestNode.start("n1");
     private final TestNode two = TestNode.start("n2");

@@ -29,7 +29,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Startup, reconnection, address changes and shutdown of the transport. */
-@Tag("promise")
+@Tag("gate")
 class GrpcTransportLifecycleTest {
     @Test
     void restartedPeerIsReportedLostOncePerLaneAndReconnected() {

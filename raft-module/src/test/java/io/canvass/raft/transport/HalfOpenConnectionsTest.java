@@ -19,7 +19,7 @@ import static io.canvass.raft.transport.TestNode.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The channel for additional services gets a connection that opens, and on which nothing ever arrives. */
-@Tag("promise")
+@Tag("gate")
 class HalfOpenConnectionsTest {
     @Test
     void aConnectionWithoutAFirstFrameIsReplacedAndClosed() throws IOException {

@@ -27,12 +27,14 @@ import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.canvass.raft.transport.TestNode.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The node refuses garbage on its peer port and keeps working. */
+@Tag("gate")
 class PeerPortAbuseTest {
     private static final int PATIENCE_MILLIS = 60_000;
 

@@ -12,12 +12,14 @@ import io.canvass.raft.core.RaftConfig;
 import io.canvass.raft.core.ReplicaKey;
 import io.grpc.Status;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.canvass.raft.transport.TestNode.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The node refuses valid gRPC calls that violate the peer protocol, and keeps working. */
+@Tag("gate")
 class PeerPortRefusalsTest {
     private final TestNode node = TestNode.start("n1");
 

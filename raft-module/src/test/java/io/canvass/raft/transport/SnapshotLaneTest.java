@@ -9,6 +9,7 @@ import io.canvass.proto.raft.v1.Lane;
 import io.canvass.raft.core.Message;
 import io.canvass.raft.core.ReplicaKey;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.canvass.raft.core.Lane.SNAPSHOT;
@@ -16,6 +17,7 @@ import static io.canvass.raft.transport.TestNode.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The snapshot lane, which connects only on demand. */
+@Tag("gate")
 class SnapshotLaneTest {
     private static final ReplicaKey PEER = TestNode.key("n2");
 

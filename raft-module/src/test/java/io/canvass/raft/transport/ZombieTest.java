@@ -7,12 +7,14 @@ import io.canvass.raft.core.Lane;
 import io.canvass.raft.core.Message;
 import io.canvass.raft.core.ReplicaKey;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.canvass.raft.transport.TestNode.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A node whose disk was replaced, while its old process still runs on the old disk. */
+@Tag("gate")
 class ZombieTest {
     private static final ReplicaKey OLD = new ReplicaKey("n2", new UUID(66, 66));
 

@@ -30,7 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
 /** Runs all trials at once against one cluster, whose nodes it kills and pauses. tests/README.md describes the properties. */
-@Tag("promise")
+@Tag("full")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RandomTrialsIT {
     /** How long faults are injected. */

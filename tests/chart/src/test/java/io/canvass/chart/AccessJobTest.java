@@ -6,12 +6,14 @@ import java.util.Map;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The Job that applies declared roles and tokens. */
+@Tag("gate")
 class AccessJobTest {
     private static final String PREFIX = "access.roles[0].rights[0].prefix";
 

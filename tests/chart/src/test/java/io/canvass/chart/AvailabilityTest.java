@@ -6,11 +6,13 @@ import java.util.Map;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Volume;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests token removal, reads without a majority, enabling TLS in one step, and spreading nodes across hosts. */
+@Tag("gate")
 class AvailabilityTest {
     /** docs/operate/security.md advises removing the initial admin token once the cluster has an admin token of its own. */
     @Test

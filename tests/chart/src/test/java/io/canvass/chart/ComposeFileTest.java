@@ -6,11 +6,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Checks docker-compose.yml for constructs that fail on some engines. bin/test-compose runs it on a real engine. */
+@Tag("gate")
 class ComposeFileTest {
     private final Map<String, Map<String, Object>> services = services();
 

@@ -2,11 +2,13 @@ package io.canvass.chart;
 
 import java.util.Map;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The chart's console. */
+@Tag("gate")
 class ConsoleTest {
     private static final String SET = "three-nodes";
 

@@ -13,11 +13,13 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSetSpec;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Probes, placement, rollouts and shutdown as the chart configures them. */
+@Tag("gate")
 class OperationsTest {
     private final Manifests manifests = Manifests.of("three-nodes");
     private final StatefulSetSpec nodes = manifests.nodes().getSpec();

@@ -2,6 +2,7 @@ package io.canvass.chart;
 
 import java.util.Map;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -10,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The values for backups that the cluster makes itself. */
+@Tag("gate")
 class ScheduledBackupTest {
     /** The image of an earlier release would reject them. */
     @Test

@@ -1,11 +1,13 @@
 package io.canvass.chart;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Verifies that the decoder used by the other tests rejects invalid manifests. */
+@Tag("gate")
 class StrictDecodingTest {
     private static final String POD = "apiVersion: v1\nkind: Pod\nmetadata: {name: a}\nspec:\n  containers:\n    - name: a\n      ";
 

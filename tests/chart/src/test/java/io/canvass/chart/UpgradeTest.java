@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetSpec;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -19,6 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The chart, rendered as an upgrade of an installed release. */
+@Tag("gate")
 class UpgradeTest {
     private static final Map<String, String> SETTING = Map.of("config.kv\\.raft\\.election-timeout", "2s");
     private static final Manifests RELEASED = Manifests.decode(Chart.text(Chart.resources().resolve("released/three-nodes.yaml")));

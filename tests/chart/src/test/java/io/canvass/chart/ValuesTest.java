@@ -3,6 +3,7 @@ package io.canvass.chart;
 import java.util.Map;
 import java.util.stream.Stream;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -13,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Invalid values are rejected with an error that names them, and valid values reach the manifests. */
+@Tag("gate")
 class ValuesTest {
     static Stream<Arguments> wrong() {
         return Stream.of(

@@ -16,7 +16,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import io.canvass.kv.e2e.harness.Shell;
+import io.canvass.kv.Shell;
 import io.canvass.kv.server.tomcat.connection.ReverseProxy;
 import io.canvass.raft.transport.TestAuthority;
 import org.junit.jupiter.api.Assumptions;

@@ -18,8 +18,7 @@ import java.util.stream.Stream;
 
 import com.sun.net.httpserver.HttpServer;
 import io.canvass.kv.CanvassApplication;
-import io.canvass.kv.e2e.harness.Repository;
-import io.canvass.kv.e2e.harness.Shell;
+import io.canvass.kv.Shell;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -31,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-@Tag("promise")
+@Tag("gate")
 class S3DestinationTest {
     @TempDir
     private static Path folder;
@@ -180,7 +179,8 @@ class S3DestinationTest {
                     "KV_BACKUP_S3_ENDPOINT=" + store.settings().endpoint(), "KV_BACKUP_S3_CREDENTIALSFILE=" + store.credentials()));
             Stream.of("AWS_EC2_METADATA_SERVICE_ENDPOINT", "AWS_CONTAINER_CREDENTIALS_FULL_URI", "AWS_ENDPOINT_URL", "http_proxy", "HTTP_PROXY")
                     .forEach(name -> command.add(name + "=http://127.0.0.1:" + decoy.getAddress().getPort()));
-            command.addAll(List.of(Repository.java(), "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"),
+            String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+            command.addAll(List.of(java, "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"),
                     CanvassApplication.class.getName(), "kvctl", "snapshot", "list", "s3://backups"));
 
             Shell.Result result = Shell.run(folder, Duration.ofMinutes(2), command);

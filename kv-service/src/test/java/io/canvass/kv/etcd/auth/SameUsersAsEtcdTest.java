@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-@Tag("promise")
+@Tag("gate")
 class SameUsersAsEtcdTest {
     private static final String CALLS = """
             - AuthEnable

@@ -23,7 +23,7 @@ import static io.canvass.kv.etcd.RawHttp.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 @Timeout(180)
-@Tag("promise")
+@Tag("gate")
 class JsonGatewayTest {
     private static final String CHUNKED = "Transfer-Encoding: chunked";
 

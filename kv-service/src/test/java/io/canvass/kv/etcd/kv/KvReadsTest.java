@@ -35,7 +35,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** Ranges, streams of ranges and transactions without writes, over gRPC. */
-@Tag("promise")
+@Tag("gate")
 class KvReadsTest {
     private final EtcdNode node = EtcdNode.shared();
     private final KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(node.channel()).withDeadlineAfter(2, TimeUnit.MINUTES);

@@ -33,7 +33,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Writes at their limits, where Canvass and etcd differ. The differential test covers all other writes. */
-@Tag("promise")
+@Tag("gate")
 class KvWritesTest {
     private static final int LIST_ENTRIES = 128;
     private static final int MIB = 1 << 20;

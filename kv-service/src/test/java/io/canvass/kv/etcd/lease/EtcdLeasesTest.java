@@ -35,7 +35,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 @Timeout(120)
-@Tag("promise")
+@Tag("gate")
 class EtcdLeasesTest {
     private static final String NOT_FOUND = "NOT_FOUND: etcdserver: requested lease not found";
     private static final long UNKNOWN = 0x1ea5e_0000_0000_001L;

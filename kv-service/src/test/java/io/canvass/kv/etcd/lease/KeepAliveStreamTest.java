@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-@Tag("promise")
+@Tag("gate")
 class KeepAliveStreamTest {
     private final Client client = new Client();
     private final List<CompletableFuture<Renewed>> renewals = new ArrayList<>();

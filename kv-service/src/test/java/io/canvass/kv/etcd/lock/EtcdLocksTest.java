@@ -51,7 +51,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Locks and elections over gRPC. The texts and codes are those of a real etcd. */
 @Timeout(120)
-@Tag("promise")
+@Tag("gate")
 class EtcdLocksTest {
     private static final long UNKNOWN_LEASE = 0x10c5_0000_0000_0001L;
 

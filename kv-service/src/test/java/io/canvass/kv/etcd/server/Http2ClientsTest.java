@@ -55,7 +55,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init")
-@Tag("promise")
+@Tag("gate")
 class Http2ClientsTest {
     private final TestAuthority authority = new TestAuthority("ours");
     private EtcdNode node;

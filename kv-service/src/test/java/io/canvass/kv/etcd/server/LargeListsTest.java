@@ -46,7 +46,7 @@ import static org.awaitility.Awaitility.await;
 /** Lists as Kubernetes sends them: huge, or many at once. */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("promise")
+@Tag("gate")
 class LargeListsTest {
     private static final int KEYS = 20;
 

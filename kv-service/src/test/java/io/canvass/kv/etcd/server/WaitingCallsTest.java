@@ -47,7 +47,7 @@ import static org.awaitility.Awaitility.await;
 /** Calls that find a budget used up. The test itself holds the budget, so no result depends on speed. */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("promise")
+@Tag("gate")
 class WaitingCallsTest {
     private static final int THREADS = 40;
 

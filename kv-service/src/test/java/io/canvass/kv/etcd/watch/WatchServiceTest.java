@@ -46,7 +46,7 @@ import static org.awaitility.Awaitility.await;
 
 /** The Watch service of a real node, over gRPC. */
 @Timeout(180)
-@Tag("promise")
+@Tag("gate")
 class WatchServiceTest {
     private final Channel channel = EtcdNode.shared().channel();
     private final KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Compares the write rate with and without authors. Without a log and its syncs, their share is the largest. */
-@Tag("long")
+@Tag("timed")
 class TimedAuthorsRate {
     private static final int WARM_UP_ROUNDS = 10;
     private static final int ROUNDS = 31;

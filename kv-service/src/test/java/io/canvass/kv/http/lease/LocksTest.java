@@ -21,6 +21,7 @@ import io.canvass.proto.kv.v1.LockSpace;
 import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 @Timeout(120)
+@Tag("gate")
 class LocksTest extends ApiTest {
     private static final String NIGHTLY = "/v1/locks/backup/nightly";
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-@Tag("promise")
+@Tag("gate")
 class CrossOriginWritesTest {
     private static TestServer server;
     private static Wire http;

@@ -17,7 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-@Tag("promise")
+@Tag("gate")
 class LameDuckTest {
     /** The test ends the period itself, so that its requests may take any time. */
     private final TestServer server = TestServer.start(

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-@Tag("promise")
+@Tag("gate")
 class ClusterClientTest {
     private final TestAuthority authority = new TestAuthority("nodes");
     private final SSLContext tls = SSLContext.getInstance("TLS");

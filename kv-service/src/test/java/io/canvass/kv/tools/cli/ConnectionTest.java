@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-@Tag("promise")
+@Tag("gate")
 class ConnectionTest {
     private final Map<String, String> environment = new HashMap<>();
 

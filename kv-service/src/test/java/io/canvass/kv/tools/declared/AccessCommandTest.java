@@ -48,6 +48,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Declared access, from the file to the rights of a request. */
+@Tag("gate")
 class AccessCommandTest {
     private static final String SECRET = "0123456789abcdef".repeat(2);
     private static final String LONGEST = "+/=~".repeat(128);
@@ -366,7 +367,6 @@ class AccessCommandTest {
     }
 
     @Test
-    @Tag("promise")
     void aFileCanReachEveryLimit() throws IOException {
         StringBuilder file = new StringBuilder("roles:\n");
         IntStream.range(0, 1000).forEach(i -> file.append("- {name: r" + i + ", rights: [{right: monitor}]}\n"));

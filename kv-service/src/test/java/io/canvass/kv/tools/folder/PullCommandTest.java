@@ -27,6 +27,7 @@ import static io.canvass.kv.tools.cli.ExitStatus.USAGE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+@Tag("gate")
 class PullCommandTest extends FolderCommands {
     @Test
     void theFolderFollowsThePrefixAndKeepsOtherFiles() throws IOException {

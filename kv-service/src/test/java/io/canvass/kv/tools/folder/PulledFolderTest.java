@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 
 import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -29,6 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.contentOf;
 
+@Tag("gate")
 class PulledFolderTest {
     private static final PullPlan.Options OPTIONS = new PullPlan.Options(false, false, false, List.of());
     private static final int FILES = 20;

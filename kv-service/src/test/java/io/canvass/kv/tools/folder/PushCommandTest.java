@@ -25,6 +25,7 @@ import static io.canvass.kv.tools.cli.ExitStatus.REFUSED;
 import static io.canvass.kv.tools.cli.ExitStatus.USAGE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("gate")
 class PushCommandTest extends FolderCommands {
     @Test
     void theDifferencesAreShownAndAppliedInOneRevision() throws IOException {

@@ -17,14 +17,15 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import io.canvass.kv.Shell;
 import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.config.SettingsDryRun;
-import io.canvass.kv.e2e.harness.Shell;
 import io.canvass.kv.tools.Kvctl;
 import io.canvass.kv.tools.cli.Context;
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.raft.transport.Ports;
 import org.bouncycastle.cert.X509CertificateHolder;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("gate")
 class InitCommandTest {
     @TempDir
     private Path folder;

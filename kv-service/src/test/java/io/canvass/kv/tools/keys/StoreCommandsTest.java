@@ -26,7 +26,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** The commands of kvctl that read and write keys, against the real API. */
 @Timeout(120)
-@Tag("promise")
+@Tag("gate")
 class StoreCommandsTest extends ApiTest {
     private final String url = "http://localhost:" + server.port();
     private final String key = "kvctl/" + UUID.randomUUID();

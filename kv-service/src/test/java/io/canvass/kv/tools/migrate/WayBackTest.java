@@ -15,9 +15,9 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 import io.canvass.kv.CanvassApplication;
+import io.canvass.kv.Shell;
 import io.canvass.kv.backup.Copies;
 import io.canvass.kv.config.KvProperties;
-import io.canvass.kv.e2e.harness.Shell;
 import io.canvass.kv.etcd.EtcdNode;
 import io.canvass.kv.etcd.RawHttp;
 import io.canvass.kv.etcd.RealEtcd;
@@ -45,7 +45,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** A real etcd restores the snapshots of a real node. */
-@Tag("promise")
+@Tag("gate")
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init")

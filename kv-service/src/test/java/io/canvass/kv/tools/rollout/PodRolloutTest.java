@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The preflight as the chart runs it. One fake server stands for the Service and all pods. */
-@Tag("promise")
+@Tag("gate")
 class PodRolloutTest {
     private final Map<String, String> answers = new ConcurrentHashMap<>();
     private final Map<String, String> options = new LinkedHashMap<>();

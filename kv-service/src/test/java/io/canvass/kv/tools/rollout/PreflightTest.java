@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Uses one fake server for all nodes. */
-@Tag("promise")
+@Tag("gate")
 class PreflightTest {
     private static final String HEALTH = "/actuator/health/cluster/raft";
 

@@ -6,11 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Checks the artifacts that are released with the libraries. */
+@Tag("gate")
 class ReleasedLibrariesTest {
     private static final Path ROOT = Path.of("..", "..", "..");
     private static final Pattern MODULE = Pattern.compile("<module>([^<]+)</module>");

@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.runtime.RaftNode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.annotation.Value;
@@ -20,6 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Spring Boot selects the protobuf runtime, which must not be older than the library's generated code. */
+@Tag("gate")
 class SpringBootApplicationTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -39,7 +39,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** A client gets the same answers and limits, however it reaches the node. */
 @Timeout(120)
-@Tag("promise")
+@Tag("gate")
 @ParameterizedClass
 @EnumSource
 class EveryProtocolTest {

@@ -3,6 +3,7 @@ package io.canvass.kv.server.tomcat.connection;
 import io.canvass.kv.api.ApiTest;
 import io.canvass.kv.server.BusyCarriers;
 import io.canvass.kv.server.tomcat.fast.FastPath;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -10,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Each request here has a new connection. */
 @Timeout(120)
+@Tag("gate")
 class OvertakingTest extends ApiTest {
     @Test
     void probesAndSmallWritesDoNotWaitForVirtualThreads() throws InterruptedException {

@@ -37,7 +37,7 @@ import static org.awaitility.Awaitility.await;
  * Compares a server that has the fast path with a server that does not. {@code -Dfast.rounds} sets the number of rounds, and
  * {@code -Dfast.seed} the seed.
  */
-@Tag("promise")
+@Tag("gate")
 class FastPathTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final String GET = request("GET /v1/kv/a", "");

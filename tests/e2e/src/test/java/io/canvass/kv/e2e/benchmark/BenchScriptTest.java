@@ -1,0 +1,48 @@
+package io.canvass.kv.e2e.benchmark;
+
+import java.time.Duration;
+import java.util.List;
+
+import io.canvass.kv.Shell;
+import io.canvass.kv.e2e.harness.Repository;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class BenchScriptTest {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            --pairs 0                | --pairs must be a number from 1 to 99
+            --pairs 100              | --pairs must be a number from 1 to 99
+            --seconds 1.5            | --seconds must be a number from 1 to 60
+            --warmup 601             | --warmup must be a number from 1 to 600
+            --rows                   | --rows needs a value
+            --rows read,reed         | unknown row 'reed'
+            --rows tool-put          | needs --tool
+            --tool /missing          | --tool: '/missing' is not a program
+            --etcd /missing          | --etcd: '/missing' is not a program
+            --baseline /missing      | --baseline: '/missing' is not a readable file
+            --quick                  | unknown option '--quick'
+            --pairs 99 --seconds 60 --warmup 600 | is not an etcd server
+            """)
+    void aBadOptionIsNamed(String options, String message) {
+        Shell.Result result = compare(options);
+
+        assertThat(result.exitValue()).isEqualTo(2);
+        assertThat(result.err()).contains(message);
+    }
+
+    @Test
+    void theScriptKnowsEveryRow() {
+        String known = compare("--tool true --rows none").err().replaceAll("(?s).*The rows are (\\S+).*", "$1");
+
+        assertThat(Rows.all(new Floor(1, 1), "")).map(Row::name).containsExactlyInAnyOrder(known.split(",", -1));
+    }
+
+    /** With this etcd, no comparison can start. */
+    private static Shell.Result compare(String options) {
+        return Shell.run(Repository.root(), Duration.ofMinutes(1), List.of("sh", "-c", "bin/bench compare --no-build --etcd true " + options));
+    }
+}

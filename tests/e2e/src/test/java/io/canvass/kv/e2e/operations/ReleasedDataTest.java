@@ -1,0 +1,186 @@
+package io.canvass.kv.e2e.operations;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+
+import io.canvass.kv.e2e.harness.Http;
+import io.canvass.kv.replica.Replication;
+import io.canvass.kv.store.model.Commands;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
+import org.springframework.context.ConfigurableApplicationContext;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * Opens the data directories and backups of earlier releases, with roles, tokens, leases, locks, idempotency results and
+ * history. The node must answer as the release did. See {@code data-directories/README.md}.
+ */
+@Tag("gate")
+class ReleasedDataTest {
+    static final List<String> FIXTURES = List.of(
+            "state-format-3", "state-format-5", "padded-log", "state-format-8", "state-format-9", "state-format-10");
+
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final String AUTHENTICATION = "--kv.security.authentication=true";
+    /** Fields that describe the request or the moment, not the stored data. */
+    private static final Set<String> NOT_STORED =
+            Set.of("expiresInMs", "requestId", "instance", "title", "detail", "node", "leader", "epoch");
+    /** How far a restore raises the store's revision. */
+    private static final long RAISE = 1_000_000_000L;
+
+    @TempDir
+    private Path folder;
+
+    /** A request, and the response of the release. */
+    private record Answer(String subject, String token, String method, String path, String body, String key, int status, JsonNode response) {
+        Http.Reply ask(String url) {
+            try (Http http = new Http(PATIENCE, token)) {
+                return key.isEmpty() ? http.send(method, url + path, body) : http.send(method, url + path, body, "Idempotency-Key", key);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @FieldSource("FIXTURES")
+    void aDataDirectoryOpensWholeAndAcceptsWrites(String fixture) throws IOException {
+        List<Answer> answers = unpack(fixture);
+        // The second start reads what this release has written in the first.
+        for (int start = 1; start <= 2; start++) {
+            try (ConfigurableApplicationContext node = Fixtures.start(folder.resolve("data"), AUTHENTICATION)) {
+                String url = ready(node);
+                answers.forEach(answer -> assertSame(answer, url));
+                assertThat(writeAndDelete(answers, url, start)).isEqualTo(revision(answers) + 2L * start);
+                assertAuthors(answers, url, 2 * start);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @FieldSource("FIXTURES")
+    void aBackupRestoresWholeExceptForItsHistory(String fixture) throws IOException {
+        List<Answer> answers = unpack(fixture);
+        Path restored = folder.resolve("restored");
+        String backup = folder.resolve("backup.snapshot").toString();
+        assertThat(io.canvass.kv.tools.Kvctl.run("snapshot", "verify", backup)).isZero();
+        assertThat(io.canvass.kv.tools.Kvctl.run("restore", backup, "--data-dir", restored.toString(), "--node-id", "restored")).isZero();
+        try (ConfigurableApplicationContext node = Fixtures.start(restored, AUTHENTICATION, "--kv.node.id=restored")) {
+            String url = ready(node);
+            answers.stream().filter(answer -> !answer.subject().equals("history")).forEach(answer -> assertSame(answer, url));
+            assertThat(writeAndDelete(answers, url, 1)).isEqualTo(revision(answers) + RAISE + 2);
+            assertAuthors(answers, url, 2);
+        }
+    }
+
+    @Test
+    void aBackupOfUpgradedDataKeepsTheAuthorsOfItsValues() throws IOException {
+        String token = allKeys(unpack("state-format-8")).token();
+        String tokenFile = Files.writeString(folder.resolve("token"), token).toString();
+        String backup = folder.resolve("upgraded.snapshot").toString();
+        Path restored = folder.resolve("restored");
+        String history = "/v1/kv/new?history=true";
+        try (Http http = new Http(PATIENCE, token)) {
+            JsonNode written;
+            try (ConfigurableApplicationContext node = Fixtures.start(folder.resolve("data"), AUTHENTICATION)) {
+                String url = ready(node);
+                assertThat(http.put(url + "/v1/kv/new", "v").status()).isEqualTo(201);
+                written = http.get(url + history).json().requiredAt("/items/0");
+                assertThat(io.canvass.kv.tools.Kvctl.run(
+                        "snapshot", "save", backup, "--url", url, "--token-file", tokenFile)).isZero();
+            }
+            assertThat(io.canvass.kv.tools.Kvctl.run(
+                    "restore", backup, "--data-dir", restored.toString(), "--node-id", "new")).isZero();
+            try (ConfigurableApplicationContext node = Fixtures.start(restored, AUTHENTICATION, "--kv.node.id=new")) {
+                assertThat(written.propertyNames()).contains("author", "time");
+                assertThat(http.get(ready(node) + history).json().required("items").values()).containsExactly(written);
+            }
+        }
+    }
+
+    private List<Answer> unpack(String fixture) throws IOException {
+        Fixtures.unpack(fixture, folder);
+        List<Answer> answers = Files.readAllLines(folder.resolve("answers.ndjson")).stream()
+                .map(line -> JsonMapper.shared().readValue(line, Answer.class))
+                .toList();
+        assertThat(answers).extracting(Answer::subject).contains("keys", "history", "leases", "locks", "auth", "idempotency");
+        return answers;
+    }
+
+    private static String ready(ConfigurableApplicationContext node) {
+        String url = Fixtures.url(node);
+        try (Http http = new Http(PATIENCE)) {
+            await("readiness").atMost(PATIENCE).until(() -> http.get(url + "/readyz").isSuccess());
+        }
+        Replication replication = node.getBean(Replication.class);
+        await("the recorded version").atMost(PATIENCE).until(() -> replication.supports(Commands.AUTHORS_VERSION));
+        return url;
+    }
+
+    private static Answer allKeys(List<Answer> answers) {
+        return answers.stream().filter(answer -> answer.subject().equals("keys")).findFirst().orElseThrow();
+    }
+
+    private static long revision(List<Answer> answers) {
+        return allKeys(answers).response().required("revision").asLong();
+    }
+
+    /** Returns the store's revision afterwards. It shows whether a repeated request was applied again. */
+    private static long writeAndDelete(List<Answer> answers, String url, int number) {
+        try (Http http = new Http(PATIENCE, allKeys(answers).token())) {
+            assertThat(http.put(url + "/v1/kv/new", "v", "Idempotency-Key", "new-" + number).status()).isEqualTo(201);
+            return http.delete(url + "/v1/kv/new").json().required("revision").asLong();
+        }
+    }
+
+    /** New versions have authors, and old ones only if the release recorded them. */
+    private static void assertAuthors(List<Answer> answers, String url, int written) {
+        boolean recorded = answers.stream().anyMatch(answer -> !answer.response().findValues("author").isEmpty());
+        try (Http http = new Http(PATIENCE, allKeys(answers).token())) {
+            assertThat(http.get(url + "/v1/kv/new?history=true").json().required("items").values())
+                    .hasSize(written)
+                    .allMatch(version -> version.has("author") && version.has("time"));
+            assertThat(http.get(url + "/v1/kv/app/many/01?history=true").json().required("items").values())
+                    .isNotEmpty()
+                    .allMatch(version -> version.has("author") == recorded && version.has("time") == recorded);
+        }
+    }
+
+    private static void assertSame(Answer answer, String url) {
+        Http.Reply reply = answer.ask(url);
+        String request = answer.method() + " " + answer.path();
+        assertThat(reply.status()).as("%s: %s", request, reply.body()).isEqualTo(answer.status());
+        JsonNode expected = answer.response().deepCopy();
+        // A read reports the store's current revision, which later writes and a restore raise.
+        if (answer.key().isEmpty() && expected instanceof ObjectNode fields) {
+            fields.remove("revision");
+        }
+        assertContains(reply.json(), expected, request);
+    }
+
+    /** A newer release may add fields. */
+    private static void assertContains(JsonNode found, JsonNode expected, String where) {
+        if (expected.isObject()) {
+            expected.properties().stream()
+                    .filter(field -> !NOT_STORED.contains(field.getKey()))
+                    .forEach(field -> assertContains(found.path(field.getKey()), field.getValue(), where + " ." + field.getKey()));
+        } else if (expected.isArray()) {
+            assertThat(found.size()).as("size of %s: %s", where, found).isEqualTo(expected.size());
+            for (int i = 0; i < expected.size(); i++) {
+                assertContains(found.path(i), expected.path(i), where + "[" + i + "]");
+            }
+        } else {
+            assertThat(found.toString()).as(where).isEqualTo(expected.toString());
+        }
+    }
+}

@@ -1,0 +1,170 @@
+package io.canvass.kv.e2e.operations;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+import io.canvass.kv.Shell;
+import io.canvass.kv.e2e.harness.LocalNode;
+import io.canvass.kv.e2e.harness.Repository;
+import io.canvass.raft.transport.Ports;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** A release sets up a secured node with scheduled backups, and the current code continues with all its files. */
+@Tag("gate")
+@Timeout(1200)
+class ReleasedFilesIT {
+    private static final Duration PATIENCE = LocalNode.START_LIMIT;
+    private static final String ACCESS = """
+            roles:
+              - {name: app, rights: [{right: read, prefix: app/}, {right: write, prefix: app/}]}
+            tokens:
+              - {name: web, roles: [app], tokenFile: web.token, expiresAt: 2100-01-01T00:00:00Z}
+            certificates:
+              - {name: batch, roles: [app], certificate: "dns:batch.example.net"}
+            """;
+
+    private final List<String> current = Repository.application();
+    private final List<Process> nodes = new ArrayList<>();
+
+    @TempDir
+    private Path folder;
+
+    @AfterEach
+    void stopNodes() {
+        nodes.forEach(node -> node.destroyForcibly().onExit().join());
+    }
+
+    @Test
+    void foldersContextsAccessFilesAndBackupsKeepWorking() throws IOException {
+        List<String> released = Repository.application(Repository.releasedJar("7f2bcf3d"));
+        String recipient = init(released);
+        startWithData(released, recipient);
+        String backup = awaitBackup();
+        stopNodes();
+
+        continueWithCurrent(recipient, backup);
+    }
+
+    @Test
+    void aChangeOfTheCaAPulledFolderAndTheAlarmOfAnEmptyStartAlsoContinue() throws IOException {
+        List<String> released = Repository.application(Repository.releasedJar("89f52ec7"));
+        String recipient = init(released);
+        startWithData(released, recipient);
+        String backup = awaitBackup();
+        kvctl(released, "put", "app/lost", "with the disk");
+        kvctl(released, "pull", "app", "pulled");
+        assertThat(folder.resolve("pulled/lost")).exists();
+        stopNodes();
+        Files.move(folder.resolve("data"), folder.resolve("lost-data"));
+        startWithData(released, recipient);
+        await("the release's alarm").atMost(PATIENCE).until(() -> log().contains("this cluster started empty"));
+        kvctl(released, "init", "--new-ca", "trust");
+        stopNodes();
+
+        kvctl(current, "init", "--new-ca", "switch", "--unchecked");
+        kvctl(current, "init", "--new-ca", "retire", "--unchecked");
+        continueWithCurrent(recipient, backup);
+        assertThat(run(current, "alarms").out()).contains("STARTED_EMPTY");
+        // A pull replaces and deletes only the files that it knows from an earlier pull.
+        kvctl(current, "put", "app/color", "blue");
+        kvctl(current, "pull", "app", "pulled");
+        assertThat(folder.resolve("pulled/color")).hasContent("blue");
+        assertThat(folder.resolve("pulled/lost")).doesNotExist();
+        assertThat(folder.resolve("pulled/.kvctl/current/color")).hasContent("blue");
+        assertThat(folder.resolve("pulled/.kvctl/1")).doesNotExist();
+    }
+
+    /** Returns the recipient of the backups. */
+    private String init(List<String> released) throws IOException {
+        kvctl(released, "init", "127.0.0.1", "--port", "" + Ports.next(), "--peer-port", "" + Ports.next());
+        kvctl(released, "context", "use", "cluster/admin");
+        Files.writeString(folder.resolve("access.yaml"), ACCESS);
+        Files.writeString(folder.resolve("web.token"), "a-declared-token-of-more-than-32-characters");
+        return Pattern.compile("age1\\w+").matcher(kvctl(released, "snapshot", "keygen", "backup.key"))
+                .results().findFirst().orElseThrow().group();
+    }
+
+    private void startWithData(List<String> released, String recipient) throws IOException {
+        start(released, recipient);
+        kvctl(released, "access", "apply", "access.yaml");
+        kvctl(released, "put", "app/color", "green", "--token-file", "web.token");
+    }
+
+    private String awaitBackup() {
+        return await("a backup with the key").atMost(PATIENCE)
+                .until(() -> goodBackups().stream().filter(name -> name.contains("-r1-")).findAny().orElse(""),
+                        name -> !name.isEmpty());
+    }
+
+    private void continueWithCurrent(String recipient, String backup) throws IOException {
+        kvctl(current, "init", "--renew");
+        kvctl(current, "init", "--add", "kv-2=127.0.0.2");
+        start(current, recipient);
+        assertThat(kvctl(current, "get", "app/color", "--token-file", "web.token").strip()).isEqualTo("green");
+        assertThat(kvctl(current, "access", "apply", "access.yaml", "--prune")).contains("already matches");
+        assertThat(kvctl(current, "snapshot", "list", "backups")).contains(backup);
+        kvctl(current, "restore", "backups/" + backup, "--identity", "backup.key", "--data-dir", "restored",
+                "--node-id", "restored");
+    }
+
+    private List<String> goodBackups() throws IOException {
+        try (Stream<Path> files = Files.list(Files.createDirectories(folder.resolve("backups")))) {
+            return files.map(file -> file.getFileName().toString())
+                    .filter(name -> name.endsWith(".sha256"))
+                    .map(name -> name.replace(".sha256", ""))
+                    .toList();
+        }
+    }
+
+    private void start(List<String> release, String recipient) throws IOException {
+        nodes.add(new ProcessBuilder(command(release, "--kv.backup.destination=" + folder.resolve("backups"),
+                        "--kv.data-dir=" + folder.resolve("data"),
+                        "--kv.backup.schedule=1s", "--kv.backup.keep=0", "--kv.backup.recipients=" + recipient))
+                .directory(folder.resolve("cluster/kv-1").toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("node.log").toFile())
+                .start());
+        await("the node's start").atMost(PATIENCE).until(() -> log().contains(" is up") || !nodes.getLast().isAlive());
+        assertThat(log()).contains(" is up");
+        kvctl(release, "status", "--wait", "2m");
+    }
+
+    private String log() throws IOException {
+        return Files.readString(folder.resolve("node.log"));
+    }
+
+    private String kvctl(List<String> release, String... arguments) throws IOException {
+        Shell.Result result = run(release, arguments);
+        assertThat(result.exitValue())
+                .as("%s: %s%nNodes: %s%n%s", List.of(arguments), result, nodes, nodes.isEmpty() ? "" : log())
+                .isZero();
+        return result.out();
+    }
+
+    private Shell.Result run(List<String> release, String... arguments) {
+        List<String> command = command(release, "kvctl");
+        command.addAll(0, List.of("env", "KVCTL_HOME=" + folder.resolve("contexts")));
+        command.addAll(List.of(arguments));
+        return Shell.run(folder, PATIENCE, command);
+    }
+
+    private static List<String> command(List<String> release, String... arguments) {
+        List<String> command = new ArrayList<>(List.of(Repository.java()));
+        command.addAll(release);
+        command.addAll(List.of(arguments));
+        return command;
+    }
+}
