@@ -24,6 +24,7 @@ import japicmp.model.JApiClass;
 import japicmp.output.OutputFilter;
 import japicmp.output.stdout.StdoutOutputGenerator;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -42,9 +43,23 @@ class CompatibilityTest {
         return lines.stream().filter(line -> !line.startsWith("#")).skip(1);
     }
 
+    static Stream<String> olderReleases() throws IOException {
+        return releases().limit(releases().count() - 1);
+    }
+
+    @Test
+    void programsWrittenForTheLastReleaseStillCompileAndLink(@TempDir Path folder) throws Exception {
+        requireCompatible(releases().reduce((earlier, later) -> later).orElseThrow(), folder);
+    }
+
     @ParameterizedTest
-    @MethodSource("releases")
-    void programsWrittenForAReleaseStillCompileAndLink(String release, @TempDir Path folder) throws Exception {
+    @MethodSource("olderReleases")
+    @Tag("full")
+    void programsWrittenForAnOlderReleaseStillCompileAndLink(String release, @TempDir Path folder) throws Exception {
+        requireCompatible(release, folder);
+    }
+
+    private static void requireCompatible(String release, Path folder) throws Exception {
         assumeTrue(git("cat-file", "-e", release + "^{commit}"), "The release is not in the Git history");
         JApiCmpArchive released = jar(compileRelease(release, folder), folder);
         List<JApiCmpArchive> current = new ArrayList<>();

@@ -23,6 +23,7 @@ import japicmp.model.JApiClass;
 import japicmp.output.OutputFilter;
 import japicmp.output.stdout.StdoutOutputGenerator;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -32,9 +33,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Compares the public types of {@code canvass-raft} with those of earlier releases, using japicmp. */
 @Tag("gate")
 class RaftCompatibilityTest {
+    static List<String> olderReleases() {
+        return Repository.releases().subList(0, Repository.releases().size() - 1);
+    }
+
+    @Test
+    void programsWrittenForTheLastReleaseStillCompileAndLink(@TempDir Path folder) throws Exception {
+        requireCompatible(Repository.releases().getLast(), folder);
+    }
+
     @ParameterizedTest
-    @MethodSource("io.canvass.kv.e2e.harness.Repository#releases")
-    void programsWrittenForAReleaseStillCompileAndLink(String release, @TempDir Path folder) throws Exception {
+    @MethodSource("olderReleases")
+    @Tag("full")
+    void programsWrittenForAnOlderReleaseStillCompileAndLink(String release, @TempDir Path folder) throws Exception {
+        requireCompatible(release, folder);
+    }
+
+    private static void requireCompatible(String release, Path folder) throws Exception {
         JarArchiveComparatorOptions comparison = new JarArchiveComparatorOptions();
         comparison.getClassPathEntries().addAll(List.of(System.getProperty("java.class.path").split(File.pathSeparator)));
         List<JApiClass> types = new ArrayList<>(new JarArchiveComparator(comparison).compare(released(release, folder), current(folder)));

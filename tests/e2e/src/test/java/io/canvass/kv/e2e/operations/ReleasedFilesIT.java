@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import io.canvass.kv.Shell;
 import io.canvass.kv.e2e.harness.LocalNode;
 import io.canvass.kv.e2e.harness.Repository;
+import io.canvass.kv.security.TestIssuer;
 import io.canvass.raft.transport.Ports;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -30,6 +31,7 @@ class ReleasedFilesIT {
     private static final String ACCESS = """
             roles:
               - {name: app, rights: [{right: read, prefix: app/}, {right: write, prefix: app/}]}
+              - {name: observer, rights: [{right: monitor}]}
             tokens:
               - {name: web, roles: [app], tokenFile: web.token, expiresAt: 2100-01-01T00:00:00Z}
             certificates:
@@ -38,6 +40,7 @@ class ReleasedFilesIT {
 
     private final List<String> current = Repository.application();
     private final List<Process> nodes = new ArrayList<>();
+    private final List<String> settings = new ArrayList<>();
 
     @TempDir
     private Path folder;
@@ -48,6 +51,32 @@ class ReleasedFilesIT {
     }
 
     @Test
+    void theFilesAndTheKvctlOfTheLastReleaseWorkWithACurrentNode() throws IOException {
+        List<String> released = Repository.application(Repository.releasedJar(Repository.releases().getLast()));
+        String recipient = init(released);
+        String backup;
+        try (TestIssuer issuer = new TestIssuer()) {
+            settings.addAll(List.of(issuer.settings("--kv.security.issuers.company.sign-in=true")));
+            startWithData(released, recipient);
+            backup = awaitBackup();
+            interruptAPull(released);
+            signIn(released, issuer);
+        }
+        stopNodes();
+
+        kvctl(current, "init", "--renew");
+        start(current, recipient);
+
+        // The issuer is down, so this needs the saved login, the saved keys and the stored identity.
+        assertThat(kvctl(current, "whoami")).contains("company/alice");
+        kvctl(current, "logout");
+        requireData(backup);
+        requirePullContinues();
+        requireClientWorks(released);
+    }
+
+    @Test
+    @Tag("full")
     void foldersContextsAccessFilesAndBackupsKeepWorking() throws IOException {
         List<String> released = Repository.application(Repository.releasedJar("7f2bcf3d"));
         String recipient = init(released);
@@ -59,6 +88,7 @@ class ReleasedFilesIT {
     }
 
     @Test
+    @Tag("full")
     void aChangeOfTheCaAPulledFolderAndTheAlarmOfAnEmptyStartAlsoContinue() throws IOException {
         List<String> released = Repository.application(Repository.releasedJar("89f52ec7"));
         String recipient = init(released);
@@ -87,6 +117,60 @@ class ReleasedFilesIT {
         assertThat(folder.resolve("pulled/.kvctl/1")).doesNotExist();
     }
 
+    /** The command kills the pull, which leaves its record for the undo. */
+    private void interruptAPull(List<String> released) throws IOException {
+        kvctl(released, "put", "app/size", "small");
+        kvctl(released, "pull", "app", "pulled");
+        kvctl(released, "put", "app/size", "large");
+        run(released, "pull", "app", "pulled", "--", "sh", "-c", "kill -KILL $PPID");
+        assertThat(folder.resolve("pulled/.kvctl/undo")).exists();
+        assertThat(folder.resolve("pulled/size")).hasContent("large");
+    }
+
+    private void requirePullContinues() throws IOException {
+        Path copy = folder.resolve("pulled/.kvctl/current");
+        Path copies = copy.toRealPath().resolve("..").normalize();
+        // The command refuses the new content, and only the release's record has the previous one.
+        Shell.Result refused = run(current, "pull", "app", "pulled", "--", "grep", "small", "pulled/size");
+        assertThat(folder.resolve("pulled/size")).as("%s", refused).hasContent("small");
+        kvctl(current, "pull", "app", "pulled");
+        assertThat(copy.resolve("size")).hasContent("large").startsWith(copies);
+    }
+
+    private void signIn(List<String> released, TestIssuer issuer) throws IOException {
+        issuer.routes.put("/.well-known/openid-configuration", _ -> """
+                {"issuer":"%1$s","jwks_uri":"%1$s/keys","token_endpoint":"%1$s/token",
+                 "device_authorization_endpoint":"%1$s/device"}""".formatted(issuer.url()));
+        issuer.routes.put("/device", _ -> "{\"device_code\":\"a\",\"user_code\":\"b\",\"interval\":1}");
+        issuer.routes.put("/token", _ -> "{\"id_token\":\"" + issuer.token("alice") + "\"}");
+        Files.writeString(folder.resolve("access.yaml"), ACCESS + """
+                identities:
+                  - {name: shop, roles: [observer], issuer: company, claims: {groups: shop}}
+                """);
+        kvctl(released, "access", "apply", "access.yaml");
+        kvctl(released, "login", "--issuer-ca", issuer.ca().toString());
+    }
+
+    /** The release's kvctl contains the release's Java client. */
+    private void requireClientWorks(List<String> released) throws IOException {
+        Path events = folder.resolve("events");
+        Process watch = new ProcessBuilder(kvctlCommand(released, "watch", "app/", "--initial"))
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(events.toFile())
+                .start();
+        try {
+            await().atMost(PATIENCE).untilAsserted(() -> assertThat(events).content().contains("\"green\""));
+            kvctl(released, "put", "app/color", "red");
+            await().atMost(PATIENCE).untilAsserted(() -> assertThat(events).content().containsOnlyOnce("\"red\""));
+        } finally {
+            watch.destroyForcibly().onExit().join();
+        }
+        assertThat(kvctl(released, "get", "app/color").strip()).isEqualTo("red");
+        assertThat(kvctl(released, "lock", "app/job", "--ttl", "2m", "--", "echo", "held")).contains("held");
+        assertThat(kvctl(released, "status")).containsPattern("(?i)kv-1 .*leader");
+    }
+
     /** Returns the recipient of the backups. */
     private String init(List<String> released) throws IOException {
         kvctl(released, "init", "127.0.0.1", "--port", "" + Ports.next(), "--peer-port", "" + Ports.next());
@@ -113,6 +197,10 @@ class ReleasedFilesIT {
         kvctl(current, "init", "--renew");
         kvctl(current, "init", "--add", "kv-2=127.0.0.2");
         start(current, recipient);
+        requireData(backup);
+    }
+
+    private void requireData(String backup) throws IOException {
         assertThat(kvctl(current, "get", "app/color", "--token-file", "web.token").strip()).isEqualTo("green");
         assertThat(kvctl(current, "access", "apply", "access.yaml", "--prune")).contains("already matches");
         assertThat(kvctl(current, "snapshot", "list", "backups")).contains(backup);
@@ -130,9 +218,11 @@ class ReleasedFilesIT {
     }
 
     private void start(List<String> release, String recipient) throws IOException {
-        nodes.add(new ProcessBuilder(command(release, "--kv.backup.destination=" + folder.resolve("backups"),
-                        "--kv.data-dir=" + folder.resolve("data"),
-                        "--kv.backup.schedule=1s", "--kv.backup.keep=0", "--kv.backup.recipients=" + recipient))
+        List<String> command = command(release, "--kv.backup.destination=" + folder.resolve("backups"),
+                "--kv.data-dir=" + folder.resolve("data"),
+                "--kv.backup.schedule=1s", "--kv.backup.keep=0", "--kv.backup.recipients=" + recipient);
+        command.addAll(settings);
+        nodes.add(new ProcessBuilder(command)
                 .directory(folder.resolve("cluster/kv-1").toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve("node.log").toFile())
@@ -155,10 +245,14 @@ class ReleasedFilesIT {
     }
 
     private Shell.Result run(List<String> release, String... arguments) {
+        return Shell.run(folder, PATIENCE, kvctlCommand(release, arguments));
+    }
+
+    private List<String> kvctlCommand(List<String> release, String... arguments) {
         List<String> command = command(release, "kvctl");
         command.addAll(0, List.of("env", "KVCTL_HOME=" + folder.resolve("contexts")));
         command.addAll(List.of(arguments));
-        return Shell.run(folder, PATIENCE, command);
+        return command;
     }
 
     private static List<String> command(List<String> release, String... arguments) {
