@@ -114,7 +114,7 @@ public final class Lint {
 
     /** A build that runs beside this check may be writing the jars again. */
     private static String withFoldersForOurJars(String classPath) {
-        return classPath.replaceAll("/target/canvass-[^/:]+-tests\\.jar", "/target/test-classes")
-                .replaceAll("/target/canvass-[^/:]+\\.jar", "/target/classes");
+        return classPath.replaceAll("/target/(for-tests/)?canvass-[^/:]+-tests\\.jar", "/target/test-classes")
+                .replaceAll("/target/(for-tests/)?canvass-[^/:]+\\.jar", "/target/classes");
     }
 }
