@@ -2,21 +2,29 @@ package io.canvass.raft.transport;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPairGenerator;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
+import javax.net.ssl.ExtendedSSLSession;
 import javax.net.ssl.KeyManager;
+import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 
+import io.canvass.raft.core.Configuration.Member;
 import io.canvass.raft.core.Lane;
 import io.canvass.raft.transport.PeerTls.Mode;
 import io.canvass.raft.transport.TestAuthority.Issued;
@@ -28,6 +36,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -132,6 +141,53 @@ class PeerTlsTest {
         n1.awaitConnectedTo(n2);
         n2.awaitConnectedTo(n1);
         assertThat(first.isNative()).isEqualTo(OpenSsl.isAvailable());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "kv-2.example.net,kv-2.example.net", "kv-2.example.net.,kv-2.example.net", "kv-2,", "kv_2.network_name,",
+        "kv-.example.net,", "127.0.0.1,", "[::ffff:127.0.0.1],"
+    })
+    void bothLibrariesSendTheServerNameIfItIsValid(String host, String sent) throws Exception {
+        PeerTls.Material usual = TestAuthority.material(authority.issue("n1"), authority);
+        for (List<String> ciphers : List.of(List.of("TLS_AES_128_GCM_SHA256"), List.<String>of())) {
+            PeerTls tls = new PeerTls(
+                    Mode.REQUIRE, IDENTITY, new PeerTls.Material(usual.keys(), usual.trust(), List.of(), ciphers));
+            try (var proxy = new ServerSocket(0, 1, TestNode.LOOPBACK);
+                    TestNode n1 = TestNode.start("n1", tls, _ -> List.of(TestNode.LOOPBACK))) {
+                proxy.setSoTimeout(PATIENCE_MILLIS);
+                n1.dial(new Member(TestNode.key("n2"), host + ":" + proxy.getLocalPort()));
+                try (Socket socket = proxy.accept()) {
+                    assertThat(serverName(socket)).as("with the ciphers %s", ciphers).isEqualTo(sent);
+                    assertThat(tls.isNative()).isEqualTo(ciphers.isEmpty() && OpenSsl.isAvailable());
+                }
+            }
+        }
+    }
+
+    /** Reads only the first record, as a proxy does. */
+    private String serverName(Socket socket) throws Exception {
+        byte[] header = socket.getInputStream().readNBytes(5);
+        byte[] hello = socket.getInputStream().readNBytes(ByteBuffer.wrap(header).getShort(3));
+        SSLEngine server = authenticated("n2").createSSLEngine();
+        server.setUseClientMode(false);
+        server.unwrap(ByteBuffer.allocate(1 << 15).put(header).put(hello).flip(), ByteBuffer.allocate(1 << 15));
+        server.getDelegatedTask().run();
+        var names = ((ExtendedSSLSession) server.getHandshakeSession()).getRequestedServerNames();
+        return names.isEmpty() ? null : ((SNIHostName) names.getFirst()).getAsciiName();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/lib/ld-musl-aarch64.so.1,true", "/usr/lib/x86_64-linux-musl/libc.so,true", "/usr/lib/libc.so (deleted),true",
+        "/usr/lib/aarch64-linux-gnu/libc.so.6,false", "/home/müsli/musl/libc-2.28.so,false"
+    })
+    void aProcessWithMuslUsesTheJdk(String library, boolean musl, @TempDir Path folder) throws IOException {
+        Path mappings = Files.writeString(
+                folder.resolve("maps"), "7f00-7f80 r-xp 0 08:01 42  " + library + "\n", StandardCharsets.ISO_8859_1);
+        var objection = NativeTls.objection(TestAuthority.material(authority.issue("n1"), authority), mappings);
+
+        assertThat(objection.orElse("").contains("musl")).isEqualTo(musl);
     }
 
     @Test
