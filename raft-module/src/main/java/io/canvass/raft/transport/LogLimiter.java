@@ -34,4 +34,9 @@ final class LogLimiter {
         heldBack = 0;
         return OptionalLong.of(before);
     }
+
+    /** The end of an allowed line, which is empty if no line was suppressed. */
+    static String suffix(long heldBack) {
+        return heldBack == 0 ? "" : " (similar messages suppressed: " + heldBack + ")";
+    }
 }

@@ -44,7 +44,9 @@ public final class NodeChannels {
     @SuppressWarnings("deprecation")
     static NettyChannelBuilder towards(
             PeerAddress peer, ChannelCredentials credentials, PeerNameResolver.Lookup lookup) {
+        QuietLookup quiet = new QuietLookup(lookup);
         return NettyChannelBuilder.forTarget(PeerNameResolver.SCHEME + ":///", credentials)
-                .nameResolverFactory(PeerNameResolver.towards(peer, lookup));
+                .nameResolverFactory(PeerNameResolver.towards(peer, quiet))
+                .intercept(quiet);
     }
 }

@@ -208,12 +208,12 @@ final class PeerLink implements LaneLink.Watcher {
         connected = now;
         changes.tryPass()
                 .ifPresent(heldBack -> LOG.info(
-                        "{} at {} is {}{} ({} earlier connection changes were not logged)",
+                        "{} at {} is {}{}{}",
                         peer,
                         address,
                         now ? "connected" : "disconnected: ",
                         why,
-                        heldBack));
+                        LogLimiter.suffix(heldBack)));
     }
 
     Transport.PeerConnection status() {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class PeerNameResolver extends NameResolver {
     static final String SCHEME = "canvass-peer";
 
-    private final Lookup lookup;
+    private final QuietLookup lookup;
     private final PeerAddress peer;
     private final SynchronizationContext context;
     private @Nullable Listener2 listener;
@@ -33,14 +33,14 @@ final class PeerNameResolver extends NameResolver {
         void resolve(Consumer<Resolution> then);
     }
 
-    private PeerNameResolver(Lookup lookup, PeerAddress peer, SynchronizationContext context) {
+    private PeerNameResolver(QuietLookup lookup, PeerAddress peer, SynchronizationContext context) {
         this.lookup = lookup;
         this.peer = peer;
         this.context = context;
     }
 
     /** Returns a factory that always resolves this peer, whatever the channel's target. */
-    static NameResolver.Factory towards(PeerAddress peer, Lookup lookup) {
+    static NameResolver.Factory towards(PeerAddress peer, QuietLookup lookup) {
         return new NameResolver.Factory() {
             @Override
             public NameResolver newNameResolver(URI target, NameResolver.Args args) {
@@ -73,22 +73,17 @@ final class PeerNameResolver extends NameResolver {
         }
     }
 
-    private void resolved(Resolution answer) {
+    private void resolved(List<InetAddress> addresses) {
         resolving = false;
         Listener2 told = listener;
         if (told == null) {
             return;
         }
-        switch (answer) {
-            case Resolution.Found(List<InetAddress> addresses) -> {
-                Status _ = told.onResult2(ResolutionResult.newBuilder()
-                        .setAddressesOrError(StatusOr.fromValue(addresses.stream()
-                                .map(address -> new EquivalentAddressGroup(new InetSocketAddress(address, peer.port())))
-                                .toList()))
-                        .build());
-            }
-            case Resolution.Failed(String why) -> told.onError(Status.UNAVAILABLE.withDescription(why));
-        }
+        Status _ = told.onResult2(ResolutionResult.newBuilder()
+                .setAddressesOrError(StatusOr.fromValue(addresses.stream()
+                        .map(address -> new EquivalentAddressGroup(new InetSocketAddress(address, peer.port())))
+                        .toList()))
+                .build());
     }
 
     @Override

@@ -32,11 +32,11 @@ final class Refusals {
         if (limiter != null) {
             limiter.tryPass()
                     .ifPresent(heldBack -> LOG.atLevel(level(reason)).log(
-                            "Traffic with {} was refused: {} ({}; {} similar messages suppressed)",
+                            "Traffic with {} was refused: {} ({}){}",
                             who,
                             what,
                             reason,
-                            heldBack));
+                            LogLimiter.suffix(heldBack)));
         }
     }
 

@@ -68,6 +68,8 @@ class TransportValuesTest {
         assertThat(limiter.tryPass()).isEqualTo(OptionalLong.of(2));
         now.addAndGet(10);
         assertThat(limiter.tryPass()).isEqualTo(OptionalLong.of(0));
+        assertThat(LogLimiter.suffix(0)).isEmpty();
+        assertThat(LogLimiter.suffix(2)).isEqualTo(" (similar messages suppressed: 2)");
     }
 
     @Test
