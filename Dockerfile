@@ -7,11 +7,26 @@
 ARG BUILD_BASE=maven:3.9-eclipse-temurin-25
 ARG JRE_BASE=eclipse-temurin:25-jre
 
+# The files that rarely change: the POMs, the protocols and the build's own steps.
+FROM ${BUILD_BASE} AS skeleton
+WORKDIR /src
+COPY . .
+RUN rm -rf client/src raft-module/src kv-service/src kv-service/target distribution docker
+
 FROM ${BUILD_BASE} AS build
 ARG JAR=""
 WORKDIR /src
+# Building the skeleton downloads the libraries, into a layer that outlasts changes of the source. The classic builder
+# has no cache mounts.
+COPY --from=skeleton /src/ ./
+RUN if [ -z "$JAR" ] && command -v mvn; then \
+        mvn -B -Dmaven.test.skip -pl kv-service -am package && \
+        rm -r client/target raft-module/target kv-service/target; \
+    fi
 COPY . .
-RUN docker/unpack /build "$JAR" && docker/options /build/options /app && mkdir /build/data
+# The checkout's files may be readable only by their owner.
+RUN docker/unpack /build "$JAR" && docker/options /build/options /app && mkdir /build/data && \
+    cp docker/kvctl docker/probe.options /build && chmod -R u=rwX,go=rX /build
 
 # The most stable layers come first, so that an upgrade downloads little.
 FROM ${JRE_BASE} AS node
@@ -31,8 +46,8 @@ RUN ["java", "-cp", "/app/canvass.jar", "io.canvass.kv.tools.ToolJava", "/tmp/bi
 FROM node
 COPY --from=train /tmp/canvass.aot /tmp/kvctl.aot /app/
 COPY --from=train /tmp/bin/ /app/bin/
-COPY docker/probe.options /app/
-COPY docker/kvctl /usr/local/bin/
+COPY --from=build /build/probe.options /app/
+COPY --from=build /build/kvctl /usr/local/bin/
 COPY --from=build /build/licenses/ /licenses/
 # A new volume inherits the owner of its mount point.
 COPY --from=build --chown=10001:10001 /build/data/ /data/

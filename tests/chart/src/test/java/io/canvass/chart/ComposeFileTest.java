@@ -43,16 +43,28 @@ class ComposeFileTest {
 
     /** Maven reads every module's POM, even for modules that it does not build. */
     @Test
-    void theBuildContextIncludesEveryModule() {
-        List<String> sent = Chart.text(Chart.repository().resolve(".dockerignore")).lines().toList();
-        assertThat(modulesBelow("")).contains("tests/embedding/boot-4.2/")
-                .allMatch(module -> sent.contains("!" + module.replaceAll("[^/]+", "*") + "pom.xml"));
+    void theBuildContextIncludesEveryDefaultModule() {
+        assertThat(modulesBelow("")).contains("proto/etcd/")
+                .allSatisfy(module -> assertThat(sent()).contains("!" + module + "pom.xml"));
+    }
+
+    /** See https://github.com/moby/moby/issues/30018. */
+    @Test
+    void theBuildContextNeedsNoWildcards() {
+        assertThat(sent()).isNotEmpty().allMatch(line -> line.matches("![\\w./-]+"));
+    }
+
+    private static List<String> sent() {
+        return Chart.text(Chart.repository().resolve(".dockerignore")).lines()
+                .filter(line -> line.startsWith("!"))
+                .toList();
     }
 
     private static List<String> modulesBelow(String folder) {
         List<String> modules = new ArrayList<>();
         Pattern.compile("<module>(.+)</module>")
-                .matcher(Chart.text(Chart.repository().resolve(folder + "pom.xml")))
+                .matcher(Chart.text(Chart.repository().resolve(folder + "pom.xml"))
+                        .replaceAll("(?s)<profiles>.*</profiles>", ""))
                 .results()
                 .map(found -> folder + found.group(1) + "/")
                 .forEach(module -> {
