@@ -9,6 +9,10 @@ import java.util.stream.Collectors;
 /** The results as Markdown: the sections of the benchmark page, and the README's table. */
 final class Report {
     private static final Set<String> IN_README = Set.of("read", "write", "memory", "kill");
+    /** These rows measure no calls. */
+    private static final Set<String> WITHOUT_CPU = Set.of("idle", "memory");
+    /** A smaller difference between two 99th percentiles is noise. */
+    private static final double P99_MARGIN = 1.05;
 
     private final String conditions;
     private final String other;
@@ -24,9 +28,8 @@ final class Report {
 
     String header() {
         return """
-                | Row | Floor | Canvass | %1$s | Ratio (range) | p99: Canvass, %1$s | Failed: Canvass, %1$s \
-                | CPU time: Canvass, %1$s | CPU ratio (range) |
-                |---|--:|--:|--:|--:|--:|--:|--:|--:|
+                | Row | Floor | Canvass | %1$s | Ratio (range) | p99: Canvass, %1$s | Failed: Canvass, %1$s |
+                |---|--:|--:|--:|--:|--:|--:|
                 """.formatted(other);
     }
 
@@ -35,8 +38,7 @@ final class Report {
         Row row = result.row();
         String p99 = Double.isNaN(p99(result.canvass())) ? "-" : millis(p99(result.canvass())) + ", " + millis(p99(result.other()));
         String line = line(row.title(), row.unit().format(row.floor()), value(row, result.canvass()), value(row, result.other()),
-                ratio(result), p99, failed(result.canvass()) + ", " + failed(result.other()),
-                cpu(result.canvass()) + ", " + cpu(result.other()), ratio(result.ofCpu()));
+                ratio(result), p99, failed(result.canvass()) + ", " + failed(result.other()));
         results.add(result);
         table.append(line);
         return line;
@@ -44,7 +46,7 @@ final class Report {
 
     /** Returns the table's new line. */
     String addFailure(Row row) {
-        String line = line(row.title(), row.unit().format(row.floor()), "-", "-", "FAILED", "-", "-", "-", "-");
+        String line = line(row.title(), row.unit().format(row.floor()), "-", "-", "FAILED", "-", "-");
         failedRows.add(row.name());
         table.append(line);
         return line;
@@ -70,6 +72,9 @@ final class Report {
                 %s
 
                 %s
+                ### CPU time of a call
+
+                %s
                 ## Where Canvass is behind
 
                 %s
@@ -78,7 +83,16 @@ final class Report {
                 | | Canvass | %s |
                 |---|--:|--:|
                 %s""".formatted(
-                conditions, header() + table, behind.isEmpty() ? "In none of these rows.\n" : behind, other, summary);
+                conditions, header() + table, cpuTable(),
+                behind.isEmpty() ? "In none of these rows.\n" : behind, other, summary);
+    }
+
+    private String cpuTable() {
+        return line("Row", "Canvass", other, "Ratio (range)") + "|---|--:|--:|--:|\n" + results.stream()
+                .filter(result -> !WITHOUT_CPU.contains(result.row().name()))
+                .map(result ->
+                        line(result.row().title(), cpu(result.canvass()), cpu(result.other()), ratio(result.ofCpu())))
+                .collect(Collectors.joining());
     }
 
     private static String whereBehind(Result result) {
@@ -87,7 +101,7 @@ final class Report {
         if (result.isBehind()) {
             points.add(value(row, result.canvass()) + " against " + value(row, result.other()) + (result.isLevel() ? ", within the spread" : ""));
         }
-        if (p99(result.canvass()) > p99(result.other())) {
+        if (p99(result.canvass()) > P99_MARGIN * p99(result.other())) {
             points.add("a p99 of " + millis(p99(result.canvass())) + " against " + millis(p99(result.other())));
         }
         if (failed(result.canvass()) > failed(result.other())) {

@@ -21,13 +21,14 @@ class ReportTest {
                 List.of(new Sample(8, 40, 2, 1), new Sample(10, 40, 0, 4), new Sample(4, 40, 1, 1))));
 
         assertThat(line).isEqualTo("| One caller's write | 3.0 ms | 6.0 ms | 8.0 ms | 0.90 (0.50 to 1.50)"
-                + " | 20 ms, 40 ms | 0, 3 | 2.00 ms, 1.00 ms | 2.00 (0.25 to 3.00) |\n");
+                + " | 20 ms, 40 ms | 0, 3 |\n");
+        assertThat(report.markdown()).contains("| One caller's write | 2.00 ms | 1.00 ms | 2.00 (0.25 to 3.00) |\n");
     }
 
     @Test
     void aLongerTimeALowerRateAndALongerTailAreBehind() {
         report.add(pair("read", new Sample(2, 5, 0), new Sample(1, 5, 0)));
-        report.add(pair("write", new Sample(1, 5, 0), new Sample(2, 5, 0)));
+        report.add(pair("write", new Sample(1, 45, 0), new Sample(2, 44, 0)));
         report.add(pair("reads", new Sample(1000, 5, 0), new Sample(2000, 5, 0)));
         report.add(pair("writes", new Sample(2000, 6, 1), new Sample(1000, 5, 0)));
 
