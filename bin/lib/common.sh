@@ -1,5 +1,6 @@
 # shellcheck shell=bash
 # Functions shared by the scripts in bin/. Source this file. It needs only bash 3.2 and standard Unix tools.
+# Without the argument --keep-environment, it also adjusts the variables for JVMs and proxies.
 
 # The oldest Java version that can run the service.
 readonly NEEDED_JAVA=25
@@ -127,3 +128,25 @@ state_of() {
 json_value() {
     jq -r ".$2 | values" <<<"$1" 2>/dev/null || true
 }
+
+# The scripts choose the collectors of their JVMs, and a JVM does not start with two.
+drop_collectors() {
+    local name collector
+    for name in JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS MAVEN_OPTS; do
+        for collector in Serial Parallel G1 Z Shenandoah; do
+            [ -z "${!name:-}" ] || export "$name=${!name//-XX:+Use${collector}GC/}"
+        done
+    done
+}
+
+# bypass_proxy HOSTS: a proxy cannot reach local servers, and must not see their tokens. Downloads still use it.
+bypass_proxy() {
+    no_proxy=${no_proxy:-${NO_PROXY:-}}
+    [ "$no_proxy" = '*' ] || no_proxy=${no_proxy:+$no_proxy,}$1
+    export no_proxy NO_PROXY=$no_proxy
+}
+
+if [ "${1:-}" != --keep-environment ]; then
+    drop_collectors
+    bypass_proxy localhost,127.0.0.1
+fi

@@ -76,7 +76,7 @@ check_consistent_lists() {
 }
 
 api_curl() {
-    curl -fsS --cacert "$HOME/etc/apiserver.crt" -H "Authorization: Bearer $(cut -d, -f1 "$HOME/etc/tokens")" \
+    curl --noproxy '*' -fsS --cacert "$HOME/etc/apiserver.crt" -H "Authorization: Bearer $(cut -d, -f1 "$HOME/etc/tokens")" \
         "https://10.244.0.1:6443$1" "${@:2}"
 }
 

@@ -95,7 +95,7 @@ scenario_restore() {
     check_acknowledged
 }
 
-create_bucket() { curl -fsS -m 10 --aws-sigv4 aws:amz:us-east-1:s3 -u "$S3_KEY_ID:$S3_SECRET" -H 'x-amz-content-sha256: UNSIGNED-PAYLOAD' -X PUT "$S3_URL/backups"; }
+create_bucket() { curl --noproxy '*' -fsS -m 10 --aws-sigv4 aws:amz:us-east-1:s3 -u "$S3_KEY_ID:$S3_SECRET" -H 'x-amz-content-sha256: UNSIGNED-PAYLOAD' -X PUT "$S3_URL/backups"; }
 has_backup() { kvctl snapshot list s3://backups/kv | grep '\.age'; }
 
 # SeaweedFS listens on the bridge of the one-node Kubernetes, and ends with the scenario.

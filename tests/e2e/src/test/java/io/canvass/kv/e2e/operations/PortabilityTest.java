@@ -15,6 +15,9 @@ import io.canvass.kv.Shell;
 import io.canvass.kv.e2e.harness.Repository;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -48,6 +51,28 @@ class PortabilityTest {
         String image = run("env", "JAVA_TOOL_OPTIONS=" + heap, Repository.java(), "@" + app.resolve("jvm.options"), "-XX:+PrintCommandLineFlags", "-version");
         String shared = run(Repository.java(), Repository.sharedFlags(), heap, "-XX:+PrintCommandLineFlags", "-version");
         assertThat(image).contains(heap).isEqualTo(shared);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Serial", "Parallel", "G1", "Z"})
+    void aCollectorInTheEnvironmentStopsNeitherMavenNorKvctlNorAScript(String collector) {
+        String options = "JAVA_TOOL_OPTIONS=-XX:+Use" + collector + "GC -Xmx64m";
+        run("env", options, Repository.java(), "@.mvn/jvm.config", "-version");
+        run("env", options, Repository.java(), "@distribution/kvctl.options", "-version");
+        assertThat(run("env", options, "bash", "-c", ". bin/lib/common.sh && printenv JAVA_TOOL_OPTIONS"))
+                .isEqualToIgnoringWhitespace("-Xmx64m");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            no_proxy=      | localhost,127.0.0.1
+            no_proxy=.corp | .corp,localhost,127.0.0.1
+            NO_PROXY=.corp | .corp,localhost,127.0.0.1
+            no_proxy=*     | *
+            """)
+    void scriptsAddLoopbackToTheHostsWithoutAProxy(String variable, String hosts) {
+        String script = ". bin/lib/common.sh && printenv no_proxy";
+        assertThat(run("env", "no_proxy=", "NO_PROXY=", variable, "bash", "-c", script)).isEqualTo(hosts + "\n");
     }
 
     private static String run(String... command) {
