@@ -1469,6 +1469,16 @@ spec:
             summary: "No node of {{ $labels.job }} is connected to {{ $labels.peer }}"
             description: "The member is down, or cut off from all others."
             runbook: docs/runbooks/alerts.md#canvassmemberdown
+        - alert: CanvassLinkBroken
+          expr: >-
+            max by (namespace, job) (kv_alarms{kind="link_broken"}) > 0
+          for: 2m
+          labels:
+            severity: warning
+          annotations:
+            summary: "Two running voters of {{ $labels.job }} cannot reach each other"
+            description: "The cluster may survive fewer failures. kvctl alarms names both ends."
+            runbook: docs/runbooks/alerts.md#canvasslinkbroken
         # The first term names a cluster whose metrics disappeared within the last day. The second fires if there is no
         # cluster at all. absent() alone would not fire while another cluster is scraped.
         - alert: CanvassNoMetrics

@@ -40,9 +40,10 @@ public final class Administration {
     /** Called once, when the replica is open. */
     public ClusterAdmin start(
             ClusterPlan plan, KvProperties settings, Replica replica, NodeGate gate, ClusterAlarms alarms,
-            ScheduledBackups backups) {
+            BrokenLinks links, ScheduledBackups backups) {
         LeaderAdmin leader = new LeaderAdmin(
-                host, replica, plan.httpUrls(), VoterHealth.of(settings), new VoterFaults(alarms), backups::request);
+                host, replica, plan.httpUrls(), VoterHealth.of(settings), new VoterFaults(alarms), links,
+                backups::request);
         service.attach(leader, replica.status().clusterId());
         return new RoutedAdmin(host, replica, gate, leader, replica);
     }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -44,6 +45,7 @@ final class LeaderAdmin {
     private final Map<String, String> urls;
     private final VoterHealth health;
     private final VoterFaults faults;
+    private final BrokenLinks links;
     private final Function<String, CompletableFuture<StatusReport.Backup.Stored>> backups;
 
     /**
@@ -51,10 +53,11 @@ final class LeaderAdmin {
      * @param backups begins or finds the backup for a request's ID
      */
     LeaderAdmin(Host host, RaftAccess raft, Map<String, String> urls, VoterHealth health, VoterFaults faults,
-            Function<String, CompletableFuture<StatusReport.Backup.Stored>> backups) {
+            BrokenLinks links, Function<String, CompletableFuture<StatusReport.Backup.Stored>> backups) {
         this.host = host;
         this.backups = backups;
         this.faults = faults;
+        this.links = links;
         this.raft = raft;
         this.urls = Map.copyOf(urls);
         this.health = health;
@@ -93,7 +96,7 @@ final class LeaderAdmin {
             }
             case DEMOTE -> demote(changes, changes.member(request.getDemote().getId()), request, deadline);
             case TRANSFER -> transfer(changes, request.getTransfer(), request, deadline);
-            case SAFE_TO_STOP -> safeToStop(changes.member(request.getSafeToStop().getId()).key().nodeId());
+            case SAFE_TO_STOP -> safeToStop(changes.member(request.getSafeToStop().getId()).key().nodeId(), deadline);
             case BACK_UP -> backUp(request.getBackUp().getId(), deadline);
             case KIND_NOT_SET ->
                 throw new RefusedException(Refusal.NOT_SUPPORTED, "The leader's version does not support this request");
@@ -175,7 +178,9 @@ final class LeaderAdmin {
         Deadline patience = new Deadline(host, host.nanoTime() + deadline.atMost(health.electionTimeout()).toNanos());
         while (true) {
             try {
-                requireMajority(change, request);
+                if (!request.getForce()) {
+                    requireMajority(change, deadline);
+                }
                 return switch (what) {
                     case CHECK -> checked(change, request, deadline);
                     case CHANGE -> await(
@@ -191,10 +196,28 @@ final class LeaderAdmin {
         }
     }
 
-    private void requireMajority(MemberChange change, AdminRequest request) {
-        RaftStatus status = raft.status();
-        if (!request.getForce() && !health.isMajorityReachable(status, new ChangePlanner(status).votersAfter(change))) {
+    private void requireMajority(MemberChange change, Deadline deadline) throws InterruptedException {
+        List<String> voters = new ChangePlanner(raft.status()).votersAfter(change);
+        awaitLinks(health.reachable(raft.status(), voters), deadline);
+        Tolerance answering = health.reachable(raft.status(), voters);
+        if (answering.failures() < 0) {
             throw new RaftException.ChangeRefused(MemberChange.Refusal.WOULD_LOSE_QUORUM);
+        }
+        Tolerance linked = answering.withBroken(links.missing());
+        // A change that keeps the voters, such as that of an address, may be the repair.
+        if (linked.failures() < 0 && !Set.copyOf(voters).equals(Set.copyOf(replicating().voters()))) {
+            throw new RefusedException(AdminRefusals.of(MemberChange.Refusal.WOULD_LOSE_QUORUM),
+                    "After the change no voter would reach a majority: " + String.join("; ", linked.linkFaults()));
+        }
+    }
+
+    /** Waits while the majority of these voters depends on a link that may be about to connect. */
+    private void awaitLinks(Tolerance voters, Deadline deadline) throws InterruptedException {
+        long waitNanos = Math.min(links.grace().toNanos(), deadline.leftNanos() / 2);
+        Deadline patience = new Deadline(host, host.nanoTime() + waitNanos);
+        while (voters.withBroken(links.missing()).failures() < 0
+                && voters.withBroken(links.lasting()).failures() >= 0 && !patience.isOver()) {
+            host.sleep(Duration.ofMillis(AGAIN_MILLIS));
         }
     }
 
@@ -273,9 +296,9 @@ final class LeaderAdmin {
                 why.isEmpty() ? "No other voter is connected" : "No other voter can take over: " + String.join("; ", why.values())));
     }
 
-    private AdminReply safeToStop(String id) throws InterruptedException {
-        Map<String, String> found = askVoters().faults();
-        VoterHealth.Judgement judgement = health.ifStopped(raft.status(), id, found);
+    private AdminReply safeToStop(String id, Deadline deadline) throws InterruptedException {
+        awaitLinks(replicating().without(id), deadline);
+        VoterHealth.Judgement judgement = VoterHealth.ifStopped(askVoters().withBroken(links.missing()), id);
         return reply(0)
                 .setRefusal(judgement.safe() ? Refusal.NONE : Refusal.NOT_SAFE)
                 .setDetail(judgement.reason())
@@ -293,7 +316,8 @@ final class LeaderAdmin {
      */
     ClusterDescription describe(Map<String, String> told) {
         RaftStatus status = raft.status();
-        return ClusterDescriptions.of(status, urls, health.tolerance(status, withImpairments(told)));
+        Tolerance tolerance = health.tolerance(status, withImpairments(told)).withBroken(links.lasting());
+        return ClusterDescriptions.of(status, urls, tolerance);
     }
 
     /**

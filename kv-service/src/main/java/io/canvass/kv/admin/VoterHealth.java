@@ -43,13 +43,8 @@ public record VoterHealth(Duration electionTimeout, long maxLag) {
     /** Whether the cluster would stay available, and why. */
     record Judgement(boolean safe, String reason) {}
 
-    /**
-     * Whether a majority of the voters would be current without this member.
-     *
-     * @param faults the problems that members report themselves, by node ID (see {@link VoterFaults})
-     */
-    Judgement ifStopped(RaftStatus status, String stopping, Map<String, String> faults) {
-        Tolerance before = tolerance(status, faults);
+    /** Whether a current voter would reach a majority of current voters without this member. */
+    static Judgement ifStopped(Tolerance before, String stopping) {
         Tolerance after = before.without(stopping);
         List<String> current = after.healthy();
         List<String> against = after.voters().stream().filter(id -> !id.equals(stopping)).flatMap(id -> after.faultOf(id).stream()).toList();
@@ -62,6 +57,9 @@ public record VoterHealth(Duration electionTimeout, long maxLag) {
                 + before.whyUnableToReturn(stopping).map(why -> "; " + why).orElse("");
         if (after.failures() >= 0) {
             return new Judgement(true, capitalised(left));
+        }
+        if (current.size() >= needed) {
+            return new Judgement(false, capitalised(left + "; but " + String.join("; ", after.linkFaults())));
         }
         return new Judgement(false, capitalised(against.isEmpty() ? left : String.join("; ", against) + "; " + left));
     }
@@ -111,11 +109,11 @@ public record VoterHealth(Duration electionTimeout, long maxLag) {
     }
 
     /**
-     * Whether a majority of these voters is reachable. Unlike the Raft core's check, this method also treats a disconnected
+     * The tolerance if these were the voters. Unlike the Raft core's check, this method also treats a disconnected
      * voter as unreachable. A voter that has just crashed is therefore not counted, even if it was heard from recently.
      */
-    boolean isMajorityReachable(RaftStatus status, List<String> voters) {
-        return voters.size() - silent(status, voters).size() >= voters.size() / 2 + 1;
+    Tolerance reachable(RaftStatus status, List<String> voters) {
+        return Tolerance.of(voters, id -> silent(status, List.of(id)).stream().findFirst());
     }
 
     /** Explains which of these voters are unreachable. Used to refuse a membership change that would lose the quorum. */

@@ -161,7 +161,7 @@ public final class Node implements AutoCloseable {
             health = own(new NodeHealth(host, replica, gate, membership.status(), store, plan.httpUrls(), kv, raised));
             health.start();
             alarms = administration.startAlarms(replica, health);
-            admin = administration.start(plan, kv, replica, gate, alarms, scheduledBackups);
+            admin = administration.start(plan, kv, replica, gate, alarms, health.links(), scheduledBackups);
 
             // What the APIs call.
             audit = new AuditLog(kv.security().auditEntries(), kv.security().auditWrites(), host::currentTimeMillis);

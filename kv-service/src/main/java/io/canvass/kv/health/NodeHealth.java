@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
+import io.canvass.kv.admin.BrokenLinks;
 import io.canvass.kv.admin.VoterHealth;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.members.Members;
@@ -43,6 +44,7 @@ public final class NodeHealth implements NodeAlarms, Outages, AutoCloseable {
     private final KvProperties properties;
     private final List<Alarms> others;
     private final VoterHealth voters;
+    private final BrokenLinks links;
     private final LastingFault lasting;
     private final ObservedAge silence = new ObservedAge();
     private final ObservedAge hang = new ObservedAge();
@@ -73,6 +75,7 @@ public final class NodeHealth implements NodeAlarms, Outages, AutoCloseable {
         this.others = List.copyOf(others);
         awake = new ListeningClock(TimeUnit.MILLISECONDS.toNanos(OBSERVE_MILLIS), host.nanoTime());
         voters = VoterHealth.of(properties);
+        links = new BrokenLinks(raft, properties.raft().electionTimeout());
         lasting = new LastingFault(properties.raft().electionTimeout());
     }
 
@@ -92,6 +95,7 @@ public final class NodeHealth implements NodeAlarms, Outages, AutoCloseable {
     void observe(long nowNanos) {
         NodeStatus node = nodeStatus();
         lasting.observe(raft.impairment().filter(_ -> !isStallShared(node.status())).flatMap(node::outageBy).or(node::cutOff), nowNanos);
+        links.observe(nowNanos);
         boolean catchingUp = !node.status().caughtUp() && node.knowsOfALeader();
         catchingUpMillis.updateAndGet(millis -> catchingUp ? millis + OBSERVE_MILLIS : 0);
     }
@@ -133,7 +137,11 @@ public final class NodeHealth implements NodeAlarms, Outages, AutoCloseable {
 
     /** As far as this node knows without asking the others. */
     Tolerance tolerance(RaftStatus status) {
-        return voters.tolerance(status, Impairments.ofMembers(raft));
+        return voters.tolerance(status, Impairments.ofMembers(raft)).withBroken(links.lasting());
+    }
+
+    public BrokenLinks links() {
+        return links;
     }
 
     NodeStatus nodeStatus() {
@@ -181,6 +189,7 @@ public final class NodeHealth implements NodeAlarms, Outages, AutoCloseable {
         if (isStallShared(nodeStatus.status())) {
             alarms.add(Alarms.of("DISK_SLOW", "No voter is applying entries, because of a very long command or of storage that all share"));
         }
+        alarms.addAll(links.current());
         alarms.addAll(remembered());
         return alarms;
     }

@@ -65,7 +65,12 @@ final class NodeReporter implements Reporter {
         }
         disk().ifPresent(report::setDisk);
         backups.flatMap(ScheduledBackups::report).ifPresent(report::setBackup);
-        status.peers().forEach(peer -> report.addLinks(link(node, peer)));
+        for (RaftStatus.Peer peer : status.peers()) {
+            StatusReport.Link link = link(node, peer);
+            // A link that loses only large packets stays connected.
+            boolean broken = tolerance.broken().contains(new Tolerance.Link(status.self().nodeId(), link.getTo()));
+            report.addLinks(broken && peer.connected() ? link.toBuilder().setState("silent").build() : link);
+        }
         return report.build();
     }
 

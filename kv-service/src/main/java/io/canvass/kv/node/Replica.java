@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -349,6 +350,11 @@ public final class Replica implements RaftAccess, PeerAccess {
     @Override
     public Map<String, Impairment> impairments() {
         return node.impairments();
+    }
+
+    @Override
+    public Map<String, Set<String>> reachedVoters() {
+        return node.reachedVoters();
     }
 
     @Override

@@ -2,10 +2,12 @@ package io.canvass.kv.overview;
 
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.stream.Stream;
 
 import io.canvass.proto.kv.v1.AlarmsResponse;
@@ -83,7 +85,12 @@ public record Overview(Survey survey) {
     public Tolerance tolerance() {
         Map<String, String> faults = new HashMap<>();
         allVoters().forEach(voter -> faultOf(voter).ifPresent(fault -> faults.put(voter.id(), fault)));
-        return new Tolerance(allVoters().stream().map(Survey.Member::id).toList(), faults);
+        Set<Tolerance.Link> broken = new HashSet<>();
+        allVoters().forEach(voter -> report(voter).stream()
+                .flatMap(report -> report.getLinksList().stream())
+                .filter(link -> !link.getState().equals("up"))
+                .forEach(link -> broken.add(new Tolerance.Link(voter.id(), link.getTo()))));
+        return new Tolerance(allVoters().stream().map(Survey.Member::id).toList(), faults, broken);
     }
 
     private Optional<String> faultOf(Survey.Member voter) {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 import io.canvass.proto.kv.v1.Result;
@@ -70,6 +71,11 @@ public interface RaftAccess extends AutoCloseable {
 
     /** What the other members have recently reported about themselves, by node ID. Does no I/O. */
     default Map<String, Impairment> impairments() {
+        return Map.of();
+    }
+
+    /** The voters that each member reaches, by node ID, if it has recently reported that. Does no I/O. */
+    default Map<String, Set<String>> reachedVoters() {
         return Map.of();
     }
 

@@ -57,7 +57,8 @@ class LeaderAdminTest {
     private List<ClusterAlarms.Member> told = List.of();
     private final Map<String, CompletableFuture<StatusReport.Backup.Stored>> backups = new HashMap<>();
     private final LeaderAdmin admin = new LeaderAdmin(Host.SYSTEM, raft, Map.of("kv-9", "http://kv-9:8080"), Situations.HEALTH,
-            new VoterFaults(_ -> told), id -> backups.computeIfAbsent(id, _ -> new CompletableFuture<>()));
+            new VoterFaults(_ -> told), new BrokenLinks(raft, LONG),
+            id -> backups.computeIfAbsent(id, _ -> new CompletableFuture<>()));
 
     @Test
     void aBackupIsPendingUntilItHasEnded() throws InterruptedException {

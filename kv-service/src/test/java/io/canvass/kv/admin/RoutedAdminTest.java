@@ -206,6 +206,7 @@ class RoutedAdminTest {
     }
 
     private static LeaderAdmin leaderAdmin(FakeLeader raft) {
-        return new LeaderAdmin(Host.SYSTEM, raft, Map.of(), Situations.HEALTH, Situations.NO_FAULTS, _ -> new CompletableFuture<>());
+        return new LeaderAdmin(Host.SYSTEM, raft, Map.of(), Situations.HEALTH, Situations.NO_FAULTS,
+                new BrokenLinks(raft, Duration.ZERO), _ -> new CompletableFuture<>());
     }
 }

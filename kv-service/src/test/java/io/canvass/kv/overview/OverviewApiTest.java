@@ -86,6 +86,19 @@ class OverviewApiTest extends ApiTest {
     }
 
     @Test
+    void aBrokenLinkBetweenTheFollowersLowersTheTolerance() {
+        for (String state : List.of("up", "down", "silent")) {
+            StatusReport.Link.Builder link = StatusReport.Link.newBuilder().setTo("kv-2").setState(state);
+            JsonNode status = status(
+                    reporting(1, report("LEADER", 8, "kv-1").setReachable(3)),
+                    reporting(2, report("FOLLOWER", 8, "kv-1")),
+                    reporting(3, report("FOLLOWER", 8, "kv-1").addLinks(link)));
+
+            assertThat(status.path("failureTolerance").asInt()).isEqualTo(state.equals("up") ? 1 : 0);
+        }
+    }
+
+    @Test
     void aFullDiskLowersTheToleranceAndOnTheLeaderRejectsWrites() {
         Alarm low = Alarm.newBuilder().setCode("DISK_LOW").setDetail("it is full").build();
         StatusReport.Builder leads = report("LEADER", 7, "kv-1").setReachable(3);

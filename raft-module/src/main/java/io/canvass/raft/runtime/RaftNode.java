@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -407,6 +408,14 @@ public final class RaftNode<R> implements AutoCloseable {
     /** Returns what the other members have reported within about an election timeout, by node ID. Does no I/O. */
     public Map<String, Impairment> impairments() {
         return progress.impairments();
+    }
+
+    /**
+     * Returns the voters that answer each member's probes, by node ID. It covers this replica, and the members that
+     * have reported within about an election timeout. Does no I/O.
+     */
+    public Map<String, Set<String>> reachedVoters() {
+        return progress.reachedVoters();
     }
 
     /** Returns the age of the oldest entry that is not applied. It may be a quarter of an election timeout too low. */

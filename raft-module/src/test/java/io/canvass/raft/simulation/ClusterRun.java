@@ -6,6 +6,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -201,6 +202,11 @@ public final class ClusterRun implements AutoCloseable {
     public void strike(int server, ServerFault fault) {
         lasting.put(server, fault);
         fault.strike(simulation, simulation.replica(server), random);
+    }
+
+    /** Drops everything on the connections that one server dials to another, until any {@link #repair}. */
+    public void silence(BiPredicate<Integer, Integer> fromTo) {
+        simulation.links().silence(link -> fromTo.test(link.dialler().number(), link.acceptor().number()));
     }
 
     public void repair(int server) {

@@ -180,11 +180,19 @@ final class Preflight {
         }
     }
 
-    /** Only a warning, because each voter's own checks decide, and the rollout may be the repair. */
+    /** A fault is only a warning, because each voter's own checks decide, and the rollout may be the repair. */
     private void tolerance(JsonNode cluster) {
         List<String> faults = cluster.path("members").findValuesAsString("fault");
         if (!faults.isEmpty() && cluster.path("failureTolerance").asInt(0) < 1) {
             add(Verdict.WARNING, "tolerance", "writes fail while a healthy voter restarts: " + String.join(" ", faults));
+        }
+        JsonNode quorum = cluster.path("quorum");
+        int spareVoters = quorum.path("voters").asInt(0) - faults.size() - quorum.path("needed").asInt(0);
+        // Earlier releases report an absent voter only in this count.
+        int spareReachable = quorum.path("reachable").asInt(0) - quorum.path("needed").asInt(0);
+        if (Math.min(spareVoters, spareReachable) > 0 && cluster.path("failureTolerance").asInt(1) < 1) {
+            add(Verdict.FAILED, "links", "a restart can stop the cluster, because a link between voters is broken."
+                    + " kvctl alarms names it once it has lasted");
         }
     }
 
@@ -351,6 +359,8 @@ final class Preflight {
                     || alarm.startsWith("STARTED_EMPTY"));
             // The node can still return, and the rollout may bring its new certificate.
             sentences.removeIf(alarm -> alarm.startsWith("CERTIFICATE_EXPIRING"));
+            // The tolerance decides whether the rollout needs that link.
+            sentences.removeIf(alarm -> alarm.startsWith("LINK_BROKEN"));
             boolean onlySpace = sentences.stream().allMatch(alarm -> alarm.startsWith("DISK_LOW"));
             checks.add(new Check(sentences.isEmpty() ? Verdict.WARNING : Verdict.FAILED, name, detail, onlySpace ? Subject.DISK_SPACE : Subject.HEALTH));
         }

@@ -332,6 +332,18 @@ class PreflightTest {
                 .contains("the scheduled backup " + name, "WARNING   n2         alarm: STARTED_EMPTY");
     }
 
+    @ParameterizedTest
+    @CsvSource({"3,2,0,true", "5,3,0,true", "5,3,1,false", "2,2,0,false"})
+    void aBrokenLinkRefusesOnlyARolloutThatNeedsIt(int voters, int needed, int tolerance, boolean refused) {
+        answers.put("/n1" + HEALTH, health(1, "UP", "\"LINK_BROKEN: the link between n2 and n3 is broken\""));
+        answers.put("/n1/v1/cluster", """
+                {"failureTolerance":%d,"quorum":{"voters":%d,"reachable":%d,"needed":%d},
+                """.formatted(tolerance, voters, voters, needed) + cluster(0, "true").substring(1));
+
+        assertThat(preflight()).isEqualTo(refused ? ExitStatus.REFUSED : ExitStatus.DONE);
+        assertThat(out.toString()).contains("WARNING   n1         alarm: LINK_BROKEN");
+    }
+
     private String snapshot(Path file, String hours) {
         out.getBuffer().setLength(0);
         assertThat(preflight("--snapshot", file.toString(), "--max-snapshot-age", hours)).isEqualTo(ExitStatus.DONE);

@@ -33,6 +33,7 @@ public class RollingRestart {
     void aRollingRestartTransfersLeadershipAndFailsNoRequest() {
         long epoch = cluster.awaitLeader().health().epoch();
         int handedOverBefore = handedOver();
+        int linkAlarmsBefore = logged("LINK_BROKEN");
         int handOvers = 0;
         try (Balancer balancer = new Balancer(cluster.urls());
                 Workload workload = Workload.through(balancer, Access.OPEN, pace)) {
@@ -57,6 +58,7 @@ public class RollingRestart {
         }
         assertThat(handOvers).as("restarts of leaders").isPositive();
         assertThat(handedOver() - handedOverBefore).as("logged leadership transfers").isEqualTo(handOvers);
+        assertThat(logged("LINK_BROKEN")).as("logged alarms for links").isEqualTo(linkAlarmsBefore);
     }
 
     private void restart(LocalNode node, Workload workload) {
@@ -71,9 +73,13 @@ public class RollingRestart {
     }
 
     private int handedOver() {
+        return logged("Leadership was handed over in ");
+    }
+
+    private int logged(String text) {
         return (int) cluster.nodes().stream()
                 .flatMap(node -> node.log().lines())
-                .filter(line -> line.contains("Leadership was handed over in "))
+                .filter(line -> line.contains(text))
                 .count();
     }
 }

@@ -1,0 +1,151 @@
+package io.canvass.kv.simulation;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+
+import io.canvass.proto.kv.v1.AdminReply;
+import io.canvass.proto.kv.v1.AdminReply.Refusal;
+import io.canvass.proto.kv.v1.AdminRequest;
+import io.canvass.proto.kv.v1.Alarm;
+import io.canvass.proto.kv.v1.DescribeCluster;
+import io.canvass.proto.kv.v1.RemoveMember;
+import io.canvass.proto.kv.v1.SafeToStop;
+import io.canvass.raft.simulation.ClusterRun;
+import io.canvass.raft.simulation.ServerFault;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** What an operator sees of broken links between whole nodes. */
+@Tag("gate")
+@SuppressWarnings("NullAway.Init") // Each test starts a cluster of its own size.
+class BrokenLinksTest {
+    private NodeCluster cluster;
+    private ClusterRun run;
+    private int leader;
+    private int one;
+    private int other;
+
+    private void start(int voters) {
+        cluster = new NodeCluster(application -> ClusterRun.calm(1, voters, 0, application, false));
+        run = cluster.run;
+        IntStream.range(0, voters).forEach(run::start);
+        runWithoutAlarm(8);
+        leader = run.leader().orElseThrow();
+        one = (leader + 1) % voters;
+        other = (leader + 2) % voters;
+        assertThat(tolerance()).isEqualTo(voters / 2);
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void threeVotersCannotLoseTheLeaderWhileTheFollowersAreApart(boolean bothWays) {
+        start(3);
+        run.silence((from, to) -> (from == one && to == other) || (bothWays && from == other && to == one));
+        runWithoutAlarm(2);
+
+        assertThat(stop(leader).getRefusal()).isEqualTo(Refusal.NOT_SAFE);
+        assertThat(stop(leader).getDetail()).endsWith(broken(one, other));
+        assertThat(stop(one).getRefusal()).isEqualTo(Refusal.NONE);
+        assertThat(remove(leader).getDetail()).endsWith(broken(one, other));
+        assertThat(remove(one).getRefusal()).isEqualTo(Refusal.NONE);
+        assertThat(tolerance()).isZero();
+        runFor(15);
+        assertThat(alarms()).singleElement().asString().startsWith(broken(one, other));
+
+        run.repair(one);
+        runFor(2);
+        assertThat(alarms()).isEmpty();
+        assertThat(tolerance()).isOne();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3,0,0", "5,0,1", "5,2,2"})
+    void oneNodeRaisesTheAlarm(int voters, int placesAfterLeader, int tolerance) {
+        start(voters);
+        int end = (leader + placesAfterLeader) % voters;
+        run.silence((from, to) -> (from == one && to == end) || (from == end && to == one));
+        runFor(20);
+
+        assertThat(alarms()).singleElement().asString().startsWith(broken(one, end));
+        assertThat(tolerance()).isEqualTo(tolerance);
+    }
+
+    @Test
+    void safeToStopWaitsForALinkThatConnects() {
+        start(3);
+        run.silence((from, to) -> from == one && to == other);
+        runFor(2);
+        run.repair(one);
+
+        assertThat(stop(leader).getRefusal()).isEqualTo(Refusal.NONE);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"KILLED", "PAUSED", "ISOLATED", "PORT_UNREACHABLE", "SLOW_LINKS"})
+    void theFaultOfOneNodeRaisesNoAlarmForALink(ServerFault fault) {
+        start(3);
+        for (int timeouts : List.of(1, 2, 4, 20)) {
+            run.strike(one, fault);
+            runWithoutAlarm(timeouts);
+            run.repair(one);
+            runWithoutAlarm(2);
+        }
+    }
+
+    private static String broken(int end, int otherEnd) {
+        return "the link between n" + Math.min(end, otherEnd) + " and n" + Math.max(end, otherEnd) + " is broken";
+    }
+
+    private List<String> alarms() {
+        return cluster.processes().stream()
+                .flatMap(process -> process.node.health.alarms().stream())
+                .filter(alarm -> alarm.getCode().equals("LINK_BROKEN"))
+                .map(Alarm::getDetail)
+                .toList();
+    }
+
+    private int tolerance() {
+        AdminReply reply = ask(AdminRequest.newBuilder().setDescribe(DescribeCluster.getDefaultInstance()));
+        return reply.getCluster().getFailureTolerance();
+    }
+
+    private AdminReply stop(int server) {
+        return ask(AdminRequest.newBuilder().setSafeToStop(SafeToStop.newBuilder().setId("n" + server)));
+    }
+
+    private AdminReply remove(int server) {
+        return ask(AdminRequest.newBuilder().setDryRun(true).setRemove(RemoveMember.newBuilder().setId("n" + server)));
+    }
+
+    private AdminReply ask(AdminRequest.Builder request) {
+        Duration timeout = Duration.ofSeconds(10);
+        NodeProcess process = cluster.process(leader).orElseThrow();
+        var reply = process.run(() -> process.node.admin.ask(request.build(), timeout));
+        assertThat(run.runUntil(reply::isDone, timeout.toNanos())).isTrue();
+        return reply.join();
+    }
+
+    private void runWithoutAlarm(int timeouts) {
+        for (int i = 0; i < timeouts; i++) {
+            runFor(1);
+            assertThat(alarms()).isEmpty();
+        }
+    }
+
+    private void runFor(int timeouts) {
+        run.runUntil(() -> false, timeouts * ClusterRun.ELECTION_TIMEOUT_NANOS);
+    }
+}
