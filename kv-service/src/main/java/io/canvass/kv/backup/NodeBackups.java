@@ -65,12 +65,12 @@ public record NodeBackups(Backups requested, ScheduledBackups scheduled) impleme
 
         @Override
         public long spareBytes() {
-            return replica.store().spareBytes();
+            return replica.store().space().measure().spareBytes();
         }
 
         @Override
         public BooleanSupplier watchWrites() {
-            return replica.store().watchWrites();
+            return replica.store().space().watchWrites();
         }
 
         @Override

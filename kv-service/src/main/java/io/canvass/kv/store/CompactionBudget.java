@@ -5,10 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
-import java.util.function.ToLongFunction;
 
-import io.canvass.kv.store.model.DiskReserve;
 import org.rocksdb.DBOptions;
 import org.rocksdb.Env;
 import org.rocksdb.RocksDBException;
@@ -23,13 +20,6 @@ import org.rocksdb.SstFileManager;
  * part of the reserve. Thread-safe.
  */
 final class CompactionBudget implements AutoCloseable {
-    /** The free space of a file system that reports no size. */
-    static final long UNKNOWN_BYTES = 1L << 60;
-    /** Left for the log, however little is free. */
-    static final long MARGIN_BYTES = 4L << 20;
-
-    /** With fewer, the disk counts as full. A flush creates a file for each column family. */
-    private static final long MIN_FREE_INODES = 16;
     private static final long MIN_SLICE_BYTES = 4L << 20;
     /** A compaction of level 0 takes about three slices, and should fit into the budget. */
     private static final int SLICES_PER_BUDGET = 3;
@@ -42,11 +32,9 @@ final class CompactionBudget implements AutoCloseable {
     private static final long LIMIT_BYTES = 1L << 62;
 
     private final Path directory;
-    private final ToLongFunction<Path> meter;
+    private final StateSpace space;
     private final SstFileManager files;
-    private volatile Supplier<DiskReserve> reserve = () -> DiskReserve.NONE;
-    private volatile long reserveBytes;
-    private volatile long freeBytes;
+    private volatile StateSpace.Reading disk;
     private volatile long sliceBytes = RocksDbOptions.MAX_SLICE_BYTES;
     /** The size of the files that checkpoints share. It is measured only while it is positive. */
     private volatile long sharedBytes;
@@ -56,20 +44,13 @@ final class CompactionBudget implements AutoCloseable {
     private boolean hadRoom;
 
     /** Call this before the database opens, because compactions begin at once. */
-    CompactionBudget(Path directory, ToLongFunction<Path> meter) throws RocksDBException {
+    CompactionBudget(Path directory, StateSpace space) throws RocksDBException {
         this.directory = directory;
-        this.meter = meter;
+        this.space = space;
         files = new SstFileManager(Env.getDefault());
         files.setMaxAllowedSpaceUsage(LIMIT_BYTES);
-        freeBytes = meter.applyAsLong(directory);
+        disk = space.measure();
         files.setCompactionBufferSize(LIMIT_BYTES - tableBytes(_ -> true) - budgetBytes());
-    }
-
-    /** The space that this process can use on the directory's disk. */
-    static long usableBytes(Path directory) {
-        File file = directory.toFile();
-        long usable = file.getUsableSpace();
-        return usable == 0 && file.getTotalSpace() == 0 ? UNKNOWN_BYTES : Math.min(usable, UNKNOWN_BYTES);
     }
 
     private long tableBytes(Predicate<Path> which) {
@@ -96,28 +77,22 @@ final class CompactionBudget implements AutoCloseable {
 
     /** Whether a second copy of the files that checkpoints share would make the disk low. */
     boolean isCrowded() {
-        return sharedBytes > Math.max(0, freeBytes - lowBytes());
+        return sharedBytes > Math.max(0, disk.freeBytes() - disk.lowBytes());
     }
 
     DBOptions applyTo(DBOptions options) {
         return options.setSstFileManager(files);
     }
 
-    /** @param latest must not block */
-    void keepFree(Supplier<DiskReserve> latest) {
-        reserve = latest;
-    }
-
     /** Asks the operating system. */
     synchronized void measure() {
         long tableBytes = files.getTotalSize();
-        DiskReserve disk = reserve.get();
-        reserveBytes = disk.bytes();
-        freeBytes = disk.freeInodes() < MIN_FREE_INODES ? 0 : meter.applyAsLong(directory);
+        disk = space.measure();
         sharedBytes = sharedBytes > 0 ? tableBytes(CompactionBudget::isShared) : 0;
         // With a buffer of 0, RocksDB would choose its own.
         files.setCompactionBufferSize(enforced ? LIMIT_BYTES - tableBytes - budgetBytes() : 1);
-        long most = Math.min(unsharedBudgetBytes() / SLICES_PER_BUDGET, (tableBytes + freeBytes) / SLICES_PER_DISK);
+        long most = Math.min(
+                unsharedBudgetBytes() / SLICES_PER_BUDGET, (tableBytes + disk.freeBytes()) / SLICES_PER_DISK);
         // Grow only with some space in hand, because each compaction lowers the free space for a moment.
         sliceBytes = Math.clamp(sliceBytes, sliceUpTo(most / 3 * 2), sliceUpTo(most));
     }
@@ -127,8 +102,8 @@ final class CompactionBudget implements AutoCloseable {
      * within its budget, so something else has taken the space on which the running ones counted.
      */
     synchronized boolean hasLostItsRoom() {
-        boolean lost = hadRoom && enforced && spareBytes() < 0;
-        hadRoom = spareBytes() > reserveBytes / 2 || (hadRoom && spareBytes() >= 0);
+        boolean lost = hadRoom && enforced && disk.spareBytes() < 0;
+        hadRoom = disk.spareBytes() > disk.reserveBytes() / 2 || (hadRoom && disk.spareBytes() >= 0);
         return lost;
     }
 
@@ -152,30 +127,13 @@ final class CompactionBudget implements AutoCloseable {
      * so one that is too large for the reserve gets only a third of that space.
      */
     long budgetBytes() {
-        return isCrowded() ? Math.clamp((freeBytes - lowBytes()) / 3, 0, unsharedBudgetBytes()) : unsharedBudgetBytes();
+        long unshared = unsharedBudgetBytes();
+        return isCrowded() ? Math.clamp((disk.freeBytes() - disk.lowBytes()) / 3, 0, unshared) : unshared;
     }
 
     private long unsharedBudgetBytes() {
-        long share = Math.min(freeBytes / 2, Math.max(reserveBytes / 2, spareBytes() / 3));
-        return Math.max(0, Math.min(share, roomBytes()));
-    }
-
-    /** The space that new work may count on. Only a low disk lends its reserve, because it could not shrink without. */
-    long roomBytes() {
-        return freeBytes - Math.max(floorBytes(), isLow() ? 0 : reserveBytes);
-    }
-
-    /**
-     * The free space at which a compaction that starts now, without a budget, must stop. It lies within the reserve,
-     * where writes are refused. Otherwise they could cancel the work that makes space for them.
-     */
-    long floorBytes() {
-        return Math.max(MARGIN_BYTES, Math.min(freeBytes, reserveBytes) / 2);
-    }
-
-    /** Like {@link #floorBytes}, if the disk {@link #isCrowded}. Writes keep half of the space that they have now. */
-    long crowdedFloorBytes() {
-        return Math.max(lowBytes(), (freeBytes + lowBytes()) / 2);
+        long share = Math.min(disk.freeBytes() / 2, Math.max(disk.reserveBytes() / 2, disk.spareBytes() / 3));
+        return Math.max(0, Math.min(share, disk.roomBytes()));
     }
 
     /** The size at which RocksDB should split its work. See {@link RocksDbOptions#scaled}. */
@@ -183,22 +141,9 @@ final class CompactionBudget implements AutoCloseable {
         return sliceBytes;
     }
 
-    long freeBytes() {
-        return freeBytes;
-    }
-
-    /** The free space above the reserve; negative if there is none. */
-    long spareBytes() {
-        return freeBytes - reserveBytes;
-    }
-
-    /** Whether writes may be refused. They resume a quarter above the reserve. */
-    boolean isLow() {
-        return freeBytes < lowBytes();
-    }
-
-    private long lowBytes() {
-        return reserveBytes + reserveBytes / 4;
+    /** The last measurement. */
+    StateSpace.Reading disk() {
+        return disk;
     }
 
     @Override

@@ -218,7 +218,7 @@ final class Compactions implements AutoCloseable {
     /**
      * Runs work that RocksDB has refused. RocksDB counts a compaction's input, but deleted rows make the output far
      * smaller. So the work runs without that check and without other compactions, and {@link #watch} cancels it if the
-     * free space falls to {@link CompactionBudget#floorBytes}.
+     * free space falls to {@link StateSpace.Reading#floorBytes}.
      */
     private void alone(ColumnFamilyHandle family, Work work) throws RocksDBException {
         try {
@@ -250,7 +250,7 @@ final class Compactions implements AutoCloseable {
 
     private void aboveFloor(Work work) throws RocksDBException {
         try {
-            setFloor(budget.floorBytes());
+            setFloor(budget.disk().floorBytes());
             work.run();
         } finally {
             setFloor(0);
@@ -283,7 +283,7 @@ final class Compactions implements AutoCloseable {
     /** Also withdraws a cancellation by the previous floor. */
     private synchronized void setFloor(long bytes) {
         floorBytes = bytes;
-        crowdedFloorBytes = bytes > 0 ? budget.crowdedFloorBytes() : 0;
+        crowdedFloorBytes = bytes > 0 ? budget.disk().crowdedFloorBytes() : 0;
         options.setCanceled(cancelled);
         notifyAll();
     }
@@ -301,13 +301,14 @@ final class Compactions implements AutoCloseable {
         synchronized (this) {
             if (!cancelled) {
                 // Assumes that a compaction writes less than 2 MiB in a millisecond.
-                long leftBytes = floorBytes > 0 ? budget.freeBytes() - currentFloorBytes() : budget.budgetBytes();
+                long leftBytes =
+                        floorBytes > 0 ? budget.disk().freeBytes() - currentFloorBytes() : budget.budgetBytes();
                 wait(Math.clamp(leftBytes >> 21, floorBytes > 0 ? 1 : 20, 1000));
             }
         }
         budget.measure();
         synchronized (this) {
-            if (budget.freeBytes() < currentFloorBytes()) {
+            if (budget.disk().freeBytes() < currentFloorBytes()) {
                 options.setCanceled(true);
             }
         }

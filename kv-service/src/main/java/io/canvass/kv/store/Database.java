@@ -184,7 +184,7 @@ final class Database implements AutoCloseable {
         }
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         try (DBOptions options = new DBOptions(rocksOptions.database())) {
-            CompactionBudget budget = new CompactionBudget(directory, rocksOptions.freeBytes());
+            CompactionBudget budget = new CompactionBudget(directory, rocksOptions.spaceOf(directory));
             try {
                 RocksDB rocks = opening.open(budget.applyTo(options), directory.toString(), families, handles);
                 return new Database(rocks, handles, rocksOptions, budget);
@@ -380,7 +380,7 @@ final class Database implements AutoCloseable {
     /** Whether the unflushed writes fit into the free space that was last measured. */
     boolean canFlush() throws RocksDBException {
         long unflushed = rocks.getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables");
-        return unflushed + CompactionBudget.MARGIN_BYTES <= budget.freeBytes();
+        return unflushed + StateSpace.MARGIN_BYTES <= budget.disk().freeBytes();
     }
 
     /** Adapts the size of flushes and compactions to the free space that was last measured. */

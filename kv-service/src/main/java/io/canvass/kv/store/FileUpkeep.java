@@ -8,10 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 import io.canvass.kv.store.model.DamagedStateException;
-import io.canvass.kv.store.model.DiskReserve;
 import io.canvass.kv.store.model.StoreException;
 import io.canvass.raft.runtime.SnapshotPaths;
 import org.rocksdb.RocksDBException;
@@ -57,11 +55,9 @@ final class FileUpkeep {
     /**
      * Starts the threads. If the database has nearly too many files for a snapshot, it merges them first.
      *
-     * @param reserve see {@link CompactionBudget#keepFree}
      * @param nanoTime measures the work, from which its pauses follow
      */
-    void start(StoreStatus status, Supplier<DiskReserve> reserve, LongSupplier nanoTime) {
-        budget.keepFree(reserve);
+    void start(StoreStatus status, LongSupplier nanoTime) {
         budget.measure();
         spawn("state-space", this::watch);
         int files = compactions.fileCount();
@@ -188,8 +184,8 @@ final class FileUpkeep {
                 && e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete;
         return "The state's files could not be compacted: "
                 + (stopped ? "That needs more free space" : failure.getMessage()) + ". The disk has "
-                + budget.freeBytes() + " usable bytes. If this persists, check its inodes (df -i), and grow it or"
-                + " delete unrelated files.";
+                + budget.disk().freeBytes() + " usable bytes. If this persists, check its inodes (df -i), and grow"
+                + " it or delete unrelated files.";
     }
 
     private void report(Optional<String> failure) {

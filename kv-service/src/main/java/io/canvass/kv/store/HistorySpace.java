@@ -88,14 +88,14 @@ final class HistorySpace implements Compactions.Forecast {
     /** Blocks until the space is free, or until {@link #cancel} is called. */
     void freeIfWorthwhile(LongSupplier nanoTime) throws RocksDBException {
         long deleted = deletedBytes.get();
-        if (budget.isLow() && deleted >= WORTHWHILE_ON_LOW_DISK_BYTES) {
+        if (budget.disk().isLow() && deleted >= WORTHWHILE_ON_LOW_DISK_BYTES) {
             long start = nanoTime.getAsLong();
             if (!isPausing(start) || deleted >= historyFileBytes() / URGENT_SHARE) {
                 rewrite(database.families(), BottommostLevelCompaction.kSkip);
                 long end = nanoTime.getAsLong();
                 pausedUntilNanos = OptionalLong.of(end + PAUSE_FACTOR * (end - start));
             }
-        } else if (deleted >= Math.max(WORTHWHILE_BYTES, budget.spareBytes() / 4) || isThirdOfHistory(deleted)) {
+        } else if (deleted >= Math.max(WORTHWHILE_BYTES, budget.disk().spareBytes() / 4) || isThirdOfHistory(deleted)) {
             rewrite(List.of(database.versions(), database.changes()), BottommostLevelCompaction.kSkip);
         }
     }
@@ -167,7 +167,7 @@ final class HistorySpace implements Compactions.Forecast {
         }
         double share = (double) deleted / (contents(family).bytes() + contents(database.changes()).bytes());
         // With a third, a rewrite is due.
-        return 3 * share >= 1 && (1 - share) * fileBytes(family) < budget.roomBytes();
+        return 3 * share >= 1 && (1 - share) * fileBytes(family) < budget.disk().roomBytes();
     }
 
     private boolean isThirdOfHistory(long deleted) throws RocksDBException {

@@ -2,7 +2,7 @@ package io.canvass.kv.store;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.ToLongFunction;
+import java.util.function.Function;
 
 import io.canvass.kv.store.model.StoreLimits;
 import io.canvass.raft.storage.RocksLibrary;
@@ -66,7 +66,7 @@ final class RocksDbOptions implements AutoCloseable {
     /** Index and filter blocks may use this share before data blocks can evict them. */
     private static final double INDEX_SHARE_OF_CACHE = 0.8;
 
-    private final ToLongFunction<Path> freeBytes;
+    private final Function<Path, StateSpace> spaces;
     private final Cache cache;
     private final BloomFilter filter;
     private final DBOptions database;
@@ -75,12 +75,11 @@ final class RocksDbOptions implements AutoCloseable {
     private final ColumnFamilyOptions history;
 
     RocksDbOptions(StoreLimits limits) {
-        this(limits, CompactionBudget::usableBytes);
+        this(limits, StateSpace::of);
     }
 
-    /** @param freeBytes measures the disk that holds a directory */
-    RocksDbOptions(StoreLimits limits, ToLongFunction<Path> freeBytes) {
-        this.freeBytes = freeBytes;
+    RocksDbOptions(StoreLimits limits, Function<Path, StateSpace> spaces) {
+        this.spaces = spaces;
         cache = new LRUCache(limits.blockCacheBytes(), SHARDS_BY_SIZE, false, INDEX_SHARE_OF_CACHE);
         filter = new BloomFilter(BLOOM_BITS_PER_KEY);
         database = new DBOptions()
@@ -160,8 +159,8 @@ final class RocksDbOptions implements AutoCloseable {
                 .build();
     }
 
-    ToLongFunction<Path> freeBytes() {
-        return freeBytes;
+    StateSpace spaceOf(Path directory) {
+        return spaces.apply(directory);
     }
 
     DBOptions database() {

@@ -134,7 +134,7 @@ final class HistoryCompactor implements MeterBinder, AutoCloseable {
         long settled = checkedRevision;
         checkedRevision = store.revision();
         size.measure();
-        long written = store.appliedBytes() - checkedBytes;
+        long written = store.space().appliedBytes() - checkedBytes;
         checkedBytes += written;
         Optional<DiskShortage.Relief> relief = shortage.judge(new DiskShortage.Reading(
                 nanoTime.getAsLong(), store.compactRevision(), size.diskBytes(), (long) (written * size.diskShare()),

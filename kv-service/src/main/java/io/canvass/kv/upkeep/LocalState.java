@@ -34,7 +34,7 @@ final class LocalState {
     /** Empty if the disk has not been measured, or reports no size. Does no I/O. */
     Optional<DiskSpace> disk() {
         return stateDisk.get().filter(disk -> disk.totalBytes() > 0).map(disk -> {
-            long snapshotBytes = store.refusedSnapshotBytes();
+            long snapshotBytes = store.space().refusedBytes();
             DiskSpace.Builder report = DiskSpace.newBuilder()
                     .setTotalBytes(disk.totalBytes())
                     .setSpareBytes(disk.spareBytes() - snapshotBytes);

@@ -4,13 +4,17 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.disk.FreeSpace;
 import io.canvass.kv.replica.Uuids;
+import io.canvass.kv.store.StateSpace;
+import io.canvass.kv.store.model.DiskReserve;
 import io.canvass.proto.kv.v1.CheckGrpc;
 import io.canvass.proto.kv.v1.FetchBase;
 import io.canvass.proto.kv.v1.FetchPart;
@@ -98,13 +102,16 @@ final class StateReceiver {
 
     private LogBase received(Iterator<FetchPart> parts, Path copy) throws IOException {
         Optional<LogBase> base = Optional.empty();
+        LongPredicate fits = admitParts(Objects.requireNonNull(copy.getParent()));
         try (StateFiles.Receiver files = new StateFiles.Receiver(copy)) {
             while (parts.hasNext()) {
                 FetchPart part = parts.next();
                 if (part.hasBase()) {
                     base = Optional.of(base(part.getBase()));
+                } else if (!fits.test(part.getData().size())) {
+                    throw new IOException("this node's disk has no space for the copy besides its reserve. Delete"
+                            + " state.damaged-* in the data directory, or grow the disk");
                 } else {
-                    requireSpace(copy, part.getData().size());
                     files.take(Bytes.wrap(part.getData().toByteArray()));
                 }
                 trace.reached(StateHealing.Trace.Step.PART_RECEIVED);
@@ -120,12 +127,11 @@ final class StateReceiver {
         return base.get();
     }
 
-    private void requireSpace(Path copy, long bytes) throws IOException {
-        FreeSpace.Capacity disk = FreeSpace.measureDisk(copy);
-        if (disk.totalBytes() > 0 && disk.usableBytes() - bytes < FreeSpace.reserve(minFreeBytes, disk.totalBytes())) {
-            throw new IOException("this node's disk has no space for the copy besides its reserve. Delete"
-                    + " state.damaged-* in the data directory, or grow the disk");
-        }
+    private LongPredicate admitParts(Path folder) {
+        long reserveBytes = FreeSpace.reserve(minFreeBytes, folder.toFile().getTotalSpace());
+        StateSpace space = StateSpace.of(folder);
+        space.keepFree(() -> new DiskReserve(reserveBytes, Long.MAX_VALUE));
+        return space.admitParts();
     }
 
     private static LogBase base(FetchBase base) {

@@ -56,9 +56,7 @@ public final class Upkeep implements AutoCloseable {
 
     /** Called once, before any entry is applied. */
     public void follow(KvStore store) {
-        // First, because a low disk starts the work that is timed.
-        store.timeUpkeepWith(host::nanoTime);
-        store.keepFree(() -> free.disk(settings.stateDirectory())
+        store.space().keepFree(() -> free.disk(settings.stateDirectory())
                 .map(disk -> new DiskReserve(disk.reserveBytes(), disk.inodes().free()))
                 .orElse(DiskReserve.NONE));
     }

@@ -19,10 +19,11 @@ class CompactionBudgetTest {
     private Path folder;
 
     private volatile long freeBytes = 1000 * MIB;
+    private final StateSpace space = new StateSpace(() -> freeBytes);
 
     @Test
     void filesThatACheckpointSharesGetNoPartOfTheReserve() throws RocksDBException {
-        try (RocksDbOptions options = new RocksDbOptions(StoreLimits.DEFAULT, _ -> freeBytes);
+        try (RocksDbOptions options = new RocksDbOptions(StoreLimits.DEFAULT, _ -> space);
                 Database database = Database.create(folder.resolve("state"), options)) {
             assertThat(withFree(database, 110).budgetBytes()).isEqualTo(50 * MIB);
             database.checkpoint(folder.resolve("copy"));
@@ -35,20 +36,20 @@ class CompactionBudgetTest {
 
     @Test
     void onlyALowDiskLendsItsReserve() {
-        try (RocksDbOptions options = new RocksDbOptions(StoreLimits.DEFAULT, _ -> freeBytes);
+        try (RocksDbOptions options = new RocksDbOptions(StoreLimits.DEFAULT, _ -> space);
                 Database database = Database.create(folder.resolve("state"), options)) {
             for (int free = 125; free < 400; free++) {
                 CompactionBudget budget = withFree(database, free);
-                assertThat(budget.budgetBytes()).isBetween(1L, budget.spareBytes());
-                assertThat(budget.roomBytes()).isEqualTo(budget.spareBytes());
+                assertThat(budget.budgetBytes()).isBetween(1L, budget.disk().spareBytes());
+                assertThat(budget.disk().roomBytes()).isEqualTo(budget.disk().spareBytes());
             }
-            assertThat(withFree(database, 110).roomBytes()).isEqualTo(60 * MIB);
+            assertThat(withFree(database, 110).disk().roomBytes()).isEqualTo(60 * MIB);
         }
     }
 
     @Test
     void compactionsAreAbortedOnceWhenSomethingElseTakesTheirSpace() {
-        try (RocksDbOptions options = new RocksDbOptions(StoreLimits.DEFAULT, _ -> freeBytes);
+        try (RocksDbOptions options = new RocksDbOptions(StoreLimits.DEFAULT, _ -> space);
                 Database database = Database.create(folder.resolve("state"), options)) {
             assertThat(Stream.of(400, 120, 99, 80, 140, 90).filter(free -> withFree(database, free).hasLostItsRoom()))
                     .containsExactly(99);
@@ -57,7 +58,7 @@ class CompactionBudgetTest {
 
     private CompactionBudget withFree(Database database, long mebibytes) {
         freeBytes = mebibytes * MIB;
-        database.budget().keepFree(() -> new DiskReserve(100 * MIB, Long.MAX_VALUE));
+        space.keepFree(() -> new DiskReserve(100 * MIB, Long.MAX_VALUE));
         database.budget().measure();
         return database.budget();
     }

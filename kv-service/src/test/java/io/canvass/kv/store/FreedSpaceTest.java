@@ -17,6 +17,7 @@ import io.canvass.kv.store.model.StoreLimits;
 import io.canvass.kv.store.model.StoreState;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.raft.core.Bytes;
+import io.canvass.raft.runtime.Host;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -50,7 +51,8 @@ class FreedSpaceTest {
 
     @BeforeEach
     void open() {
-        store = KvStore.open(directory, StoreLimits.DEFAULT, StateDirectories.Trace.NONE, _ -> freeBytes());
+        store = KvStore.open(Host.SYSTEM, directory, StoreLimits.DEFAULT, StateDirectories.Trace.NONE,
+                new StateSpace(this::freeBytes));
     }
 
     @AfterEach
@@ -96,7 +98,7 @@ class FreedSpaceTest {
     void aSmallDeletionFreesItsSpaceOnceTheDiskIsLow() {
         writeValues();
         deleteAndCompact(i -> i % 10 == 0);
-        store.keepFree(() -> new DiskReserve(diskBytes.get(), Long.MAX_VALUE));
+        store.space().keepFree(() -> new DiskReserve(diskBytes.get(), Long.MAX_VALUE));
         awaitFilesBelow(37 * MIB);
     }
 
@@ -115,7 +117,7 @@ class FreedSpaceTest {
         leaveFree(20 * MIB);
         deleteAndCompact(i -> i % 3 == 0);
         awaitFilesBelow(28 * MIB);
-        assertThat(leastFreeBytes.get()).isGreaterThan(CompactionBudget.MARGIN_BYTES);
+        assertThat(leastFreeBytes.get()).isGreaterThan(StateSpace.MARGIN_BYTES);
         assertValues(i -> i % 3 != 0);
     }
 
@@ -192,20 +194,20 @@ class FreedSpaceTest {
 
     @Test
     void writesAreFillingADiskOnlyIfItIsLowAndTheyExceedItsFreeSpace() {
-        BooleanSupplier filling = store.watchWrites();
+        BooleanSupplier filling = store.space().watchWrites();
         writeFlush(0, 1);
         leaveFree(5 * MIB);
         assertThat(filling.getAsBoolean()).as("after 4 MiB").isFalse();
         leaveFree(3 * MIB);
         assertThat(filling.getAsBoolean()).isTrue();
-        assertThat(store.watchWrites().getAsBoolean()).as("without writes").isFalse();
-        store.keepFree(() -> new DiskReserve(2 * MIB, Long.MAX_VALUE));
+        assertThat(store.space().watchWrites().getAsBoolean()).as("without writes").isFalse();
+        store.space().keepFree(() -> new DiskReserve(2 * MIB, Long.MAX_VALUE));
         assertThat(filling.getAsBoolean()).as("above the reserve").isFalse();
     }
 
     @Test
     void nothingIsRewrittenWithoutInodes() {
-        store.keepFree(() -> new DiskReserve(0, 3));
+        store.space().keepFree(() -> new DiskReserve(0, 3));
         assertThatThrownBy(store.rewriteFiles()::join).hasMessageContaining("df -i");
     }
 
@@ -263,7 +265,7 @@ class FreedSpaceTest {
         diskBytes.set(120 * MIB);
         close();
         open();
-        store.keepFree(() -> new DiskReserve(12 * MIB, Long.MAX_VALUE));
+        store.space().keepFree(() -> new DiskReserve(12 * MIB, Long.MAX_VALUE));
         for (int flush = 0; flush < 25; flush++) {
             await("space above the reserve").atMost(Duration.ofMinutes(1)).until(() -> freeBytes() > 16 * MIB);
             writeFlush(flush, 25);
@@ -318,7 +320,7 @@ class FreedSpaceTest {
     }
 
     private void leaveFree(long bytes) {
-        store.keepFree(() -> new DiskReserve(40 * MIB, Long.MAX_VALUE));
+        store.space().keepFree(() -> new DiskReserve(40 * MIB, Long.MAX_VALUE));
         diskBytes.set(fileBytes() + bytes);
     }
 

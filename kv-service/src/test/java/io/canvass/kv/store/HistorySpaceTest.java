@@ -81,9 +81,10 @@ class HistorySpaceTest {
     void aLowDiskPausesBetweenRewritesThatFreeLittle() throws RocksDBException {
         store.close();
         AtomicLong now = new AtomicLong();
-        try (RocksDbOptions rocksOptions = new RocksDbOptions(StoreLimits.DEFAULT, _ -> 1L << 40);
+        StateSpace space = new StateSpace(() -> 1L << 40);
+        try (RocksDbOptions rocksOptions = new RocksDbOptions(StoreLimits.DEFAULT, _ -> space);
                 Database database = Database.open(directory.resolve("state-1"), rocksOptions)) {
-            database.budget().keepFree(() -> new DiskReserve(1L << 40, Long.MAX_VALUE));
+            space.keepFree(() -> new DiskReserve(1L << 40, Long.MAX_VALUE));
             database.budget().measure();
             assertThat(rewrites(database, 2, now)).isTrue();
             assertThat(rewrites(database, 3, now)).as("during the pause").isFalse();
@@ -107,8 +108,8 @@ class HistorySpaceTest {
     @Test
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void aRewriteDoesNotWaitForRoomInLevel0(@TempDir Path other) throws RocksDBException {
-        AtomicLong free = new AtomicLong(CompactionBudget.MARGIN_BYTES);
-        try (RocksDbOptions rocksOptions = new RocksDbOptions(StoreLimits.DEFAULT, _ -> free.get());
+        AtomicLong free = new AtomicLong(StateSpace.MARGIN_BYTES);
+        try (RocksDbOptions rocksOptions = new RocksDbOptions(StoreLimits.DEFAULT, _ -> new StateSpace(free::get));
                 Database database = Database.create(other, rocksOptions)) {
             byte[] value = new byte[64 << 10];
             new Random(1).nextBytes(value);
@@ -120,7 +121,7 @@ class HistorySpaceTest {
                 }
             }
             assertThat(database.tables()).hasSizeGreaterThanOrEqualTo(63);
-            free.set(2 * CompactionBudget.MARGIN_BYTES);
+            free.set(2 * StateSpace.MARGIN_BYTES);
             database.historySpace().freeAll();
             assertThat(database.tables()).hasSizeLessThan(10);
         }

@@ -296,10 +296,10 @@ class ReplicaChecksTest {
     @Test
     void aNodeReportsWhatItLacksForASnapshot() throws IOException {
         disks.put("kv-1", new FreeSpace.Disk(folder, 700, 1000, 100, false));
-        own().keepFree(() -> new DiskReserve(1L << 61, Long.MAX_VALUE));
+        own().space().keepFree(() -> new DiskReserve(100, 0));
         assertThatThrownBy(() -> own().admitSnapshot(650)).hasMessageContaining("besides the reserve");
         assertThat(checks(INTERVAL).disks()).containsEntry("kv-1", disk(1000, -50));
-        own().keepFree(() -> DiskReserve.NONE);
+        own().space().keepFree(() -> DiskReserve.NONE);
         own().admitSnapshot(650);
         assertThat(checks(INTERVAL).disks()).containsEntry("kv-1", disk(1000, 600));
     }
