@@ -32,6 +32,7 @@ import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
 import io.grpc.netty.shaded.io.netty.handler.ssl.OpenSsl;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -166,7 +167,7 @@ class PeerTlsTest {
     }
 
     /** Reads only the first record, as a proxy does. */
-    private String serverName(Socket socket) throws Exception {
+    private @Nullable String serverName(Socket socket) throws Exception {
         byte[] header = socket.getInputStream().readNBytes(5);
         byte[] hello = socket.getInputStream().readNBytes(ByteBuffer.wrap(header).getShort(3));
         SSLEngine server = authenticated("n2").createSSLEngine();
