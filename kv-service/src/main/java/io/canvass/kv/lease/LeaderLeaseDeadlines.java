@@ -45,6 +45,15 @@ final class LeaderLeaseDeadlines implements LeaseDeadlines {
 
     @Override
     public Map<Long, Long> remainingMillis(Collection<Long> leases, Whom whom) {
+        return ask(leases, whom, timeout);
+    }
+
+    @Override
+    public Map<Long, Long> askLeader(Collection<Long> leases, Duration extraWait) {
+        return ask(leases, Whom.LEADER, timeout.plus(extraWait));
+    }
+
+    private Map<Long, Long> ask(Collection<Long> leases, Whom whom, Duration wait) {
         if (leases.size() > MAX_LEASES) {
             throw new IllegalArgumentException(leases.size() + " leases were requested, but the limit is " + MAX_LEASES);
         }
@@ -53,7 +62,9 @@ final class LeaderLeaseDeadlines implements LeaseDeadlines {
         if (leadership.here()) {
             return here(leases);
         }
-        return leases.isEmpty() || whom == Whom.THIS_NODE || leader.isNone() ? Map.of() : of(leader.nodeId(), leases);
+        return leases.isEmpty() || whom == Whom.THIS_NODE || leader.isNone()
+                ? Map.of()
+                : of(leader.nodeId(), leases, wait);
     }
 
     private Map<Long, Long> here(Collection<Long> leases) {
@@ -65,13 +76,13 @@ final class LeaderLeaseDeadlines implements LeaseDeadlines {
         return remaining;
     }
 
-    private Map<Long, Long> of(String leader, Collection<Long> leases) {
+    private Map<Long, Long> of(String leader, Collection<Long> leases, Duration wait) {
         RemainingRequest request = RemainingRequest.newBuilder()
                 .setClusterId(clusterId)
                 .addAllLease(leases)
                 .build();
         Map<Long, Long> remaining = new HashMap<>();
-        switch (peers.ask(leader, LeasesGrpc.getRemainingMethod(), request, timeout).reply().join()) {
+        switch (peers.ask(leader, LeasesGrpc.getRemainingMethod(), request, wait).reply().join()) {
             case PeerReply.Answered<RemainingResponse> answered ->
                 answered.response().getLeasesList().forEach(lease -> remaining.put(lease.getLease(), lease.getMillis()));
             case PeerReply.Failed<RemainingResponse> failed -> LOG.debug("Cannot get lease deadlines from {}: {}", leader, failed.why());

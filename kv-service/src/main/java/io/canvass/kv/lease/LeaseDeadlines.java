@@ -1,5 +1,6 @@
 package io.canvass.kv.lease;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 
@@ -15,6 +16,11 @@ public interface LeaseDeadlines {
      * @param leases at most {@link #MAX_LEASES} lease IDs
      */
     Map<Long, Long> remainingMillis(Collection<Long> leases, Whom whom);
+
+    /** Like {@link #remainingMillis} for {@link Whom#LEADER}, but waits longer by the given time. */
+    default Map<Long, Long> askLeader(Collection<Long> leases, Duration extraWait) {
+        return remainingMillis(leases, Whom.LEADER);
+    }
 
     /** Which node to ask. */
     enum Whom {

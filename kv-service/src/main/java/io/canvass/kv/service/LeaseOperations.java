@@ -124,7 +124,10 @@ public final class LeaseOperations {
             if (lease.isEmpty()) {
                 return Optional.empty();
             }
-            Long millis = deadlines.remainingMillis(List.of(id), LeaseDeadlines.Whom.LEADER).get(id);
+            // The time so far includes the read's round trip to the leader, and this call needs another.
+            long spentNanos = host.nanoTime() - startNanos;
+            long leftNanos = Math.max(0, settings.request().timeout().toNanos() - spentNanos);
+            Long millis = deadlines.askLeader(List.of(id), Duration.ofNanos(Math.min(spentNanos, leftNanos))).get(id);
             // A leader that is silent or has not applied the grant will be replaced, and its successor knows the time.
             if (millis != null || host.nanoTime() - startNanos > settings.request().timeout().toNanos()) {
                 return Optional.of(new Timed(lease.get(), millis == null ? OptionalLong.empty() : OptionalLong.of(millis)));

@@ -1,6 +1,10 @@
 package io.canvass.raft.core;
 
+import java.util.List;
+
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.canvass.raft.core.CoreFixture.CLUSTER;
 import static io.canvass.raft.core.CoreFixture.Configs;
@@ -135,10 +139,35 @@ class ForwardedReadsTest {
         CoreFixture resigned = asking();
         assertThat(resigned.request(N2, resigning(5, N3, N1)))
                 .contains(notLeader(11, NONE, 5), notLeader(12, NONE, 5));
+    }
 
-        CoreFixture prospective = asking();
-        prospective.at(T + 900).request(N2, heartbeat(5));
-        assertThat(prospective.timeReached(T + T)).containsExactly(notLeader(11, N2, 5), notLeader(12, N2, 5));
+    private static List<Effect> hearLeaderUntil(CoreFixture replica, long nanos) {
+        replica.at(nanos - 1).request(N2, heartbeat(5));
+        return replica.timeReached(nanos);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 5, 9})
+    void aRequestIsRepeatedEachElectionTimeoutAndItsLateAnswerCounts(int timeouts) {
+        CoreFixture replica = asking();
+        for (int passed = 1; passed <= timeouts; passed++) {
+            assertThat(hearLeaderUntil(replica, T + passed * T))
+                    .containsExactly(send(N2, 1 + passed, new Message.ReadIndexRequest(CLUSTER, N2, 5, 1), 0));
+        }
+        replica.read(13L);
+
+        assertThat(replica.response(N2, 1, confirmed(5, 1, 3))).containsExactly(readAt(11, 3), readAt(12, 3));
+        assertThat(replica.response(N2, 2, confirmed(5, 1, 3))).isEmpty();
+    }
+
+    @Test
+    void readsFailWhenALeaderThatIsHeardIgnoresTenRequests() {
+        CoreFixture replica = asking();
+        for (int passed = 1; passed < 10; passed++) {
+            hearLeaderUntil(replica, T + passed * T);
+        }
+
+        assertThat(hearLeaderUntil(replica, T + 10 * T)).containsExactly(notLeader(11, N2, 5), notLeader(12, N2, 5));
     }
 
     @Test
