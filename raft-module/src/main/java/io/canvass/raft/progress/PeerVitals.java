@@ -70,7 +70,7 @@ public final class PeerVitals {
     /** Records the answer to a probe of this replica. */
     public synchronized void answered(ReplicaKey from, long sentAtNanos, long now) {
         find(from).ifPresent(peer -> {
-            peer.roundTrips.add(Math.clamp(now - sentAtNanos, 1, timing.windowNanos()), now);
+            peer.roundTrips.add(Math.clamp(now - sentAtNanos, 1, timing.patienceNanos()), now);
             peer.answeredNanos = now;
             peer.askedNanos = NEVER;
         });
@@ -152,13 +152,16 @@ public final class PeerVitals {
                 .toList();
     }
 
-    /** Leaves out the time that a slow node at either end explains. */
+    /** Leaves out the time that a slow link, or a slow node at either end, explains. */
     private long onlySmallNanos(Peer peer, long now) {
         if (peer.awaitsLargeNanos == NEVER || !isRecent(peer.answeredNanos, now)) {
             return 0;
         }
         Latency small = peer.roundTrips.latency(now);
-        return Math.max(0, now - peer.awaitsLargeNanos - WAITS_PER_LARGE_PROBE * (small.medianNanos() - small.floorNanos()));
+        long waitsNanos = WAITS_PER_LARGE_PROBE * (small.medianNanos() - small.floorNanos());
+        // The usual limit covers two round trips of up to half an election timeout.
+        long linkNanos = Math.max(0, 2 * small.floorNanos() - timing.timeoutNanos());
+        return Math.max(0, now - peer.awaitsLargeNanos - linkNanos - waitsNanos);
     }
 
     private boolean isRecent(long atNanos, long now) {

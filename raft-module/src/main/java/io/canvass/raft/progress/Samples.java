@@ -37,9 +37,14 @@ final class Samples {
     }
 
     /** Call this right after {@link #add}. */
-    long oldest(long now) {
+    private long oldest(long now) {
         expire(now);
         return samples.getFirst().value();
+    }
+
+    /** The first value from this time on. Call this right after {@link #add}. */
+    long firstSince(long atNanos) {
+        return samples.stream().filter(sample -> sample.atNanos() >= atNanos).findFirst().orElseThrow().value();
     }
 
     /** The last value that is older than the window, or 0. */

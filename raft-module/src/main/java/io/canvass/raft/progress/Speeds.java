@@ -44,6 +44,16 @@ record Speeds(String leader, Map<String, Vitals> voters, int majority, long most
         return writeNanos(voter, Latency::medianNanos);
     }
 
+    /** The shortest recent round trip in which this voter reaches a majority. */
+    long distanceNanos(String voter) {
+        return of(voter).roundTrips().values().stream()
+                .mapToLong(Latency::floorNanos)
+                .sorted()
+                .limit(majority - 1L)
+                .max()
+                .orElse(0);
+    }
+
     /** Whether it gets clearly less CPU than is to be had. Voters with the same limit have never used much more. */
     private boolean isStarved(Vitals one, Vitals other) {
         long idle = Math.min(IDLE_CPU_PERMILLE, mostCpuPermille / 2);

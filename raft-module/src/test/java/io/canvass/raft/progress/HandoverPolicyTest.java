@@ -39,6 +39,35 @@ class HandoverPolicyTest {
         assertThat(decided).as(situation).isEqualTo(handsOver);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        " 300,    1, 60000, TRANSFER",
+        " 600,    1,  1500, RESIGN",
+        "1500,  400,  1500, RESIGN",
+        "5000,    1,  1500, RESIGN",
+        "5000,    1,   900, NONE",
+        " 700,  700, 60000, NONE",
+        "5000, 5000, 60000, NONE",
+        "5000, 1200, 60000, NONE",
+    })
+    void aDistantLeaderResignsOnlyIfThatLastsAndTheOthersCanElectAFasterOne(
+            long leaderMillis, long othersMillis, long lastsMillis, String means) {
+        Latency far = new Latency(leaderMillis * MILLI, leaderMillis * MILLI);
+        Latency between = new Latency(othersMillis * MILLI, othersMillis * MILLI);
+        Vitals leader = vitals(Map.of("b", far, "c", far), 500);
+        Voters voters = new Voters(Map.of(
+                "b", vitals(Map.of("a", far, "c", between), 500), "c", vitals(Map.of("a", far, "b", between), 500)), 3);
+        HandoverPolicy policy = new HandoverPolicy("a", TIMING);
+        policy.elected(0);
+
+        Optional<HandoverPolicy.Decision> decision = Optional.empty();
+        for (long now = 0; now < lastsMillis * MILLI && decision.isEmpty(); now += TIMING.intervalNanos()) {
+            decision = policy.review(leader, voters, 1, HandoverSettings.DEFAULT, now);
+        }
+
+        assertThat(decision.map(made -> made.means().name()).orElse("NONE")).isEqualTo(means);
+    }
+
     private static Voters followers(long cpuPermille) {
         return new Voters(Map.of("b", vitals("b", cpuPermille), "c", vitals("c", cpuPermille)), 3);
     }
@@ -46,6 +75,10 @@ class HandoverPolicyTest {
     private static Vitals vitals(String id, long cpuPermille) {
         Map<String, Latency> roundTrips = new HashMap<>(Map.of("a", MOSTLY_SLOW, "b", QUICK, "c", QUICK));
         roundTrips.remove(id);
+        return vitals(roundTrips, cpuPermille);
+    }
+
+    private static Vitals vitals(Map<String, Latency> roundTrips, long cpuPermille) {
         Vitals.Stage stage = new Vitals.Stage(1, 0, QUICK);
         return new Vitals(1, 1, 0, stage, stage, roundTrips, 0, cpuPermille, Optional.empty(), Optional.empty());
     }

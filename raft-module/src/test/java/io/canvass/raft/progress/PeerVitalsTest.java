@@ -12,7 +12,7 @@ class PeerVitalsTest {
     private static final ReplicaKey PEER = ReplicaKey.ofNode("n2");
 
     @Test
-    void aPromptPeerGetsTwoTimeoutsForALargeProbeHoweverFarItIs() {
+    void aPromptPeerGetsTwoTimeoutsForALargeProbe() {
         assertThat(timeUntilBlamed(T / 1000, T / 1000)).isEqualTo(2 * T);
         assertThat(timeUntilBlamed(T / 5, T / 5)).isEqualTo(2 * T);
     }
@@ -20,6 +20,13 @@ class PeerVitalsTest {
     @Test
     void aPeerWhoseSmallAnswersWaitGetsMoreTimeButNotUnlimitedTime() {
         assertThat(timeUntilBlamed(T / 1000, T / 5)).isEqualTo(6 * T);
+    }
+
+    @Test
+    void aDistantPeerGetsTwoRoundTripsAndATimeout() {
+        assertThat(timeUntilBlamed(T / 2, T / 2)).isEqualTo(2 * T);
+        assertThat(timeUntilBlamed(3 * T / 2, 3 * T / 2)).isEqualTo(4 * T);
+        assertThat(timeUntilBlamed(5 * T, 5 * T)).isEqualTo(11 * T);
     }
 
     private static long timeUntilBlamed(long bestNanos, long usualNanos) {
