@@ -382,6 +382,16 @@ public final class Replica implements RaftAccess, PeerAccess {
         return node.listeningNanos();
     }
 
+    @Override
+    public long stalenessMillis() {
+        return node.stalenessMillis();
+    }
+
+    @Override
+    public long reportedCommitIndex() {
+        return node.reportedCommitIndex();
+    }
+
     /** See {@link RaftNode#stalledFor}. */
     public Duration stalledFor() {
         return node.stalledFor();

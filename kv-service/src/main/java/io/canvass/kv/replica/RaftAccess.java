@@ -64,6 +64,16 @@ public interface RaftAccess extends AutoCloseable {
     /** See {@link io.canvass.raft.runtime.RaftNode#listeningNanos}. Cheap. */
     long listeningNanos();
 
+    /** See {@link io.canvass.raft.runtime.RaftNode#stalenessMillis}. */
+    default long stalenessMillis() {
+        return status().leaderContactAgeMillis();
+    }
+
+    /** See {@link io.canvass.raft.runtime.RaftNode#reportedCommitIndex}. */
+    default long reportedCommitIndex() {
+        return 0;
+    }
+
     /** Why this replica cannot do its work, if so. Cheap. */
     default Optional<Impairment> impairment() {
         return Optional.empty();

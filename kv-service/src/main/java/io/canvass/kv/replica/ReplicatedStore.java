@@ -102,10 +102,12 @@ final class ReplicatedStore implements Replication {
 
     @Override
     public Staleness staleness() {
+        // The age comes first, so that the commit index is at least as new.
+        long contact = context.raft().stalenessMillis();
+        long reported = context.raft().reportedCommitIndex();
         RaftStatus status = context.raft().status();
-        long contact = status.leaderContactAgeMillis();
         boolean lagIsKnown = contact >= 0 && status.caughtUp();
-        long lag = Math.max(0, status.log().commitIndex() - status.log().appliedIndex());
+        long lag = Math.max(0, Math.max(reported, status.log().commitIndex()) - status.log().appliedIndex());
         return new Staleness(
                 contact < 0 ? OptionalLong.empty() : OptionalLong.of(contact),
                 lagIsKnown ? OptionalLong.of(lag) : OptionalLong.empty());

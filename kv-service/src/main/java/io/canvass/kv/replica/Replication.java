@@ -63,7 +63,7 @@ public interface Replication {
     VotersSeen votersSeen();
 
     /**
-     * @param contactMillis time since this node heard from its leader (on the leader, from a majority); empty if never
+     * @param contactMillis see {@link RaftAccess#stalenessMillis}; empty if no leader was heard
      * @param lag the number of entries known to be committed but not yet applied; empty until the node has caught up
      *     after startup
      */

@@ -248,7 +248,13 @@ final class CoreLoop {
             snapshots.take(in, part);
             return;
         }
-        step(new Input.Received(now(), in.from(), in.lane(), in.correlation(), in.message()));
+        long now = now();
+        step(new Input.Received(now, in.from(), in.lane(), in.correlation(), in.message()));
+        if (in.message() instanceof Message.AppendRequest append && append.epoch() == core.hardState().epoch()
+                && core.role() instanceof Role.Follower follower && follower.leader().matches(in.from())) {
+            long commitIndex = Math.max(append.commitIndex(), append.leaderCommitIndex());
+            board.news().heard(in.from().nodeId(), append.epoch(), append.sentAtNanos(), commitIndex, now);
+        }
         board.heard(in.from(), clock.listened());
         if (in.message() instanceof Message.SnapshotResponse response) {
             snapshots.answered(in.from(), response);
@@ -286,6 +292,7 @@ final class CoreLoop {
     private void step(Input input) {
         long pausedNanos = clock.takePause(input.nowNanos());
         if (pausedNanos > 0) {
+            board.news().paused(pausedNanos, input.nowNanos());
             carryOut(host.step(core, new Input.Paused(input.nowNanos(), pausedNanos)));
         }
         Outcome outcome = host.step(core, input);

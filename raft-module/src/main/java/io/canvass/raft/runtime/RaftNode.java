@@ -158,6 +158,8 @@ public final class RaftNode<R> implements AutoCloseable {
             @Override
             public void probeAnswered(ReplicaKey from, long sentAtNanos, Vitals vitals) {
                 progress.answered(from, sentAtNanos, vitals);
+                long applied = vitals.state().index();
+                board.news().probeAnswered(from.nodeId(), vitals.epoch(), applied, sentAtNanos, clock.now());
             }
 
             @Override
@@ -261,7 +263,8 @@ public final class RaftNode<R> implements AutoCloseable {
      * Prepares a linearizable read on any replica (ReadIndex). When the future completes with an index, the local state
      * machine contains every write that was acknowledged anywhere before this call.
      *
-     * <p>Fails with {@link RaftException.NotLeader} if no leader confirms the read within about an election timeout.
+     * <p>Fails with {@link RaftException.NotLeader} if the leader changes, is silent for about an election timeout, or
+     * has not confirmed the read within ten.
      * May also fail with {@link RaftException.Overloaded} or {@link RaftException.Stopped}.
      */
     public CompletableFuture<Long> readIndex() {
@@ -388,6 +391,20 @@ public final class RaftNode<R> implements AutoCloseable {
      */
     public long listeningNanos() {
         return clock.listened();
+    }
+
+    /**
+     * Estimates how long ago a leader sent the newest message that this replica has read, or returns -1 if there was
+     * none. Unlike {@link RaftStatus#leaderContactAgeMillis}, this includes the time that the message waited on its
+     * way. On the leader, it is the age of the newest request that a majority has answered.
+     */
+    public long stalenessMillis() {
+        return board.news().ageMillis(clock.now());
+    }
+
+    /** The highest commit index that a leader has reported to this replica, or 0. Its own log may end before it. */
+    public long reportedCommitIndex() {
+        return board.news().commitIndex();
     }
 
     /** Sets when this replica hands over as leader, and its priority. The default is {@link HandoverSettings#DEFAULT}. */

@@ -36,6 +36,7 @@ final class StatusBoard {
 
     private final RaftConfig config;
     private final Host host;
+    private final LeaderNews news;
     private final Map<String, AtomicLong> heard = new ConcurrentHashMap<>();
     private final Map<RoundOutcome, AtomicLong> rounds = new ConcurrentHashMap<>();
     private final Map<String, Loss> losses = new ConcurrentHashMap<>();
@@ -54,6 +55,11 @@ final class StatusBoard {
     StatusBoard(RaftConfig config, Host host) {
         this.host = host;
         this.config = config;
+        this.news = new LeaderNews(config.electionTimeoutNanos());
+    }
+
+    LeaderNews news() {
+        return news;
     }
 
     // ---- core thread
@@ -79,6 +85,9 @@ final class StatusBoard {
         Leadership leadership = new Leadership(
                 status.leader(), status.hardState().epoch(), status.role() == RoleName.LEADER);
         snapshot = new Snapshot(status, core.configurations(), leadership, now);
+        if (leadership.here()) {
+            news.leads(status);
+        }
     }
 
     /**
