@@ -111,7 +111,11 @@ final class Connection {
 
         /** Runs the task on the receiver's event loop, after all that is on its way. */
         void afterAll(Runnable arrival) {
-            lastArrivalNanos = Math.max(lastArrivalNanos, run.now() + delay());
+            afterAll(0, arrival);
+        }
+
+        private void afterAll(long queuedNanos, Runnable arrival) {
+            lastArrivalNanos = Math.max(lastArrivalNanos, run.now() + queuedNanos + delay());
             run.in(lastArrivalNanos - run.now(), () -> receiver.get().loop.execute(arrival));
         }
 
@@ -123,7 +127,11 @@ final class Connection {
             while (!broken && !unsent.isEmpty()) {
                 ClusterRun.Way way = run.way(dialler.number(), to, unsent.element().bytes());
                 if (way == ClusterRun.Way.OPEN && !acceptor().orElseThrow().hasEnded() && !drawBreak()) {
-                    afterAll(unsent.remove().arrival());
+                    Message message = unsent.remove();
+                    long queuedNanos = receiver.get().equals(dialler)
+                            ? run.enqueue(to, dialler.number(), message.bytes())
+                            : run.enqueue(dialler.number(), to, message.bytes());
+                    afterAll(queuedNanos, message.arrival());
                     if (drawBreak()) {
                         run.in(delay(), Connection.this::reset);
                     }

@@ -40,6 +40,8 @@ final class NodeCluster implements Application, AutoCloseable {
     private final Map<String, String> settings = new TreeMap<>();
     private final Map<Integer, NodeProcess> processes = new TreeMap<>();
     private final long[] soundSinceNanos;
+    private final Map<Integer, Long> readySinceNanos = new HashMap<>();
+    private final Map<Integer, Long> failedWhileReadyNanos = new HashMap<>();
     private boolean closing;
 
     NodeCluster(Function<Application, ClusterRun> simulator) {
@@ -136,6 +138,29 @@ final class NodeCluster implements Application, AutoCloseable {
 
     boolean isSound(int server) {
         return soundSinceNanos[server] != UNSOUND;
+    }
+
+    /** Call this often for a faulty node that must either serve or stop being ready. */
+    void observeReadiness(int server) {
+        if (isReady(server)) {
+            readySinceNanos.putIfAbsent(server, run.now());
+        } else {
+            readySinceNanos.remove(server);
+            failedWhileReadyNanos.remove(server);
+        }
+    }
+
+    /** The first requests may time out before the node has handed over, or has noticed that it is behind. */
+    void failed(int server, long begunNanos) {
+        if (readySinceNanos.getOrDefault(server, Long.MAX_VALUE) < begunNanos) {
+            long firstNanos = failedWhileReadyNanos.computeIfAbsent(server, _ -> run.now());
+            Checks.require(begunNanos <= firstNanos || !isReady(server), "ReadyNodesServe",
+                    () -> "n" + server + " stays ready, although it keeps failing requests");
+        }
+    }
+
+    boolean beganFailingAfter(int server, long nanos) {
+        return failedWhileReadyNanos.getOrDefault(server, Long.MIN_VALUE) > nanos;
     }
 
     boolean isClosing() {

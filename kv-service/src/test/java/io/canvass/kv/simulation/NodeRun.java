@@ -63,7 +63,12 @@ final class NodeRun {
 
     static Report of(long seed, boolean traced) {
         NodeRun one = new NodeRun(seed, Plan.of(seed), traced);
-        return one.report(one.plan.kind() == Kind.STORM ? one::storm : one.plan.kind() == Kind.PAUSES ? one::pauses : one::minority);
+        return one.report(switch (one.plan.kind()) {
+            case STORM -> one::storm;
+            case PAUSES -> one::pauses;
+            case SLOW -> one::slow;
+            case MINORITY, YEAR -> one::minority;
+        });
     }
 
     static Report ofDays(long seed, int days, boolean traced) {
@@ -130,6 +135,14 @@ final class NodeRun {
         startClients(TTLS);
         pass(2 * SECOND, () -> false);
         new Pauses(cluster, random.split(), () -> clients.forEach(SimulatedClient::checkTimes)).play();
+    }
+
+    private void slow() {
+        form(false);
+        startClients(TTLS);
+        pass(2 * SECOND + random.nextLong(2 * SECOND), () -> false);
+        Slowness.Part part = (Slowness.Part) plan.actions().getFirst();
+        new Slowness(cluster, part, random.split(), () -> clients.forEach(SimulatedClient::checkTimes)).play();
     }
 
     private void year(int days) {

@@ -36,6 +36,14 @@ class NodeRunsTest {
         assertThat(NodeRuns.requirePassing(seed, 0).counts()).containsKeys("pause of FOLLOWERS_THEN_LEADER", "pause of ALL_TOGETHER");
     }
 
+    /** A delay and a queue on the leader's links, and both on a follower's. */
+    @Tag("gate")
+    @ParameterizedTest
+    @ValueSource(longs = {15, 87, 143})
+    void aRoundTripAboveTheElectionTimeoutFailsNoRequest(long seed) {
+        assertThat(NodeRuns.requirePassing(seed, 0).counts()).containsKey("SLOW run");
+    }
+
     /** The node allows fewer pending reads than it has waiters for a lock, and they all retry together. */
     @Test
     @Tag("gate")

@@ -10,7 +10,7 @@ import io.canvass.raft.simulation.ServerFault;
  * What a seed's run consists of. Each run has only a few kinds of clients and actions, because they can mask each other.
  *
  * @param voters a storm draws its own number
- * @param actions what the operators choose from: routines and {@link ServerFault}s
+ * @param actions what the operators choose from: routines and {@link ServerFault}s; or the part that is slow
  * @param isLong whether a lease of a minute can end in it
  * @param avoidsFaults whether clients leave a faulty node alone, as behind a load balancer
  */
@@ -24,6 +24,8 @@ record Plan(Kind kind, int voters, Mix mix, List<Enum<?>> actions, boolean isLon
         MINORITY,
         /** Nodes only pause, in turn or all together. Nothing may change, and no request may fail. */
         PAUSES,
+        /** The links, the disk or the CPU of one node are slow, by any degree. */
+        SLOW,
         YEAR
     }
 
@@ -56,6 +58,11 @@ record Plan(Kind kind, int voters, Mix mix, List<Enum<?>> actions, boolean isLon
         }
         if (seed % 16 == 11) {
             return new Plan(Kind.PAUSES, random.nextInt(4) == 0 ? 5 : 3, mix, List.of(), false, false);
+        }
+        if (List.of(15L, 19L, 23L).contains(seed % 32)) {
+            List<Slowness.Part> parts = List.of(Slowness.Part.values());
+            Slowness.Part part = parts.get(random.nextInt(parts.size()));
+            return new Plan(Kind.SLOW, random.nextInt(4) == 0 ? 5 : 3, mix, List.of(part), false, false);
         }
         List<Enum<?>> actions = new ArrayList<>();
         for (int kinds = 1 + random.nextInt(3); kinds > 0; kinds--) {

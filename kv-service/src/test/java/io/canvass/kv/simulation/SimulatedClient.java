@@ -107,6 +107,7 @@ abstract class SimulatedClient {
             cluster.count("failed with " + refusal.kind());
             Checks.require(!cluster.isSoundSince(server, begun), "OneFaultIsAPause",
                     () -> what + " on n" + server + " failed after " + (run.now() - begun) / 1_000_000 + " ms: " + refusal.detail());
+            cluster.failed(server, begun);
             throw refusal;
         }
     }

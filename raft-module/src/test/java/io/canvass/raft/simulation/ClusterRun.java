@@ -8,6 +8,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 import io.canvass.raft.core.Lane;
@@ -209,6 +210,16 @@ public final class ClusterRun implements AutoCloseable {
         simulation.links().silence(link -> fromTo.test(link.dialler().number(), link.acceptor().number()));
     }
 
+    /** Delays each message to or from this server, until any server is repaired. */
+    public void delayLinks(int server, LongSupplier nanos) {
+        simulation.links().delay(simulation.replica(server), nanos);
+    }
+
+    /** Like {@link #delayLinks}, for little bandwidth and queues that other traffic fills for the given time. */
+    public void congestLinks(int server, long bytesPerSecond, LongSupplier foreignNanos) {
+        simulation.links().congest(simulation.replica(server), bytesPerSecond, foreignNanos);
+    }
+
     public void repair(int server) {
         lasting.remove(server);
         SimulatedReplica replica = simulation.replica(server);
@@ -244,6 +255,11 @@ public final class ClusterRun implements AutoCloseable {
         Network.Weather weather = simulation.network().weather();
         long most = random.nextDouble() < weather.spikes() ? weather.spikeNanos() : weather.delayNanos();
         return 1 + random.nextLong(most) + simulation.links().delayNanos(simulation.replica(from), simulation.replica(to));
+    }
+
+    /** Puts a message into the queues of congested links, and returns how long it waits there. */
+    public long enqueue(int from, int to, long bytes) {
+        return simulation.links().enqueue(simulation.replica(from), simulation.replica(to), bytes);
     }
 
     /** Whether the weather breaks a connection at this message. TCP repairs most losses. */

@@ -24,11 +24,36 @@ final class Links {
     /** TCP gives a connection up if its data is not acknowledged for this long. */
     static final long DEAD_LINK_NANOS = 3 * RunOptions.TIMEOUT_NANOS;
     private static final int NARROW_BYTES = 1400;
+    private static final int HEADER_BYTES = 100;
+    private static final int LARGE_PROBE_BYTES = 9500;
+
+    /** A link with one queue for each direction. */
+    private final class Bottleneck {
+        static final int OUT = 0;
+        static final int IN = 1;
+
+        private final long bytesPerSecond;
+        private final LongSupplier foreignNanos;
+        private final long[] busyUntilNanos = new long[2];
+
+        Bottleneck(long bytesPerSecond, LongSupplier foreignNanos) {
+            this.bytesPerSecond = bytesPerSecond;
+            this.foreignNanos = foreignNanos;
+        }
+
+        /** Returns the time until the message has passed. */
+        long enqueue(int direction, long bytes) {
+            long turn = Math.max(busyUntilNanos[direction], simulation.now() + foreignNanos.getAsLong());
+            busyUntilNanos[direction] = turn + (HEADER_BYTES + bytes) * 1_000_000_000 / bytesPerSecond;
+            return busyUntilNanos[direction] - simulation.now();
+        }
+    }
 
     private final Simulation simulation;
     private final RandomGenerator random;
     private final List<Predicate<Connection>> silenced = new ArrayList<>();
     private final Map<Integer, LongSupplier> delays = new HashMap<>();
+    private final Map<Integer, Bottleneck> bottlenecks = new HashMap<>();
 
     private final Set<SimulatedReplica> narrow = new HashSet<>();
     private boolean carriesLargeProbes;
@@ -46,6 +71,26 @@ final class Links {
     /** Adds a delay to each message to or from this server. */
     void delay(SimulatedReplica server, LongSupplier nanos) {
         delays.put(server.number(), nanos);
+    }
+
+    /** Limits this server's bandwidth. Other traffic keeps its queues filled for the given time. */
+    void congest(SimulatedReplica server, long bytesPerSecond, LongSupplier foreignNanos) {
+        bottlenecks.put(server.number(), new Bottleneck(bytesPerSecond, foreignNanos));
+    }
+
+    /** Puts a message into the queues on its way, and returns how long it waits there. */
+    long enqueue(SimulatedReplica from, SimulatedReplica to, long bytes) {
+        Bottleneck out = bottlenecks.get(from.number());
+        Bottleneck in = bottlenecks.get(to.number());
+        return (out == null ? 0 : out.enqueue(Bottleneck.OUT, bytes))
+                + (in == null ? 0 : in.enqueue(Bottleneck.IN, bytes));
+    }
+
+    long enqueue(Network.Envelope envelope) {
+        long bytes = !bottlenecks.isEmpty() && envelope.message() instanceof Message.AppendRequest append
+                ? append.entries().stream().mapToLong(Entry::sizeBytes).sum()
+                : 0;
+        return enqueue(envelope.from(), envelope.to(), bytes);
     }
 
     /** Drops the large messages to and from this server, as a wrong MTU does. */
@@ -69,6 +114,7 @@ final class Links {
         narrow.clear();
         silenced.clear();
         delays.clear();
+        bottlenecks.clear();
     }
 
     boolean drops(Network.Envelope envelope) {
@@ -123,7 +169,9 @@ final class Links {
                 || random.nextDouble() < simulation.network().weather().lost()) {
             return;
         }
-        simulation.agenda().in(delayNanos, () -> {
+        SimulatedReplica from = to == connection.dialler() ? connection.acceptor() : connection.dialler();
+        long queuedNanos = enqueue(from, to, connection.lane() == Lane.SNAPSHOT ? LARGE_PROBE_BYTES : 0);
+        simulation.agenda().in(delayNanos + queuedNanos, () -> {
             if (to.isUp()) {
                 to.run(arrival);
             }

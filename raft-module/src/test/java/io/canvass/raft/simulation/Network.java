@@ -245,6 +245,7 @@ final class Network {
         }
         long most = spike ? weather.spikeNanos() : weather.delayNanos();
         long at = simulation.now() + 1 + random.nextLong(most) + simulation.links().delayNanos(envelope.from(), envelope.to());
+        at += simulation.links().enqueue(envelope);
         if (weather.inOrder() || envelope.lane() == Lane.SNAPSHOT) {
             Way way = new Way(envelope.from().number(), envelope.to().number(), envelope.lane());
             at = Math.max(at, lastOnWay.getOrDefault(way, 0L));
