@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.canvass.kv.e2e.harness.Api;
 import io.canvass.kv.e2e.harness.NamespacedNode;
 
@@ -144,7 +145,18 @@ final class Fault {
                 new Fault("slow-links", Kind.SLOWNESS, victim -> victim.cluster().links().delay(victim.node(), Duration.ofMillis(40)),
                         victim -> victim.roundTripMillis() > 75),
                 new Fault("slow-cpu", Kind.SLOWNESS, throttle, Victim::isPaused),
+                new Fault("congested-links", Kind.NETWORK, Fault::congest,
+                        victim -> victim.roundTripMillis() > victim.cluster().tempo().seconds(1).toMillis()),
                 new Fault("log-pipe-full", Kind.OUTPUT, Victim::fillLogPipe, Victim::waitsForLogPipe));
+    }
+
+    /** The round trip grows to one and a half election timeouts, in steps that are too small to be a silence. */
+    private static void congest(Victim victim) {
+        Duration timeout = victim.cluster().tempo().seconds(1);
+        for (int step = 1; step <= 30; step++) {
+            victim.cluster().links().delay(victim.node(), timeout.multipliedBy(step).dividedBy(40));
+            Uninterruptibles.sleepUninterruptibly(timeout.dividedBy(10));
+        }
     }
 
     private static List<Fault> ofMembership() {

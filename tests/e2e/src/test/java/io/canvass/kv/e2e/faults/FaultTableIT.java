@@ -20,7 +20,8 @@ import org.junit.jupiter.api.condition.EnabledIf;
 class FaultTableIT {
     @Test
     void aFailingNodeFailsNoRequestToTheOthers() throws IOException, InterruptedException {
-        run(System.getProperty("canvass.rows", "leader:killed,leader:host-lost,leader:state-hangs"));
+        run(System.getProperty("canvass.rows",
+                "leader:killed,leader:host-lost,leader:state-hangs,leader:congested-links"));
     }
 
     @Test
