@@ -12,6 +12,7 @@ import io.canvass.kv.service.Renewals.Renewed;
 import io.canvass.proto.etcd.LeaseKeepAliveRequest;
 import io.canvass.proto.etcd.LeaseKeepAliveResponse;
 import io.grpc.Status;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -19,10 +20,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 @Tag("gate")
 class KeepAliveStreamTest {
+    /** Not the shared node, whose later watches would wait for the revisions that these tests invent. */
+    @AutoClose
+    private static final EtcdNode NODE = EtcdNode.start();
+
     private final Client client = new Client();
     private final List<CompletableFuture<Renewed>> renewals = new ArrayList<>();
     private final KeepAliveStream stream =
-            new KeepAliveStream(client, this::renew, EtcdNode.shared().bean(Headers.class), Status::fromThrowable).start();
+            new KeepAliveStream(client, this::renew, NODE.bean(Headers.class), Status::fromThrowable).start();
 
     private List<CompletableFuture<Renewed>> renew(List<Long> leases) {
         List<CompletableFuture<Renewed>> started = leases.stream().map(_ -> new CompletableFuture<Renewed>()).toList();
