@@ -142,7 +142,7 @@ final class FaultTable {
             watchers.expectCurrent(
                     row.fault().freezes ? healthy : cluster.nodes(), cluster.tempo().seconds(WATCHERS_SECONDS));
             repair(victim);
-            long changed = changes.count();
+            long changed = row.needsNewLeader() ? changes.countReplacements() : changes.count();
             if (changed != (row.needsNewLeader() ? 1 : 0)) {
                 problems.add("The leader changed " + changed + " times" + changes.stories());
             }

@@ -22,6 +22,11 @@ public final class LeaderChanges {
         return Math.max(counted, nodes.stream().anyMatch(node -> node.health().epoch() > epoch) ? 1 : 0);
     }
 
+    /** The metric also counts a faulty leader that was lost and heard again, but each replacement needs an epoch. */
+    public long countReplacements() {
+        return Math.min(count(), nodes.stream().mapToLong(node -> node.health().epoch()).max().orElseThrow() - epoch);
+    }
+
     /** The nodes' reports of these elections. */
     public String stories() {
         return nodes.stream()
