@@ -44,6 +44,14 @@ class NodeRunsTest {
         assertThat(NodeRuns.requirePassing(seed, 0).counts()).containsKey("SLOW run");
     }
 
+    /** Syncs of 3.8 s, and round trips of 4.7 s behind a queue. */
+    @Tag("full")
+    @ParameterizedTest
+    @ValueSource(longs = {439, 823})
+    void aNodeThatLagsTooFarForItsReadsIsNotReady(long seed) {
+        assertThat(NodeRuns.requirePassing(seed, 0).counts()).containsKey("SLOW run");
+    }
+
     /** The node allows fewer pending reads than it has waiters for a lock, and they all retry together. */
     @Test
     @Tag("gate")

@@ -12,7 +12,7 @@ public enum Impairment {
     UNREACHABLE,
     /** It follows a leader that does not answer its calls, or its large packets reach no majority. */
     CUT_OFF,
-    /** It has not applied what others applied ten election timeouts ago. It may be receiving a snapshot. */
+    /** It fell ten election timeouts behind the others, and is not yet within three. It may await a snapshot. */
     BEHIND,
     /** Its application has declared that it cannot store more, as on a nearly full disk. */
     DECLARED

@@ -47,10 +47,13 @@ final class Samples {
         return samples.stream().filter(sample -> sample.atNanos() >= atNanos).findFirst().orElseThrow().value();
     }
 
-    /** The last value that is older than the window, or 0. */
-    long beforeWindow(long now) {
+    /** The last value that is older than this age, or 0. The age must not exceed the window. */
+    long olderThan(long ageNanos, long now) {
         expire(now);
-        return expired;
+        return samples.stream()
+                .takeWhile(sample -> now - sample.atNanos() > ageNanos)
+                .mapToLong(Sample::value)
+                .reduce(expired, (_, later) -> later);
     }
 
     /** How fast the value has grown, per thousand nanoseconds. Call this right after {@link #add}. */

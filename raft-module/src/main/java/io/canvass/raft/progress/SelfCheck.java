@@ -50,6 +50,7 @@ public final class SelfCheck {
     private long highestAppliedByOthers;
 
     private long waitedNanos;
+    private boolean behind;
 
     public SelfCheck(Timing timing, long starts, PeerVitals peers) {
         this.timing = timing;
@@ -97,7 +98,7 @@ public final class SelfCheck {
         long stateTrailed = stateTrails.observe(state.index(), furthestApplied, now);
         highestAppliedByOthers = Math.max(highestAppliedByOthers, furthestApplied);
         appliedByOthers.add(highestAppliedByOthers, now);
-        long overdueIndex = appliedByOthers.beforeWindow(now);
+        behind = !leads && state.index() < appliedByOthers.olderThan(allowedLagNanos(now), now);
         long uncommitted = committing.observe(replicated(core), leads && couldStore(core, voters) ? core.end().index() : 0, now);
         long complaints = voters.count(voter -> voter.unansweredNanos() >= timing.stuckNanos());
         waitedNanos = voters.reports().values().stream()
@@ -116,10 +117,20 @@ public final class SelfCheck {
         } else if (!leads && voters.size() - peers.answeringOnlySmall(now).size() < voters.majority()) {
             // The fault is its own, so it must not be made the leader.
             return Optional.of(Impairment.CUT_OFF);
-        } else if (!leads && state.index() < overdueIndex) {
+        } else if (behind) {
             return Optional.of(Impairment.BEHIND);
         }
         return Optional.empty();
+    }
+
+    /**
+     * A read waits for a round trip and for the lag, and the reports of the others are up to two checks old. A replica
+     * that is behind must come close again, because the lag of a slow disk falls with each sync.
+     */
+    private long allowedLagNanos(long now) {
+        long roundTripNanos = peers.roundTrips(now).values().stream().mapToLong(Latency::medianNanos).min().orElse(0);
+        long leftNanos = timing.behindNanos() - roundTripNanos - 2 * timing.intervalNanos();
+        return behind ? timing.stuckNanos() : Math.max(timing.stuckNanos(), leftNanos);
     }
 
     private Optional<Impairment> ofApplication(Measurements measured) {
