@@ -32,6 +32,8 @@ final class EtcdLoad implements AutoCloseable {
     EtcdLoad(int port, SslBundle trust, String token) {
         // Without a configuration, Netty would log every frame.
         LoggingSystem.get(EtcdLoad.class.getClassLoader()).setLogLevel(LoggingSystem.ROOT_LOGGER_NAME, LogLevel.WARN);
+        // gRPC would load BoringSSL, which crashes a JVM with musl on arm64.
+        System.setProperty("io.grpc.netty.shaded.io.netty.handler.ssl.noOpenSsl", "true");
         ChannelCredentials tls = TlsChannelCredentials.newBuilder().trustManager(trust.getManagers().getTrustManagers()).build();
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
