@@ -7,7 +7,6 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -18,6 +17,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 import io.canvass.kv.files.PrivateFiles;
+import io.canvass.kv.store.StateSpace;
 import io.canvass.raft.storage.Directories;
 
 /** A local or mounted folder, whose new files are private. */
@@ -75,10 +75,8 @@ public final class FolderDestination implements Destination {
     }
 
     private void requireSpace(long bytes) throws IOException {
-        FileStore disk = Files.getFileStore(folder);
-        long free = disk.getUsableSpace();
-        // Some network file systems report no sizes.
-        if (disk.getTotalSpace() > 0 && free - reserveBytes < bytes) {
+        long free = StateSpace.of(folder).measure().freeBytes();
+        if (free - reserveBytes < bytes) {
             throw new IOException("The disk is full: it has " + free + " bytes free, and the backup needs " + bytes
                     + (reserveBytes > 0 ? ", besides " + reserveBytes + " that are kept for the node's data." : "."));
         }
