@@ -3,10 +3,13 @@ package io.canvass.kv.syntax;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 import io.canvass.kv.syntax.FileText.Format;
@@ -58,8 +61,13 @@ public final class SyntaxCheck {
     /** Matches comments and valid escapes too, in order to skip them. */
     private static final Pattern ESCAPE =
             Pattern.compile("(?ms)^[ \\t\\f]*+[#!][^\\r\\n]*|\\\\(?:(u(?!\\p{XDigit}{4}))|.)");
+    /** What the starter's {@code Document} ignores, in lower case and without dashes and underscores. */
+    private static final Pattern DIRECTIVE = Pattern.compile(
+            "spring\\.(?!config\\.activate\\.on(profile|cloudplatform)\\b)"
+                    + "(config|profiles|main\\.cloudplatform)\\b");
 
     private final String text;
+    private final Set<String> directives = new TreeSet<>();
     private long values;
     private long chars;
     /** The first name in a list that is not text. Spring Boot's loader fails on it without a place. */
@@ -106,6 +114,23 @@ public final class SyntaxCheck {
                     JsonMapper.shared().reader().with(StreamReadFeature.STRICT_DUPLICATE_DETECTION)));
             case OTHER -> Optional.empty();
         };
+    }
+
+    /** What the starter would ignore in a file that has no {@link #error}. The file is valid all the same. */
+    public static List<String> ignored(Format format, byte[] content) {
+        SyntaxCheck check = new SyntaxCheck(format, content);
+        List<String> notes = new ArrayList<>();
+        if ((format == Format.YAML || format == Format.PROPERTIES) && find("", () -> check.load(format)).isEmpty()) {
+            if (check.directives.removeIf("spring.config.import"::equalsIgnoreCase)) {
+                notes.add("an application ignores this file's spring.config.import,"
+                        + " unless it sets canvass.config.follow-imports=true");
+            }
+            if (!check.directives.isEmpty()) {
+                notes.add("the Spring Boot starter ignores " + String.join(", ", check.directives)
+                        + " in a stored file. Set it in the application");
+            }
+        }
+        return notes;
     }
 
     private static Optional<Finding> find(String introduction, Runnable check) {
@@ -241,11 +266,16 @@ public final class SyntaxCheck {
         return node instanceof ScalarNode scalar ? scalar.getValue().length() : 0;
     }
 
-    private static void requireImportable(List<PropertySource<?>> documents) {
+    private void requireImportable(List<PropertySource<?>> documents) {
         require(documents.size() <= MAX_DOCUMENTS, null, "it has more than " + MAX_DOCUMENTS + " documents");
         for (PropertySource<?> document : documents) {
             require(!document.containsProperty("spring.profiles") && !document.containsProperty("spring.profiles[0]"),
                     null, "it has the property spring.profiles. Use spring.config.activate.on-profile");
+            for (String name : ((MapPropertySource) document).getPropertyNames()) {
+                if (DIRECTIVE.matcher(name.toLowerCase(Locale.ROOT).replace("-", "").replace("_", "")).lookingAt()) {
+                    directives.add(name.replaceFirst("\\[\\d+]$", ""));
+                }
+            }
         }
         requireExpansion(documents.stream().mapToLong(one -> ((MapPropertySource) one).getSource().size()).sum(), 0);
     }

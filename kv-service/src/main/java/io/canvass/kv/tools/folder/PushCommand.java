@@ -140,8 +140,12 @@ public final class PushCommand implements Callable<Integer> {
         files.forEach((name, content) -> {
             if (unchecked.stream().noneMatch(pattern -> PatternMatchUtils.simpleMatch(pattern, name))) {
                 Optional<Finding> error = SyntaxCheck.error(Format.of(name), content.array());
+                boolean changed = written.contains(Bytes.ofUtf8(prefix + name));
+                if (changed && error.isEmpty()) {
+                    SyntaxCheck.ignored(Format.of(name), content.array())
+                            .forEach(ignored -> note("Warning: " + Printable.key(name) + ": " + ignored));
+                }
                 error.or(() -> SyntaxCheck.warning(Format.of(name), content.array())).ifPresent(finding -> {
-                    boolean changed = written.contains(Bytes.ofUtf8(prefix + name));
                     if (changed && (strict || error.isPresent())) {
                         problems.add(name, finding.toString());
                     } else if (changed || error.isPresent()) {

@@ -89,6 +89,17 @@ class PushCommandTest extends FolderCommands {
     }
 
     @Test
+    void whatTheStarterIgnoresGetsAWarningThatStrictAccepts() throws Exception {
+        write("a.yml", "spring.config.import: [b.properties, hunter2.yml]");
+        write("b.properties", "spring.profiles.include[0]=hunter2\n#---\nspring.main.cloudPlatform=none");
+        write("c.yml", "spring.config.activate: {on-profile: a, onCloudPlatform: none}\nspring.configured: 1");
+        assertThat(push(DONE, "--strict")).doesNotContain("Warning: c.yml", "hunter2")
+                .containsPattern("Warning: a.yml: .*spring.config.import.*canvass.config.follow-imports=true")
+                .containsPattern("Warning: b.properties: .*spring.main.cloudPlatform, spring.profiles.include in");
+        assertThat(push(DONE, "--strict")).doesNotContain("Warning");
+    }
+
+    @Test
     void ignoredFilesAndThoseOfOtherProgramsArePushedWithAWarning() throws Exception {
         git("init", "-q");
         Files.writeString(top.resolve(".gitignore"), "build/\n.env\n");
