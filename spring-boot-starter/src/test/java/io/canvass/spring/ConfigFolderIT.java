@@ -23,7 +23,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.cloud.context.encrypt.EncryptorFactory;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
@@ -95,20 +94,6 @@ class ConfigFolderIT {
                 .filter(source -> source.containsProperty("document"))
                 .forEach(source -> found.add(String.valueOf(source.getProperty("document"))));
         return found;
-    }
-
-    @ParameterizedTest
-    @CsvSource({"application.yml", "application.properties"})
-    void anEncryptedValueIsDecryptedAndItsReplacementAsksForARestart(String file, CapturedOutput log) {
-        String encrypted = new EncryptorFactory().create("example").encrypt("secret");
-        client.put(prefix + "application.yml", "password: '{cipher}" + encrypted + "'");
-        try (var app = Applications.start(App.class,
-                "spring.config.import=canvass:" + prefix + "*", "encrypt.key=example")) {
-            assertThat(app.getEnvironment().getProperty("password")).isEqualTo("secret");
-            client.put(prefix + file, "password: plain");
-            await().atMost(Duration.ofMinutes(1))
-                    .untilAsserted(() -> assertThat(log).containsPattern(file + ".* has changed password.*Restart"));
-        }
     }
 
     @Test

@@ -35,9 +35,14 @@ record Activation(List<String> profiles, CloudPlatform platform, List<LoadOrder.
         return stages.stream().flatMap(stage -> stage.places().stream()).anyMatch(place -> place.wasAskedFor(property));
     }
 
+    /** The local sources and the places of the imports. The first one has the highest precedence. */
+    List<PropertySource<?>> sources() {
+        return stages.isEmpty() ? List.of() : stages.get(stages.size() - 1).loaded();
+    }
+
     /** The locations in the order of their property sources. The first one has the highest precedence. */
     List<Location> order(List<Import> imports) {
-        return stages.stream().skip(Math.max(0, stages.size() - 1)).flatMap(last -> last.loaded().stream())
+        return sources().stream()
                 .filter(PendingImport.class::isInstance).map(PendingImport.class::cast)
                 .flatMap(place -> place.locations(imports).stream()).distinct().toList();
     }

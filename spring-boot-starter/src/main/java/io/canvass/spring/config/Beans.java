@@ -24,7 +24,7 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringUtils;
 
-/** Finds the beans that a change concerns. It skips Spring's own, whose settings are read only at startup. */
+/** Finds the beans that a change concerns. Of Spring's own, only those of Spring Cloud expect changes. */
 final class Beans {
     private final ConfigurableListableBeanFactory factory;
 
@@ -73,6 +73,23 @@ final class Beans {
 
     static boolean isSprings(Class<?> type) {
         return type.getName().startsWith("org.springframework.");
+    }
+
+    boolean isSpringClouds(String bean) {
+        if (!factory.containsBeanDefinition(bean)) {
+            return false;
+        }
+        return Stream.of(type(bean).getName(), factory.getMergedBeanDefinition(bean).getBeanClassName())
+                .anyMatch(name -> name != null && name.startsWith("org.springframework.cloud."));
+    }
+
+    /** Spring Cloud's existing properties beans with a changed property. */
+    List<String> ofSpringCloudAffectedBy(Difference names) {
+        return Stream.of(factory.getBeanNamesForAnnotation(ConfigurationProperties.class))
+                .filter(bean -> factory.containsSingleton(bean) && isSprings(type(bean)) && isSpringClouds(bean))
+                .filter(bean -> Stream.ofNullable(factory.findAnnotationOnBean(bean, ConfigurationProperties.class))
+                        .anyMatch(annotation -> names.anyUnder(annotation.prefix())))
+                .toList();
     }
 
     /** The bean behind a scope's proxy, or else the bean itself. */

@@ -49,6 +49,10 @@ final class CanvassPropertySource extends EnumerablePropertySource<Location> imp
         return imports.equals(others);
     }
 
+    Secrets secrets() {
+        return imports.secrets();
+    }
+
     private Document document() {
         return imports.content(source).active(index);
     }

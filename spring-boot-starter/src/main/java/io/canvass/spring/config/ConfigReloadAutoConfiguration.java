@@ -15,6 +15,8 @@ import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -25,7 +27,9 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.util.ClassUtils;
 
 /** Keeps imported configuration up to date. */
-@AutoConfiguration(after = CanvassAutoConfiguration.class)
+@AutoConfiguration(
+        after = CanvassAutoConfiguration.class,
+        beforeName = "org.springframework.cloud.autoconfigure.RefreshAutoConfiguration")
 @ConditionalOnCanvassEnabled
 @ConditionalOnBean(CanvassClient.class)
 public final class ConfigReloadAutoConfiguration {
@@ -37,6 +41,7 @@ public final class ConfigReloadAutoConfiguration {
             // For a context without a SpringApplication, such as a test with ConfigDataApplicationContextInitializer.
             ImportListener.read(environment).ifPresent(imports -> beans.registerSingleton(Imports.BEAN, imports));
             Imports imports = Imports.of(beans);
+            new CipherCheck(imports, environment).atStartup();
             if (!imports.entries().isEmpty() && ClassUtils.isPresent(REFRESH_SCOPE, beans.getBeanClassLoader())) {
                 RecordingScope.install(beans, imports.reads());
             }
@@ -101,7 +106,14 @@ public final class ConfigReloadAutoConfiguration {
     static class ForSpringCloud {
         @Bean
         SpringCloudBridge canvassSpringCloud(ConfigurableApplicationContext context) {
-            return new SpringCloudBridge(context.getBeanFactory());
+            return new SpringCloudBridge(context);
+        }
+
+        @Bean
+        @ConditionalOnMissingBean(type = "org.springframework.cloud.logging.LoggingRebinder")
+        @ConditionalOnProperty(name = "spring.cloud.refresh.enabled", matchIfMissing = true)
+        static SpringCloudBridge.ManualLoggingRebinder loggingRebinder() {
+            return new SpringCloudBridge.ManualLoggingRebinder();
         }
     }
 }

@@ -2,14 +2,17 @@ package io.canvass.spring.config;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -19,8 +22,13 @@ import org.springframework.boot.origin.OriginTrackedValue;
 import org.springframework.util.LinkedMultiValueMap;
 import org.springframework.util.MultiValueMap;
 
-/** The documents of one location at one revision, in the order of their file. Immutable. */
+/**
+ * The documents of one location at one revision, in the order of their file. Those of the {@link Neighbours} that rank
+ * in its place are among them. Only the active documents are decrypted. Immutable.
+ */
 final class Content {
+    static final Content EMPTY = new Content(Map.of(), List.of(), List.of());
+
     private final Map<String, String> texts;
     private final List<Document> documents;
     private final List<Document> active;
@@ -40,7 +48,7 @@ final class Content {
         String file = texts.get(location.key());
         List<Map<String, Object>> documents = location.format() == Location.Format.KEYS ? List.of(ofKeys(location.key(), texts))
                 : file == null ? List.of() : ConfigFile.parse(location, file);
-        return new Content(texts, documents.stream().map(Document::new).toList(), List.of());
+        return new Content(texts, documents.stream().map(found -> new Document(location, found)).toList(), List.of());
     }
 
     /** Under {@code app/}, the key {@code app/shop/color} is the property {@code shop.color}. */
@@ -89,6 +97,48 @@ final class Content {
         return chosen.equals(active) ? this : new Content(texts, documents, chosen);
     }
 
+    /** Has these documents in place of its own, and all are active. */
+    Content withDocuments(List<Document> others) {
+        return new Content(texts, others, List.of()).withActive(document -> true);
+    }
+
+    /** Replaces each active document. */
+    Content map(UnaryOperator<Document> replacement) {
+        List<Document> replaced = active.stream().map(replacement).toList();
+        return replaced.equals(active) ? this : new Content(texts, documents, replaced);
+    }
+
+    /** The active documents. In both lists, the first element has the highest precedence. */
+    static List<Document> ranked(List<Location> order, Map<Location, Content> contents) {
+        List<Document> ranked = new ArrayList<>();
+        for (Location location : order) {
+            int top = ranked.size();
+            contents.getOrDefault(location, EMPTY).active.forEach(document -> ranked.add(top, document));
+        }
+        return ranked;
+    }
+
+    /** The document from which each {@link Document#group} comes. */
+    static Map<String, Document> winners(List<Location> order, Map<Location, Content> contents) {
+        Map<String, Document> winners = new HashMap<>();
+        ranked(order, contents).forEach(document ->
+                Stream.of(document.names()).forEach(name -> winners.putIfAbsent(Document.group(name), document)));
+        return winners;
+    }
+
+    /** The documents by the file or prefix that stores them, wherever they rank. The results have no texts. */
+    static Map<Location, Content> byFile(List<Location> locations, Map<Location, Content> contents) {
+        Map<Location, Content> files = new LinkedHashMap<>();
+        Function<Location, Content> of = file -> files.computeIfAbsent(
+                file, absent -> new Content(Map.of(), new ArrayList<>(), new ArrayList<>()));
+        for (Location location : locations) {
+            Content content = contents.getOrDefault(location, EMPTY);
+            content.documents.forEach(document -> of.apply(document.file()).documents.add(document));
+            content.active.forEach(document -> of.apply(document.file()).active.add(document));
+        }
+        return files;
+    }
+
     /** Shows this active document in the location's first source. */
     Content startingWith(int index) {
         List<Document> shown = new ArrayList<>(active);
@@ -119,22 +169,17 @@ final class Content {
         return active.stream().flatMap(document -> Stream.ofNullable(document.value(name))).reduce((earlier, later) -> later).orElse(null);
     }
 
-    /** Names the properties that have no effect in the store. */
-    Optional<String> warning(Location location) {
-        List<String> names = documents.stream().flatMap(document -> document.unsupported().stream()).distinct().toList();
-        return names.isEmpty() ? Optional.empty() : Optional.of(Messages.oneLine(location + " has " + String.join(", ", names))
-                + ", which the starter does not support and ignores. Set imports and profiles in a local file."
-                + " A stored document can have spring.config.activate.on-profile and on-cloud-platform");
-    }
-
     /** The names of the properties that were added, changed, deleted or moved. */
     Set<String> differences(Content other) {
+        if (active.equals(other.active)) {
+            return Set.of();
+        }
         Set<String> names = differences(values(), other.values());
         names.addAll(differences(positions(names), other.positions(names)));
         return Set.copyOf(names);
     }
 
-    private static Set<String> differences(Map<String, ?> one, Map<String, ?> other) {
+    static Set<String> differences(Map<String, ?> one, Map<String, ?> other) {
         return Stream.concat(one.keySet().stream(), other.keySet().stream())
                 .filter(name -> !Objects.equals(one.get(name), other.get(name))).collect(Collectors.toCollection(HashSet::new));
     }

@@ -164,6 +164,9 @@ final class Copies extends DefaultListableBeanFactory {
         boolean init = initialized.test(name);
         Object result = copy;
         for (BeanPostProcessor processor : ((AbstractBeanFactory) application).getBeanPostProcessors()) {
+            if (processor.getClass().getName().equals(SpringCloud.REGISTRY)) {
+                continue;
+            }
             if (processor instanceof InitDestroyAnnotationBeanPostProcessor ? init : processors.test(processor)) {
                 result = Objects.requireNonNullElse(processor.postProcessBeforeInitialization(result, name), result);
             }

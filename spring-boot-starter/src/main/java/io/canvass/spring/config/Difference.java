@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -40,6 +41,15 @@ final class Difference {
 
     boolean anyExceptLogging() {
         return any(name -> !name.isUnder("logging"));
+    }
+
+    boolean any() {
+        return any(name -> true);
+    }
+
+    /** The properties that were added or deleted, or have another value. */
+    Set<String> names() {
+        return Content.differences(before.all(), after.all());
     }
 
     private boolean any(Predicate<Name> chosen) {
@@ -82,6 +92,11 @@ final class Difference {
                     names.put(source, Stream.of(imports.with(contents, listed::getPropertyNames)).filter(seen::add).map(Name::of).toList());
                 }
             }
+        }
+
+        Map<String, Object> all() {
+            return values(name -> true).stream().flatMap(List::stream)
+                    .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
         }
 
         /** Grouped by source, because Spring Boot takes a list from one source. */

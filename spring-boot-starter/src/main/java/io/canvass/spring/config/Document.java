@@ -1,9 +1,11 @@
 package io.canvass.spring.config;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import org.jspecify.annotations.Nullable;
@@ -12,26 +14,73 @@ import org.springframework.boot.origin.OriginTrackedValue;
 
 /** One document of a file, or the keys under a prefix. Immutable. */
 final class Document {
-    static final Document EMPTY = new Document(Map.of());
+    static final Document EMPTY = new Document(new Location("", Location.Format.KEYS), Map.of());
 
     private static final Pattern CONDITION = Pattern.compile("spring\\.config\\.activate\\.(onprofile|oncloudplatform)\\b");
     /** These decide what Spring Boot reads, and it has decided before the store is read. */
     private static final Pattern DIRECTIVE = Pattern.compile("spring\\.(config|profiles|main\\.cloudplatform)\\b");
+    private static final Pattern IMPORT = Pattern.compile("(?i)spring\\.config\\.import(\\[\\d+])?");
+    private static final Pattern LIST_ELEMENT = Pattern.compile("\\[\\d+].*");
 
+    private final Location file;
     private final Map<String, Object> properties;
     private final String[] names;
     private final List<String> conditions = new ArrayList<>();
     private final List<String> unsupported = new ArrayList<>();
+    private final Map<String, String> encrypted = new LinkedHashMap<>();
 
-    Document(Map<String, Object> properties) {
+    Document(Location file, Map<String, Object> properties) {
+        this.file = file;
         this.properties = properties;
         this.names = properties.keySet().toArray(String[]::new);
         for (String name : names) {
             String uniform = name.toLowerCase(Locale.ROOT).replace("-", "").replace("_", "");
             if (DIRECTIVE.matcher(uniform).lookingAt()) {
                 (CONDITION.matcher(uniform).lookingAt() ? conditions : unsupported).add(name);
+            } else if (Secrets.isEncrypted(value(name))) {
+                encrypted.put(name, String.valueOf(value(name)));
             }
         }
+    }
+
+    /** Equal for all spellings of a name, and for all elements of a list, which Spring Boot takes from one source. */
+    static String group(String name) {
+        return LIST_ELEMENT.matcher(name).replaceFirst("").toLowerCase(Locale.ROOT).replace("-", "").replace("_", "");
+    }
+
+    static boolean isInList(String name) {
+        return LIST_ELEMENT.matcher(name).find();
+    }
+
+    /** Whether a source with this name hides the group of lower sources. A map with numbers as keys does not. */
+    static boolean replaces(String name, String group) {
+        Matcher element = LIST_ELEMENT.matcher(name);
+        return (!element.find() || element.group().startsWith("[0]")) && group(name).equals(group);
+    }
+
+    Location file() {
+        return file;
+    }
+
+    /** The {@code {cipher}} values, by name. */
+    Map<String, String> encrypted() {
+        return encrypted;
+    }
+
+    /** The new values keep the place and the origin of the old ones. */
+    Document with(Map<String, String> values) {
+        if (values.isEmpty()) {
+            return this;
+        }
+        Map<String, Object> replaced = new LinkedHashMap<>(properties);
+        values.forEach((name, value) -> replaced.put(name, OriginTrackedValue.of(value, origin(name))));
+        return new Document(file, replaced);
+    }
+
+    /** The names of the properties with which a file imports others. They are among the {@link #unsupported} ones. */
+    List<String> imports() {
+        return file.format() == Location.Format.KEYS
+                ? List.of() : unsupported.stream().filter(IMPORT.asMatchPredicate()).toList();
     }
 
     /** Always the same array, because Spring Boot compares it with the previous one for each property that it looks up. */

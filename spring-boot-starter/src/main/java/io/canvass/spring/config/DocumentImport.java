@@ -54,6 +54,17 @@ final class DocumentImport implements ConfigDataLocationResolver<DocumentImport.
         return new ConfigData(batch.views, ConfigData.Option.IGNORE_IMPORTS, ConfigData.Option.IGNORE_PROFILES);
     }
 
+    static void applyTo(ConfigurableEnvironment scratch) {
+        // The overloads that take a resource loader have other signatures in Spring Boot 3.
+        ClassLoader previous = Thread.currentThread().getContextClassLoader();
+        Thread.currentThread().setContextClassLoader(Batch.class.getClassLoader());
+        try {
+            ConfigDataEnvironmentPostProcessor.applyTo(scratch);
+        } finally {
+            Thread.currentThread().setContextClassLoader(previous);
+        }
+    }
+
     /** Each addition ranks below the earlier ones. */
     static final class Batch extends ConfigDataResource {
         private final Deque<View> views = new ArrayDeque<>();
@@ -95,14 +106,7 @@ final class DocumentImport implements ConfigDataLocationResolver<DocumentImport.
             scratch.getPropertySources().addFirst(new MapPropertySource(NAME, Map.of(
                     NAME, this, "spring.config.location", NAME,
                     "spring.main.cloud-platform", platform.name(), "spring.profiles.validate", "false")));
-            // The overloads that take a resource loader have other signatures in Spring Boot 3.
-            ClassLoader previous = Thread.currentThread().getContextClassLoader();
-            Thread.currentThread().setContextClassLoader(Batch.class.getClassLoader());
-            try {
-                ConfigDataEnvironmentPostProcessor.applyTo(scratch);
-            } finally {
-                Thread.currentThread().setContextClassLoader(previous);
-            }
+            applyTo(scratch);
             Set<Object> active = new HashSet<>();
             scratch.getPropertySources().forEach(source -> active.add(source.getSource()));
             return document -> document.conditions().isEmpty() || active.contains(document);

@@ -65,6 +65,11 @@ final class Fallback {
         return new Snapshot(Optional.empty(), texts);
     }
 
+    /** Empty if the location has no copy. */
+    Map<String, String> texts(Location location) {
+        return read(location).map(Copy::texts).orElseGet(Map::of);
+    }
+
     /** The copy, if the store is empty and may not be the cluster that the copy is from. */
     Optional<Snapshot> inPlaceOf(Snapshot store, List<Import> imports) {
         if (!store.isEmpty()) {

@@ -49,11 +49,12 @@ final class Feed implements AutoCloseable {
 
     private record Changes(long revision, List<Change> changes) {}
 
-    Feed(CanvassClient client, List<Import> imports) {
+    Feed(CanvassClient client, List<Import> imports, Set<Location> neighbours) {
         this.client = client;
         Map<String, Stream> byPrefix = new LinkedHashMap<>();
         imports.forEach(entry -> entry.locations().forEach(
                 location -> byPrefix.computeIfAbsent(entry.watched(location), Stream::new).locations.add(location)));
+        neighbours.forEach(file -> byPrefix.computeIfAbsent(file.key(), Stream::new).locations.add(file));
         this.streams = List.copyOf(byPrefix.values());
     }
 

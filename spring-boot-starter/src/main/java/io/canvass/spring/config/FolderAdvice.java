@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -86,7 +85,7 @@ record FolderAdvice(CanvassClient client, Binder binder, Imports imports, Snapsh
                 Document document = content.active(index);
                 Map<String, Map<String, String>> own = new HashMap<>();
                 Stream.of(document.names()).filter(name -> !document.conditions().contains(name)).forEach(name -> {
-                    String uniform = name.toLowerCase(Locale.ROOT).replaceAll("[-_]|\\[\\d+].*", "");
+                    String uniform = Document.group(name);
                     own.computeIfAbsent(uniform, absent -> new HashMap<>()).put(name, "" + document.value(name));
                 });
                 own.forEach(winners::putIfAbsent);

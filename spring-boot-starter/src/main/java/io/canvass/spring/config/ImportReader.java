@@ -32,6 +32,8 @@ final class ImportReader {
     private final Log log;
     private final CanvassProperties settings;
     private final Fallback fallback;
+    private final Neighbours neighbours;
+    private final Secrets secrets;
     private int versionsRead;
 
     ImportReader(Binder binder, Activation activation, Log log) {
@@ -40,6 +42,8 @@ final class ImportReader {
         this.log = log;
         this.settings = binder.bindOrCreate("canvass", CanvassProperties.class);
         this.fallback = new Fallback(binder, activation, settings.nodes());
+        this.neighbours = new Neighbours(binder, activation);
+        this.secrets = new Secrets(binder);
     }
 
     static boolean isEnabled(Binder binder) {
@@ -65,12 +69,11 @@ final class ImportReader {
     }
 
     private Imports withStore(CanvassClient client, List<Import> imports) {
-        Feed.Revision current = readStore(client, Imports.locations(imports));
+        Feed.Revision current = readStore(client, imports);
         Snapshot snapshot = current.snapshot();
-        Optional<Snapshot> copy = fallback.inPlaceOf(snapshot, imports);
-        if (copy.isPresent()) {
+        if (fallback.inPlaceOf(snapshot, imports).isPresent()) {
             log.warn("Starting with the fallback copy of the configuration " + imports + ". " + Fallback.EMPTY_CLUSTER);
-            return create(imports, Provenance.Kind.FALLBACK_COPY, copy.get());
+            return create(imports, Provenance.Kind.FALLBACK_COPY, readCopy(imports));
         }
         Optional<Imports> saved = completeCopy(imports, snapshot.cluster());
         Imports read;
@@ -82,7 +85,7 @@ final class ImportReader {
             read = create(imports, Provenance.Kind.STORE, snapshot);
         } catch (InvalidConfigException e) {
             Optional<Feed.Revision> valid = lastValid(client, imports, current)
-                    .filter(found -> !found.snapshot().texts().equals(fallback.read(imports).texts()));
+                    .filter(found -> !found.snapshot().texts().equals(readCopy(imports).texts()));
             Imports earlier = valid.map(found -> parse(imports, Provenance.Kind.HISTORY, found.snapshot()))
                     .or(() -> saved).orElseThrow(() -> e);
             log.warn("Starting with " + valid.map(found -> "revision " + found.number()).orElse("the fallback copy")
@@ -125,7 +128,7 @@ final class ImportReader {
         try {
             Feed.Revision revision = later;
             while (revision.number() > 0 && versionsRead++ < MAX_EARLIER_VERSIONS) {
-                revision = readAt(client, Imports.locations(imports), beforeLastSuspect(client, imports, revision));
+                revision = readAt(client, imports, beforeLastSuspect(client, imports, revision));
                 Snapshot then = revision.snapshot();
                 List<Import> changed = imports.stream().filter(entry -> !entry.entry().isOptional() && entry.needsKeys()
                         && entry.locations().stream().anyMatch(file -> !then.of(file).equals(now.of(file)))).toList();
@@ -177,7 +180,7 @@ final class ImportReader {
 
     /** @param cluster the cluster that has answered, which the client must use too */
     private Optional<Imports> completeCopy(List<Import> imports, Optional<String> cluster) {
-        Snapshot copy = new Snapshot(cluster, fallback.read(imports).texts());
+        Snapshot copy = new Snapshot(cluster, readCopy(imports).texts());
         try {
             return copy.texts().keySet().containsAll(Imports.locations(imports))
                     ? Optional.of(parse(imports, Provenance.Kind.FALLBACK_COPY, copy)) : Optional.empty();
@@ -186,11 +189,15 @@ final class ImportReader {
         }
     }
 
+    private Snapshot readCopy(List<Import> imports) {
+        return neighbours.complete(imports, fallback.read(imports), fallback::texts);
+    }
+
     /** Reads all locations at one revision, because a bean may keep its first values permanently. */
-    private static Feed.Revision readStore(CanvassClient client, List<Location> locations) {
+    private Feed.Revision readStore(CanvassClient client, List<Import> imports) {
         for (int attempt = 1; ; attempt++) {
             try {
-                return readAt(client, locations, currentRevision(client, locations.get(0).key()));
+                return readAt(client, imports, currentRevision(client, Imports.locations(imports).get(0).key()));
             } catch (RevisionCompactedException e) {
                 if (attempt == MAX_ATTEMPTS) {
                     throw e;
@@ -199,13 +206,11 @@ final class ImportReader {
         }
     }
 
-    private static Feed.Revision readAt(CanvassClient client, List<Location> locations, long revision) {
+    private Feed.Revision readAt(CanvassClient client, List<Import> imports, long revision) {
         Map<Location, Map<String, String>> texts = new HashMap<>();
-        for (Location location : locations) {
-            texts.put(location, revision == 0
-                    ? Map.of() : location.texts(location.read(client, ReadOption.atRevision(revision))));
-        }
-        return new Feed.Revision(revision, new Snapshot(client.clusterId(), texts));
+        Imports.locations(imports).forEach(location -> texts.put(location, location.textsAt(client, revision)));
+        return new Feed.Revision(revision, neighbours.complete(
+                imports, new Snapshot(client.clusterId(), texts), file -> file.textsAt(client, revision)));
     }
 
     /** @param key a key that the token may read */
@@ -219,7 +224,7 @@ final class ImportReader {
     }
 
     private Imports withoutStore(List<Import> imports, CanvassException failure) {
-        Snapshot copy = fallback.read(imports);
+        Snapshot copy = readCopy(imports);
         for (Import entry : imports) {
             boolean saved = copy.texts().keySet().containsAll(entry.locations());
             if (!saved && !entry.entry().isOptional()) {
@@ -238,20 +243,22 @@ final class ImportReader {
     }
 
     private Imports parse(List<Import> entries, Provenance.Kind kind, Snapshot snapshot) {
-        Imports imports = new Imports(entries, activation, new Provenance(kind, settings.nodes(), snapshot.cluster()));
+        Provenance provenance = new Provenance(kind, settings.nodes(), snapshot.cluster());
+        Imports imports = new Imports(entries, activation, provenance, neighbours, secrets);
         imports.publish(imports.parse(snapshot));
         return imports;
     }
 
     private Imports warnOfIgnored(Imports imports) {
-        imports.locations().forEach(location -> imports.content(location).warning(location).ifPresent(log::warn));
+        imports.warnings().forEach(log::warn);
         return imports;
     }
 
     private void report(Import entry, Imports imports, Snapshot snapshot) {
-        List<String> found = entry.locations().stream()
+        Map<Location, Content> files = Content.byFile(entry.locations(), imports.visible());
+        List<String> found = Stream.concat(entry.locations().stream(), files.keySet().stream()).distinct()
                 .filter(location -> !snapshot.of(location).isEmpty())
-                .map(location -> location + " (" + imports.content(location).propertyCount() + " properties)")
+                .map(file -> file + " (" + files.getOrDefault(file, Content.EMPTY).propertyCount() + " properties)")
                 .toList();
         if (!found.isEmpty() && !entry.entry().isOptional() && entry.isEmptyIn(imports.visible())) {
             log.warn("The configuration " + entry + " has no properties in " + settings.nodes());

@@ -1,6 +1,6 @@
 package io.canvass.spring.config;
 
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.cloud.CloudPlatform;
+import org.springframework.boot.context.properties.bind.Binder;
 
 /** The imports of one application, and the values that their property sources return. Thread-safe. */
 final class Imports {
@@ -19,12 +20,15 @@ final class Imports {
     private final List<Import> imports;
     private final Activation activation;
     private final Provenance provenance;
+    private final Neighbours neighbours;
+    private final Secrets secrets;
     private final LogLevels logLevels = new LogLevels();
     private final Reads reads = new Reads();
     // Each application has its own, and a value stays only for the length of a call.
     @SuppressWarnings("ThreadLocalUsage")
     private final ThreadLocal<Map<Location, Content>> candidate = new ThreadLocal<>();
     private volatile Map<Location, Content> current = Map.of();
+    private volatile List<String> warnings = List.of();
     private final AtomicReference<Optional<Iterator<Earlier>>> earlier = new AtomicReference<>(Optional.empty());
 
     /** Values that a start from the history can go back to, with their name for the log. */
@@ -35,15 +39,20 @@ final class Imports {
         enum Kind { STORE, HISTORY, FALLBACK_COPY, NOTHING }
     }
 
-    Imports(List<Import> imports, Activation activation, Provenance provenance) {
+    Imports(List<Import> imports, Activation activation, Provenance provenance, Neighbours neighbours,
+            Secrets secrets) {
         this.imports = imports;
         this.activation = activation;
         this.provenance = provenance;
+        this.neighbours = neighbours;
+        this.secrets = secrets;
     }
 
     static Imports none() {
         Provenance provenance = new Provenance(Provenance.Kind.STORE, List.of(), Optional.empty());
-        return new Imports(List.of(), new Activation(List.of(), CloudPlatform.NONE, List.of()), provenance);
+        Activation activation = new Activation(List.of(), CloudPlatform.NONE, List.of());
+        Binder empty = new Binder(List.of());
+        return new Imports(List.of(), activation, provenance, new Neighbours(empty, activation), new Secrets(empty));
     }
 
     /** The context's imports. A context without any gets empty ones, which its beans share. */
@@ -68,6 +77,24 @@ final class Imports {
 
     Activation activation() {
         return activation;
+    }
+
+    /** The first location has the highest precedence. */
+    List<Location> order() {
+        return activation.order(imports);
+    }
+
+    Neighbours neighbours() {
+        return neighbours;
+    }
+
+    Secrets secrets() {
+        return secrets;
+    }
+
+    /** What the starter ignores in the snapshot that was parsed last. */
+    List<String> warnings() {
+        return warnings;
     }
 
     Provenance provenance() {
@@ -99,20 +126,16 @@ final class Imports {
                         + entry.locations().stream().map(Location::key).toList() + ". Correct the location, or import optional:" + entry);
             }
         }
-        Map<Location, Content> contents = new HashMap<>();
-        for (Location location : locations()) {
-            Content known = current.get(location);
-            Map<String, String> texts = snapshot.of(location);
-            contents.put(location, known != null && known.isOf(texts) ? known : Content.parse(location, texts));
-        }
-        Map<Location, Content> next = activation.apply(imports, contents);
+        List<String> ignored = new ArrayList<>();
+        Map<Location, Content> next = neighbours.parse(imports, snapshot, ignored::add);
         for (Import entry : imports) {
             if (!entry.entry().isOptional() && entry.isEmptyIn(next) && !entry.isEmptyIn(current)) {
                 throw new InvalidConfigException(
                         entry, "has no properties left. Restore them, or import optional:" + entry);
             }
         }
-        return next;
+        warnings = ignored;
+        return secrets.decrypt(order(), next, current);
     }
 
     /** The values that the calling thread sees. */

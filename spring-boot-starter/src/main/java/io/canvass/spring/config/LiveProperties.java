@@ -146,6 +146,20 @@ public final class LiveProperties {
         return new Change(affected, valid, undecided);
     }
 
+    /** For a bean that Spring Cloud binds. Throws if only the next values cannot be bound to a copy of it. */
+    synchronized void checkBinding(String bean, Map<Location, Content> applied, Map<Location, Content> next) {
+        Set<String> copied = Set.of(bean);
+        StandIns standIns = new StandIns(factory, imports, copied);
+        try {
+            trial(bean, copied, standIns, next);
+        } catch (BeansException e) {
+            if (!standIns.mayHaveCaused(e, () -> true)
+                    && attempt(() -> trial(bean, copied, standIns, applied)).isPresent()) {
+                throw e;
+            }
+        }
+    }
+
     /** The number of properties beans that cannot be bound to these values. It creates no other bean. */
     synchronized long refusals(Map<Location, Content> contents) {
         Set<String> all = Set.copyOf(beans.reloadable());
@@ -241,7 +255,7 @@ public final class LiveProperties {
                             throw new InitializationException(e);
                         }
                         LOG.warn("The init method of " + failed + " has worked only at startup, so the bean gets its new values without it. "
-                                + Messages.describe(e));
+                                + imports.secrets().describe(e));
                     }
                 }
             }

@@ -44,6 +44,10 @@ record Location(String key, Format format) {
                 ? client.list(KeyRange.prefix(key), options).toList() : client.get(key, options).stream().toList();
     }
 
+    Map<String, String> textsAt(CanvassClient client, long revision) {
+        return revision == 0 ? Map.of() : texts(read(client, ReadOption.atRevision(revision)));
+    }
+
     /** The values as text, by key. */
     Map<String, String> texts(Collection<Entry> entries) {
         return withoutState(entries.stream()

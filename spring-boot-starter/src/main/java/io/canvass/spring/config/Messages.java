@@ -2,13 +2,12 @@ package io.canvass.spring.config;
 
 import java.util.Objects;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Puts text from the store into messages. */
 final class Messages {
     private static final int MAX_CHARS = 1000;
-    private static final int MAX_CAUSES = 10;
+    private static final int MAX_CAUSES = 100;
     private static final Pattern CONTROLS = Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}]+");
 
     private Messages() {}
@@ -20,12 +19,5 @@ final class Messages {
 
     static Stream<Throwable> causes(Throwable failure) {
         return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES);
-    }
-
-    static String describe(Throwable failure) {
-        return causes(failure)
-                .map(cause -> oneLine(cause.getMessage() == null ? cause.toString() : cause.getMessage()))
-                .distinct()
-                .collect(Collectors.joining(": "));
     }
 }

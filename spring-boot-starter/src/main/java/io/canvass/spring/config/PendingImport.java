@@ -80,7 +80,8 @@ final class PendingImport extends PropertySource<EarlyValues> {
     /** Verifies that the values which other imports have used are those of the final settings. */
     void checkAnswers(Imports imports) {
         answers.forEach((property, answer) -> {
-            if (!Objects.equals(answer, lookUp(imports, property))) {
+            // The key for an encrypted answer may have come with a later import.
+            if (!Objects.equals(answer, lookUp(imports, property)) && !Secrets.isEncrypted(answer.orElse(null))) {
                 throw new InvalidConfigException(entries.get(0), "has the property " + property + ", which was needed before the final value"
                         + " of canvass.nodes was known. Set canvass.nodes in the file that has the import, or as an environment variable");
             }

@@ -2,8 +2,10 @@ package io.canvass.spring.config;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -37,6 +39,8 @@ final class Reloader implements ConfigStatus {
     private String logged = "";
     /** Where the values came from. Used only by the reloader's thread. */
     private Imports.Provenance.Kind origin;
+    /** The files that the stored files import. Used only by the reloader's thread. */
+    private Set<Location> neighbours = Set.of();
 
     Reloader(CanvassClient client, Imports imports, Updater updater, Fallback fallback, ApplicationEventPublisher events) {
         this.client = client;
@@ -55,7 +59,8 @@ final class Reloader implements ConfigStatus {
     @Override
     public Optional<String> problem(Duration wait) throws InterruptedException {
         var unused = firstAttempt.await(wait.toNanos(), TimeUnit.NANOSECONDS);
-        return problem.or(() -> Optional.ofNullable(feed).flatMap(Feed::outage).map(this::cannotWatch)).or(this::heldUp);
+        return problem.or(() -> Optional.ofNullable(feed).flatMap(Feed::outage).map(this::cannotWatch)).or(this::heldUp)
+                .or(updater::undecrypted);
     }
 
     private Optional<String> heldUp() {
@@ -70,10 +75,14 @@ final class Reloader implements ConfigStatus {
     void run() {
         try {
             while (true) {
-                try (Feed opened = new Feed(client, imports.entries())) {
+                Set<Location> watched = neighbours;
+                try (Feed opened = new Feed(client, imports.entries(), watched)) {
                     feed = opened;
                     opened.open();
-                    follow(opened);
+                    follow(opened, watched);
+                    if (!neighbours.equals(watched)) {
+                        continue;
+                    }
                     String text = "Reading " + imports.entries() + " again, because the cluster changed or its history was compacted";
                     report(text, text, () -> LOG.warn(text));
                     Thread.sleep(REREAD_MILLIS);
@@ -82,6 +91,8 @@ final class Reloader implements ConfigStatus {
                         return;
                     }
                     report(cannotWatch(e), e.type(), () -> LOG.warn(cannotWatch(e)));
+                    // The file that cannot be watched may no longer be imported.
+                    neighbours = Set.of();
                     Thread.sleep(RECONNECT_MILLIS);
                 }
             }
@@ -90,14 +101,23 @@ final class Reloader implements ConfigStatus {
         }
     }
 
-    private void follow(Feed opened) throws InterruptedException {
+    private Feed.Revision withNeighbours(Feed.Revision revision) {
+        Snapshot all = imports.neighbours()
+                .complete(imports.entries(), revision.snapshot(), file -> file.textsAt(client, revision.number()));
+        neighbours = new HashSet<>(all.texts().keySet());
+        imports.locations().forEach(neighbours::remove);
+        return new Feed.Revision(revision.number(), all);
+    }
+
+    /** Returns when the feed is over, or when other files must be watched. */
+    private void follow(Feed opened, Set<Location> watched) throws InterruptedException {
         boolean first = true;
         Optional<Feed.Revision> refused = Optional.empty();
-        while (!opened.isOver()) {
+        while (!opened.isOver() && neighbours.equals(watched)) {
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
-            Optional<Feed.Revision> next = opened.next(RECHECK_MILLIS);
+            Optional<Feed.Revision> next = opened.next(RECHECK_MILLIS).map(this::withNeighbours);
             Optional<Feed.Revision> revision = next.isPresent() || opened.isOver() ? next : refused;
             if (revision.isEmpty()) {
                 continue;
@@ -131,7 +151,7 @@ final class Reloader implements ConfigStatus {
                         case HISTORY -> ", from the history. ";
                         case STORE, NOTHING -> ". ";
                     };
-            report(text + summary(e), text, () -> LOG.error(text + Messages.describe(e)));
+            report(text + summary(e), text, () -> LOG.error(text + imports.secrets().describe(e)));
             return e instanceof InitializationException;
         }
         origin = Imports.Provenance.Kind.STORE;
@@ -157,7 +177,7 @@ final class Reloader implements ConfigStatus {
         try {
             events.publishEvent(change);
         } catch (RuntimeException | Error e) {
-            LOG.error("A ConfigChangedEvent listener failed while handling " + source, e);
+            imports.secrets().logError(LOG, "A ConfigChangedEvent listener failed while handling " + source, e);
         }
     }
 

@@ -111,6 +111,12 @@ final class ScopedBeans {
                 .sorted(Comparator.comparingInt(bean -> bean.getValue().size())).map(Map.Entry::getKey).toList();
     }
 
+    /** Spring Cloud's own beans, such as Feign's options, look up their properties beans unseen. */
+    List<String> ofSpringCloud() {
+        return cloud.inputs().keySet().stream()
+                .filter(ScopedProxyUtils::isScopedTarget).filter(beans::isSpringClouds).sorted().toList();
+    }
+
     /** A bean may read values at its first use and keep them: if it keeps a way to look them up, or has one and was not seen to use it. */
     private boolean readsUnseen(String bean, Reads.Inputs read) {
         if (!factory.containsBeanDefinition(bean)) {

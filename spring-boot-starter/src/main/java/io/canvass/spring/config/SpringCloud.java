@@ -2,16 +2,22 @@ package io.canvass.spring.config;
 
 import java.util.Collection;
 import java.util.Map;
-
-import org.jspecify.annotations.Nullable;
+import java.util.Set;
 
 /** What a change needs from Spring Cloud Context, without its types, which may be missing. */
 interface SpringCloud {
     String SCOPE = "refresh";
+    /** This post-processor must see no copy, or Spring Cloud would bind the copy again in place of the bean. */
+    String REGISTRY = "org.springframework.cloud.context.properties.ConfigurationPropertiesBeans";
 
-    static boolean isEncrypted(@Nullable Object value) {
-        return value instanceof String text && text.startsWith("{cipher}");
-    }
+    /** False with {@code spring.cloud.refresh.enabled=false}. */
+    boolean refreshes();
+
+    /** Binds these properties beans again, as {@code /actuator/refresh} does. Returns the failures by bean. */
+    Map<String, Throwable> rebind(Collection<String> names);
+
+    /** Publishes the events of a refresh. They make Spring Cloud bind and destroy nothing. */
+    void announce(Set<String> properties);
 
     /** What each bean of the refresh scope read when it was last created. */
     Map<String, Reads.Inputs> inputs();

@@ -1,28 +1,74 @@
 package io.canvass.spring.config;
 
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 import org.apache.commons.logging.LogFactory;
 import org.springframework.aop.scope.ScopedProxyUtils;
-import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
+import org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder;
+import org.springframework.cloud.context.scope.refresh.RefreshScopeRefreshedEvent;
+import org.springframework.cloud.logging.LoggingRebinder;
 import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.Ordered;
 
 /**
- * Publishes no {@link EnvironmentChangeEvent}, because Spring Cloud would then bind all
- * properties beans again in place, while other threads read them.
+ * The source of its {@link EnvironmentChangeEvent} is not the context, because Spring Cloud would then destroy all
+ * properties beans and bind them again in place, while other threads use them.
  */
 final class SpringCloudBridge implements SpringCloud, ApplicationListener<EnvironmentChangeEvent>, Ordered {
-    private final ConfigurableBeanFactory beans;
+    private final ConfigurableApplicationContext context;
+    private final ConfigurableListableBeanFactory beans;
     private volatile Runnable afterManualRefresh = () -> {};
 
-    SpringCloudBridge(ConfigurableBeanFactory beans) {
-        this.beans = beans;
+    SpringCloudBridge(ConfigurableApplicationContext context) {
+        this.context = context;
+        this.beans = context.getBeanFactory();
+    }
+
+    /** Spring Cloud's own would undo the levels that were set through Actuator, at each change of the store. */
+    static final class ManualLoggingRebinder extends LoggingRebinder {
+        @Override
+        public void onApplicationEvent(EnvironmentChangeEvent event) {
+            if (!(event.getSource() instanceof SpringCloudBridge)) {
+                super.onApplicationEvent(event);
+            }
+        }
+    }
+
+    @Override
+    public boolean refreshes() {
+        return scope().isPresent();
+    }
+
+    @Override
+    public Map<String, Throwable> rebind(Collection<String> names) {
+        Map<String, Throwable> failures = new LinkedHashMap<>();
+        for (String name : names) {
+            beans.getBeanProvider(ConfigurationPropertiesRebinder.class).ifUnique(rebinder -> {
+                try {
+                    rebinder.rebind(name);
+                } catch (RuntimeException e) {
+                    failures.put(name, e);
+                    // Spring Cloud's health indicator would take the application out of service.
+                    rebinder.getErrors().remove(name);
+                }
+            });
+        }
+        return failures;
+    }
+
+    @Override
+    public void announce(Set<String> properties) {
+        refresh(scope -> context.publishEvent(new EnvironmentChangeEvent(this, properties)));
+        refresh(scope -> context.publishEvent(new RefreshScopeRefreshedEvent()));
     }
 
     private Optional<RecordingScope> scope() {
@@ -48,8 +94,9 @@ final class SpringCloudBridge implements SpringCloud, ApplicationListener<Enviro
     private void refresh(Consumer<RecordingScope> action) {
         try {
             scope().ifPresent(action);
-        } catch (RuntimeException e) {
-            LogFactory.getLog(Updater.class).error("A destroy method or a listener failed during a refresh of the refresh scope", e);
+        } catch (RuntimeException | Error e) {
+            Imports.of(beans).secrets().logError(LogFactory.getLog(Updater.class),
+                    "A destroy method or a listener failed during a refresh of the refresh scope", e);
         }
     }
 

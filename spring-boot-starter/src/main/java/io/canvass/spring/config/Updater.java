@@ -1,6 +1,9 @@
 package io.canvass.spring.config;
 
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +33,12 @@ final class Updater {
     private final RandomValues randomValues;
     private final Optional<ScopedBeans> scoped;
     private final Sources sources;
+    private final Optional<SpringCloud> cloud;
+    private final Beans allBeans;
+    private final CipherCheck ciphers;
+    private volatile Optional<String> undecrypted = Optional.empty();
+    /** The warnings of the applied revision. Used only by the reloader's thread. */
+    private List<String> warned;
     /** Not taken from the imports, which the context may share with its parent. Used only by the reloader's thread. */
     private Map<Location, Content> applied;
 
@@ -40,9 +49,27 @@ final class Updater {
         this.randomValues = randomValues;
         this.scoped = cloud.map(present -> new ScopedBeans(context.getBeanFactory(), imports, present));
         this.sources = new Sources(imports, environment);
+        this.cloud = cloud.filter(SpringCloud::refreshes);
+        this.allBeans = new Beans(context.getBeanFactory());
+        this.ciphers = new CipherCheck(imports, environment);
+        this.warned = imports.warnings();
         this.applied = imports.visible();
+        reportUndecrypted();
         imports.locations().stream().filter(location -> !sources.isLive(location)).forEach(location -> LOG.warn(location + " " + NOT_LIVE));
         cloud.ifPresent(present -> present.afterManualRefresh(sources::restore));
+    }
+
+    /** Names the values in use that nothing has decrypted. */
+    Optional<String> undecrypted() {
+        return undecrypted;
+    }
+
+    private void reportUndecrypted() {
+        Optional<String> problem = ciphers.problem();
+        if (!problem.equals(undecrypted)) {
+            problem.ifPresent(LOG::warn);
+        }
+        undecrypted = problem;
     }
 
     /** Returns an event for each location that changed. If the revision is not valid, this throws, and the last values remain. */
@@ -51,12 +78,14 @@ final class Updater {
         Map<Location, Content> next = imports.parse(revision.snapshot());
         List<ConfigChangedEvent> events = new ArrayList<>();
         List<String> warnings = new ArrayList<>();
-        for (Location location : imports.locations()) {
-            Content before = Objects.requireNonNull(applied.get(location));
-            Content after = Objects.requireNonNull(next.get(location));
-            Set<String> names = before.equals(after) ? Set.of() : before.differences(after);
+        Map<Location, Content> oldFiles = Content.byFile(imports.locations(), applied);
+        Map<Location, Content> newFiles = Content.byFile(imports.locations(), next);
+        for (Location location : Stream.of(imports.locations(), newFiles.keySet(), oldFiles.keySet())
+                .flatMap(Collection::stream).distinct().toList()) {
+            Content before = oldFiles.getOrDefault(location, Content.EMPTY);
+            Content after = newFiles.getOrDefault(location, Content.EMPTY);
+            Set<String> names = before.differences(after);
             if (!names.isEmpty()) {
-                checkReloadable(location, names, after, next);
                 events.add(new ConfigChangedEvent(location.key(), revision.number(), names));
             }
             names.stream().filter(name -> imports.activation().wasNeededEarly(name) && !Objects.equals(before.value(name), after.value(name)))
@@ -66,8 +95,9 @@ final class Updater {
                 warnings.add("Revision " + revision.number() + " has removed or emptied " + location
                         + ". Its properties now come from other sources, or are not set");
             }
-            after.warning(location).filter(text -> !before.warning(location).equals(Optional.of(text))).ifPresent(warnings::add);
         }
+        imports.warnings().stream().filter(text -> !warned.contains(text)).forEach(warnings::add);
+        checkReloadable(next);
         if (events.isEmpty()) {
             imports.publish(next);
         } else {
@@ -78,51 +108,60 @@ final class Updater {
             }
         }
         warnings.forEach(LOG::warn);
+        warned = imports.warnings();
         applied = next;
         return events;
     }
 
-    private void checkReloadable(Location location, Set<String> names, Content after, Map<Location, Content> next) {
-        if (!sources.isLive(location) || !sources.extend(location, after)) {
-            throw new InvalidConfigException(location, NOT_LIVE);
-        }
-        // The decrypted values outrank all imports, so a change in one file concerns the encrypted value of another.
-        List<Location> order = scoped.isPresent() ? imports.activation().order(imports.entries()) : List.of();
-        for (String name : names) {
-            List<Object> winners = Stream.of(applied, next).map(contents -> order.stream()
-                    .flatMap(file -> Stream.ofNullable(Objects.requireNonNull(contents.get(file)).value(name)))
-                    .findFirst().orElse("")).distinct().toList();
-            if (winners.size() > 1 && winners.stream().anyMatch(SpringCloud::isEncrypted)) {
-                throw new InvalidConfigException(
-                        location, "has changed " + name + ", which Spring Cloud decrypts only at startup. Restart the application");
+    private void checkReloadable(Map<Location, Content> next) {
+        next.forEach((location, after) -> {
+            if (!Objects.requireNonNull(applied.get(location)).differences(after).isEmpty()
+                    && (!sources.isLive(location) || !sources.extend(location, after))) {
+                throw new InvalidConfigException(location, NOT_LIVE);
             }
-        }
+        });
     }
 
     private void update(Map<Location, Content> next) {
         // Concurrent binders can leave Spring Boot's cache of names enabled, and it would hide the new ones.
         ConfigurationPropertyCaching.get(environment).disable();
+        ciphers.requireNotCopied(applied, next);
+        // Without a key and without Spring Cloud, a new instance would get the encrypted text too.
+        if (imports.secrets().hasKey() || scoped.isPresent()) {
+            ciphers.requireDecrypted(applied, next);
+        }
         Difference difference = new Difference(environment, imports, applied, next);
         Map<String, LogLevel> levels = imports.with(next, () -> imports.logLevels().bind(environment));
         LiveProperties.Change change = properties.check(difference, applied, next);
         scoped.ifPresent(beans -> beans.check(applied, next));
+        List<String> components = cloud.isPresent() ? allBeans.ofSpringCloudAffectedBy(difference) : List.of();
+        components.forEach(bean -> properties.checkBinding(bean, applied, next));
 
         change.apply(applied, next);
-        scoped.ifPresent(beans -> refresh(beans, difference, change, next));
+        scoped.ifPresent(beans -> refresh(beans, difference, change, components, next));
         try {
             imports.logLevels().apply(levels);
         } catch (RuntimeException e) {
             LOG.error("The configuration was applied, but the log levels could not be updated", e);
         }
+        reportUndecrypted();
+        cloud.filter(present -> difference.any()).ifPresent(present -> present.announce(difference.names()));
     }
 
     /** Returns to the last values if a bean can be created only with those. Every call of that bean would fail otherwise. */
-    private void refresh(ScopedBeans beans, Difference difference, LiveProperties.Change change, Map<Location, Content> next) {
+    private void refresh(ScopedBeans beans, Difference difference, LiveProperties.Change change,
+            List<String> components, Map<Location, Content> next) {
+        Set<String> changed = new HashSet<>(change.beans());
+        changed.addAll(components);
         Set<String> outdated = new LinkedHashSet<>();
         Supplier<Map<String, Throwable>> recreate = () -> {
+            Map<String, Throwable> failed = new LinkedHashMap<>();
+            cloud.ifPresent(present -> failed.putAll(present.rebind(components)));
             // Asked after each publication, because other threads create beans too.
-            outdated.addAll(beans.outdated(difference, change.beans()));
-            return beans.recreate(outdated);
+            outdated.addAll(beans.outdated(difference, changed));
+            outdated.addAll(components.isEmpty() ? List.of() : beans.ofSpringCloud());
+            failed.putAll(beans.recreate(outdated));
+            return failed;
         };
         Map<String, Throwable> failures = recreate.get();
         if (!failures.isEmpty() && undo(change, next)) {
@@ -134,7 +173,7 @@ final class Updater {
             failures = recreate.get();
         }
         failures.forEach((bean, failure) -> LOG.error("The bean " + bean + " cannot be created, and the previous configuration does not"
-                + " work either. Its next use tries again. " + Messages.describe(failure)));
+                + " work either. Its next use tries again. " + imports.secrets().describe(failure)));
     }
 
     private boolean undo(LiveProperties.Change change, Map<Location, Content> next) {
@@ -142,7 +181,7 @@ final class Updater {
             change.apply(next, applied);
             return true;
         } catch (InitializationException | BeansException e) {
-            LOG.warn("The previous configuration is no longer valid. " + Messages.describe(e));
+            LOG.warn("The previous configuration is no longer valid. " + imports.secrets().describe(e));
             return false;
         }
     }

@@ -1,0 +1,126 @@
+package io.canvass.spring.config;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+
+/**
+ * Judges the values that {@link Secrets} has left encrypted. Such a value does no harm if another source outranks it,
+ * or if the application's own decryptor has replaced it. Only the complete environment shows that.
+ */
+record CipherCheck(Imports imports, ConfigurableEnvironment environment) {
+    private record Value(Location file, String name, String text) {}
+
+    /** @throws InvalidConfigException if the configured key does not fit a value that is in use */
+    void atStartup() {
+        if (imports.secrets().hasKey()) {
+            List<Value> unread = unread(imports.visible());
+            if (!unread.isEmpty() && isOn("encrypt.fail-on-error")) {
+                throw refusal(unread);
+            }
+        }
+    }
+
+    /** Names the values that the application has, and that nothing has decrypted. */
+    Optional<String> problem() {
+        return Optional.of(unread(imports.visible())).filter(unread -> !unread.isEmpty() && isOn(Secrets.SETTING))
+                .map(unread -> refusal(unread).getMessage());
+    }
+
+    private boolean isOn(String setting) {
+        return Binder.get(environment).bind(setting, Boolean.class).orElseGet(() -> true);
+    }
+
+    /** @throws InvalidConfigException if the change brings a value into use that nothing decrypts */
+    void requireDecrypted(Map<Location, Content> applied, Map<Location, Content> next) {
+        List<Value> added = new ArrayList<>(unread(next));
+        added.removeAll(Set.copyOf(unread(applied)));
+        if (!added.isEmpty()) {
+            throw refusal(added);
+        }
+    }
+
+    /** @throws InvalidConfigException if another decryptor's copy of a value, or of its list, would hide the change */
+    void requireNotCopied(Map<Location, Content> applied, Map<Location, Content> next) {
+        for (Value value : encrypted(applied)) {
+            String group = Document.group(value.name());
+            if (source(value).filter(this::isCopy).isPresent() && !values(applied, group).equals(values(next, group))) {
+                throw new InvalidConfigException(value.file(), "has " + value.name()
+                        + ", which another library decrypts only at startup. Restart the application to change it"
+                        + (Document.isInList(value.name()) ? " or its list" : ""));
+            }
+        }
+    }
+
+    /** The store's winning values of one property or list. */
+    private Map<String, Object> values(Map<Location, Content> contents, String group) {
+        Map<String, Object> values = new HashMap<>();
+        for (Document document : Content.ranked(imports.order(), contents)) {
+            List<String> own = Stream.of(document.names()).filter(name -> Document.group(name).equals(group)).toList();
+            own.forEach(name -> values.putIfAbsent(name, Content.comparable(document.value(name))));
+            if (own.stream().anyMatch(name -> Document.replaces(name, group))) {
+                break;
+            }
+        }
+        return values;
+    }
+
+    private InvalidConfigException refusal(List<Value> unread) {
+        Value first = unread.get(0);
+        List<String> others = unread.stream().skip(1).map(Value::name).toList();
+        return new InvalidConfigException(first.file(), "has a {cipher} value that cannot be decrypted: " + first.name()
+                + ". " + imports.secrets().reason(first.text()) + (others.isEmpty() ? "" : ". Also check " + others));
+    }
+
+    private List<Value> encrypted(Map<Location, Content> contents) {
+        return Content.ranked(imports.order(), contents).stream().flatMap(document -> document.encrypted().entrySet()
+                .stream().map(value -> new Value(document.file(), value.getKey(), value.getValue()))).toList();
+    }
+
+    private List<Value> unread(Map<Location, Content> contents) {
+        return imports.with(contents, () -> encrypted(contents).stream().filter(this::isUnread).toList());
+    }
+
+    private boolean isUnread(Value value) {
+        try {
+            // With encrypt.fail-on-error=false, Spring Cloud's copy of such a value is empty.
+            return source(value).filter(source -> value.text().equals(source.getProperty(value.name()))
+                    || (isCopy(source) && "".equals(source.getProperty(value.name())))).isPresent();
+        } catch (RuntimeException e) {
+            // A decryptor that wraps the source has failed too.
+            return true;
+        }
+    }
+
+    /** The first source that has the property or its list. */
+    private Optional<PropertySource<?>> source(Value value) {
+        String group = Document.group(value.name());
+        return environment.getPropertySources().stream()
+                .filter(source -> !ConfigurationPropertySources.isAttachedConfigurationPropertySource(source))
+                .filter(source -> source.containsProperty(value.name()) || hasGroup(source, group)).findFirst();
+    }
+
+    private static boolean hasGroup(PropertySource<?> source, String group) {
+        return source instanceof EnumerablePropertySource<?> listed && Stream.of(listed.getPropertyNames())
+                .map(name -> source instanceof SystemEnvironmentPropertySource
+                        ? name.replaceAll("_(\\d+)(?=_|$)", "[$1]").replace('_', '.') : name)
+                .anyMatch(name -> Document.replaces(name, group));
+    }
+
+    /** A decryptor adds its source after the store was read. */
+    private boolean isCopy(PropertySource<?> source) {
+        return source.getName().equals("decrypted")
+                || (!source.getName().startsWith(Location.SCHEME) && !imports.activation().sources().contains(source));
+    }
+}

@@ -1,0 +1,144 @@
+package io.canvass.spring.config;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import org.apache.commons.logging.Log;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.StringUtils;
+
+/**
+ * Decrypts {@code {cipher}} values in their documents, and keeps the results out of messages. A value that it cannot
+ * decrypt stays as it is, for a decryptor of the application. {@link CipherCheck} judges it later. Thread-safe.
+ */
+final class Secrets {
+    static final String SETTING = "canvass.config.decrypt";
+    private static final String PREFIX = "{cipher}";
+    private static final String LIBRARY = "org.springframework.security.crypto.encrypt.Encryptors";
+    private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{N}]{4,}");
+
+    private final Optional<Decryptor> decryptor;
+    private final String withoutDecryptor;
+    /** The results for the published and the latest documents, by encrypted text. */
+    private final Map<String, String> plain = new HashMap<>();
+    private final Map<String, String> failures = new HashMap<>();
+
+    Secrets(Binder binder) {
+        // An application that has turned off Spring Cloud's decryption has its own.
+        boolean enabled = binder.bind(SETTING, Boolean.class).orElseGet(() -> binder
+                .bind("spring.cloud.decrypt-environment-post-processor.enabled", Boolean.class).orElseGet(() -> true));
+        boolean present = ClassUtils.isPresent(LIBRARY, Secrets.class.getClassLoader());
+        decryptor = enabled && present ? Optional.of(new Decryptor(binder)).filter(Decryptor::hasKey)
+                : Optional.empty();
+        withoutDecryptor = !enabled ? "Set " + SETTING + "=true"
+                : present ? "Set encrypt.key or encrypt.key-store.* outside the store" : "Add spring-security-crypto";
+    }
+
+    static boolean isEncrypted(@Nullable Object value) {
+        return value instanceof String text && text.startsWith(PREFIX);
+    }
+
+    boolean hasKey() {
+        return decryptor.isPresent();
+    }
+
+    /** Why this value is still encrypted. */
+    synchronized String reason(String encrypted) {
+        return failures.getOrDefault(encrypted, withoutDecryptor);
+    }
+
+    /** @param order the first location has the highest precedence */
+    synchronized Map<Location, Content> decrypt(
+            List<Location> order, Map<Location, Content> contents, Map<Location, Content> published) {
+        Set<String> used = Stream.concat(contents.values().stream(), published.values().stream())
+                .flatMap(content -> content.documents().stream())
+                .flatMap(document -> document.encrypted().values().stream()).collect(Collectors.toSet());
+        plain.keySet().retainAll(used);
+        failures.keySet().retainAll(used);
+        if (used.isEmpty()) {
+            return contents;
+        }
+        Map<String, Document> winners = Content.winners(order, contents);
+        Map<Location, Content> decrypted = new HashMap<>(contents);
+        decrypted.replaceAll((location, content) -> content.map(document -> decrypt(document, winners)));
+        return decrypted;
+    }
+
+    private Document decrypt(Document document, Map<String, Document> winners) {
+        Map<String, String> values = new HashMap<>();
+        document.encrypted().forEach((name, text) -> decrypt(text)
+                // Spring Cloud would fail on this outranked list, or copy it above all other sources.
+                .or(() -> Optional.of("").filter(empty -> isInOutrankedList(name, document, winners)))
+                .ifPresent(value -> values.put(name, value)));
+        return document.with(values);
+    }
+
+    private static boolean isInOutrankedList(String name, Document document, Map<String, Document> winners) {
+        String group = Document.group(name);
+        Document winner = winners.getOrDefault(group, document);
+        return Document.isInList(name) && !winner.equals(document)
+                && Stream.of(winner.names()).anyMatch(other -> Document.replaces(other, group));
+    }
+
+    private Optional<String> decrypt(String text) {
+        try {
+            return decryptor.map(
+                    keys -> plain.computeIfAbsent(text, absent -> keys.decrypt(text.substring(PREFIX.length()))));
+        } catch (IllegalArgumentException e) {
+            failures.put(text, String.valueOf(e.getMessage()));
+            return Optional.empty();
+        }
+    }
+
+    /** A converter may quote only a part of a value, or drop its spaces, or change its case. */
+    private synchronized boolean isIn(@Nullable Object message) {
+        String text = squeeze(Objects.toString(message, ""));
+        return plain.values().stream()
+                .flatMap(secret -> Stream.concat(
+                        Stream.of(secret), WORD.matcher(secret).results().map(MatchResult::group)))
+                .map(Secrets::squeeze).anyMatch(part -> !part.isEmpty() && text.contains(part));
+    }
+
+    private static String squeeze(String text) {
+        return StringUtils.trimAllWhitespace(text).toLowerCase(Locale.ROOT);
+    }
+
+    boolean areQuotedBy(Throwable failure) {
+        return Messages.causes(failure).anyMatch(cause -> isIn(cause instanceof BindException binding
+                ? Optional.ofNullable(binding.getProperty()).map(ConfigurationProperty::getValue).orElse("")
+                : cause.getMessage()));
+    }
+
+    /** The messages of all causes. One with a secret is left out whole, because a gap in it could reveal the secret. */
+    String describe(Throwable failure) {
+        return Messages.causes(failure).map(this::message).map(Messages::oneLine).distinct()
+                .collect(Collectors.joining(": "));
+    }
+
+    private String message(Throwable cause) {
+        String text = Objects.requireNonNullElse(cause.getMessage(), cause.toString());
+        return cause instanceof InvalidConfigException || cause instanceof BindException || !isIn(text)
+                ? text : cause.getClass().getName() + " (its message may quote an encrypted value)";
+    }
+
+    void logError(Log log, String text, Throwable failure) {
+        if (areQuotedBy(failure)) {
+            log.error(text + ". " + describe(failure));
+        } else {
+            log.error(text, failure);
+        }
+    }
+}
