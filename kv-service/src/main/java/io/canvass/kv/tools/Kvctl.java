@@ -74,6 +74,7 @@ public final class Kvctl {
             entry("completion", () -> CompletionCommand.class),
             entry("context", () -> ContextCommand.class),
             entry("del", () -> DelCommand.class),
+            entry("encrypt", () -> EncryptCommand.class),
             entry("export", () -> ExportCommand.class),
             entry("get", () -> GetCommand.class),
             entry("heal", () -> HealCommand.class),
@@ -106,7 +107,7 @@ public final class Kvctl {
     /** These use no library that logs, so they save the time that logging takes to start. */
     private static final Set<String> WITHOUT_LOGGING = Set.of(
             "alarms", "context", "del", "export", "get", "history", "import", "leader", "lease", "list", "lock", "put", "role", "safe-to-stop",
-            "pull", "status", "token", "watch", "whoami", "identity", "login", "logout");
+            "pull", "status", "token", "watch", "whoami", "identity", "login", "logout", "encrypt");
 
     private Kvctl() {}
 
