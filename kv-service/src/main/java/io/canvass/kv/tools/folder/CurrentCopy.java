@@ -16,12 +16,15 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
  * Keeps the copy behind {@code .kvctl/current}, and the one before it. They are outside the folder, because many
  * programs read all subfolders. Their names are random, and other users learn them only from that link. By default,
  * no copy leaves the volume: another container may see nothing else. A mount point keeps only the current one, inside.
+ * So does a folder with the mark {@link #INSIDE}.
  *
  * @param option the value of {@code --copies}, or empty
  */
 record CurrentCopy(String option, Consumer<String> warnings) {
     static final String NONE = "none";
     static final String NAMES = "[-0-9a-f]{36}";
+    /** Marks a folder in which an earlier release kept its copies. A container may mount only that folder. */
+    static final String INSIDE = "inside";
 
     /** If no place takes the copy, a script must fail, and not read old files. The pull itself continues. */
     void publish(Path root, Map<String, Bytes> files) throws IOException {
@@ -47,7 +50,8 @@ record CurrentCopy(String option, Consumer<String> warnings) {
         }
         Path inside = root.resolve(PulledFolder.STATE);
         Path parent = root.getParent();
-        return parent != null && Files.getAttribute(parent, "unix:dev").equals(Files.getAttribute(root, "unix:dev"))
+        return parent != null && !Files.exists(inside.resolve(INSIDE), NOFOLLOW_LINKS)
+                && Files.getAttribute(parent, "unix:dev").equals(Files.getAttribute(root, "unix:dev"))
                 ? List.of(parent.resolve(name), inside) : List.of(inside);
     }
 

@@ -264,6 +264,10 @@ final class PulledFolder implements AutoCloseable {
         FileTree.remove(FileTree.list(state, "next"));
         // Always written, because its owner tells CurrentCopy who is pulling.
         note(".gitignore", "*\n");
+        Path current = state.resolve("current");
+        if (Files.isSymbolicLink(current) && Files.readSymbolicLink(current).toString().matches(NUMBERED)) {
+            note(CurrentCopy.INSIDE, "");
+        }
         written = Set.copyOf(note("files").lines().filter(line -> !line.isEmpty()).toList());
         Set<String> lines = new HashSet<>(written);
         for (Path tree : FileTree.list(state, NUMBERED)) {

@@ -166,7 +166,7 @@ class PulledFolderTest {
     /** The earlier release was killed just before or after its switch. */
     @ParameterizedTest
     @ValueSource(strings = {"2.before", "2"})
-    void theCopiesAndLinksOfAnEarlierReleaseAreRemoved(String target) throws Exception {
+    void theFolderOfAnEarlierReleaseKeepsOnlyTheCurrentCopyInside(String target) throws Exception {
         Path state = root.resolve(".kvctl");
         for (String name : Set.of("../same", "1/a", "1/deleted", "1/same", "2.before/a", "2.before/deleted", "2/a",
                 "2/new/b", "2/same", "scratch/file")) {
@@ -179,8 +179,24 @@ class PulledFolderTest {
         link("deleted", ".kvctl/switch/deleted");
         link("new/b", "../.kvctl/switch/new/b");
 
-        pull(Map.of("a", "value 3"));
-        assertOnly("a", "value 3");
+        for (String value : List.of("value 3", "value 4", "value 5")) {
+            pull(Map.of("a", value));
+            assertThat(root.toFile().list()).containsOnly(".kvctl", "a");
+            assertThat(followingLinks("a")).as("the file, the copy and its link").containsExactly(value, value, value);
+            assertThat(root.resolve("..").toFile().list()).containsOnly("config");
+            // A container that mounts only the folder sees it under another path.
+            root = Files.move(root, Files.createDirectory(top.resolve(value)).resolve("config"));
+            assertThat(root.resolve(".kvctl/current/a")).startsWith(root).hasContent(value);
+        }
+
+        copies = CurrentCopy.NONE;
+        pull(Map.of("a", "value 6"));
+        assertThat(followingLinks("a")).containsExactly("value 6");
+
+        copies = "";
+        Files.delete(root.resolve(".kvctl/inside"));
+        pull(Map.of("a", "value 7"));
+        assertOnly("a", "value 7");
     }
 
     @Test

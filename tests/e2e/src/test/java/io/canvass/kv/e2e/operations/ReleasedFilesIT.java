@@ -113,7 +113,8 @@ class ReleasedFilesIT {
         kvctl(current, "pull", "app", "pulled");
         assertThat(folder.resolve("pulled/color")).hasContent("blue");
         assertThat(folder.resolve("pulled/lost")).doesNotExist();
-        assertThat(folder.resolve("pulled/.kvctl/current/color")).hasContent("blue");
+        assertThat(folder.resolve("pulled/.kvctl/current/color")).hasContent("blue")
+                .startsWith(folder.resolve("pulled"));
         assertThat(folder.resolve("pulled/.kvctl/1")).doesNotExist();
     }
 
