@@ -66,6 +66,11 @@ final class NodeBootstrapper implements Bootstrapper {
             case BootstrapDecision.Form form -> {
                 LOG.info("{} forms cluster {} with the initial voters {}", plan.nodeId(), form.clusterId(),
                         Bootstrap.list(form.first()));
+                if (!plan.others().isEmpty() && !properties.cluster().confirmNew()) {
+                    LOG.warn("This cluster starts empty, because no initial voter has data. That is right for a new"
+                            + " cluster. Otherwise stop all nodes, and mount the volume of {} or restore a backup",
+                            dataDirectory());
+                }
                 noteFormed();
                 yield Formation.founding(plan.nodeId(), form.clusterId(), plan.clusterIdIsExplicit(), form.first());
             }

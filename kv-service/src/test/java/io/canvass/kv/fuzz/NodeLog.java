@@ -7,8 +7,9 @@ import java.util.regex.Pattern;
 public final class NodeLog {
     private static final Pattern LEVEL = Pattern.compile("^\\S+ (?:WARN|ERROR) ");
 
-    /** Occasional warnings about rejected peer connections are expected. */
-    private static final Pattern EXPECTED = Pattern.compile("^\\S+ WARN  Refusals: Traffic with ");
+    /** Occasional warnings about rejected peer connections are expected, and so is that of a first start. */
+    private static final Pattern EXPECTED =
+            Pattern.compile("^\\S+ WARN  (Refusals: Traffic with |NodeBootstrapper: This cluster starts empty)");
 
     private NodeLog() {}
 
