@@ -1533,7 +1533,9 @@ paths:
           content:
             application/json:
               schema:
-                description: Contains the Canvass version in `version` and the JVM version in `java`
+                description: >-
+                  Contains the Canvass version in `version` and the JVM version in `java`. Under the Helm chart,
+                  `podRevision` identifies the pod's template
                 type: object
                 # A map, because a property named java would hide the java package in generated code.
                 additionalProperties: true

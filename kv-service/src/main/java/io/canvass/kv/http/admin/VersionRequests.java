@@ -15,6 +15,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.info.BuildProperties;
+import org.springframework.core.env.Environment;
 import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
 
@@ -22,13 +23,16 @@ import org.springframework.stereotype.Component;
 @Component
 final class VersionRequests implements Endpoints {
     private final String version;
+    /** The Helm chart sets it, and its preflight reads it here, because settings can move the actuator. */
+    private final String podRevision;
     private final ReadBarrier reads;
 
     /** @param build absent when running from unpackaged classes */
-    VersionRequests(ObjectProvider<BuildProperties> build, ReadBarrier reads) {
+    VersionRequests(ObjectProvider<BuildProperties> build, ReadBarrier reads, Environment environment) {
         BuildProperties properties = build.getIfAvailable();
         String known = properties == null ? null : properties.getVersion();
         this.version = known == null ? "unknown" : known;
+        this.podRevision = environment.getProperty("info.pod.revision", "");
         this.reads = reads;
     }
 
@@ -45,6 +49,7 @@ final class VersionRequests implements Endpoints {
         Replies.send(response, MediaType.APPLICATION_JSON_VALUE, KvJson.object(json -> {
             json.writeStringProperty("version", version);
             json.writeStringProperty("java", Runtime.version().toString());
+            ReportFields.known(json, "podRevision", podRevision);
         }));
     }
 }

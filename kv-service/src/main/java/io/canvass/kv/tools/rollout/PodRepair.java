@@ -80,12 +80,15 @@ final class PodRepair {
         }
     }
 
-    /** The wait gets twice the Job's time limit. The Job must outlast it, to restore the StatefulSet. */
+    /** The wait gets twice the time of the checks. The Job must outlast it, to restore the StatefulSet. */
     private void extendDeadline(KubernetesApi api) throws IOException, InterruptedException {
         String job = Files.readString(folder.resolve("job")).strip();
         long seconds = api.get(Kind.JOB, job).at("/spec/activeDeadlineSeconds").asLong(0);
         api.set(Kind.JOB, job, Map.of("/spec/activeDeadlineSeconds", 4 * seconds));
-        deadlineNanos = System.nanoTime() + Duration.ofSeconds(2 * seconds).toNanos();
+        // Earlier charts have no such file, and give the Job no further time for the start of its pod.
+        Path limit = folder.resolve("seconds");
+        long checkSeconds = Files.exists(limit) ? Long.parseLong(Files.readString(limit).strip()) : seconds;
+        deadlineNanos = System.nanoTime() + Duration.ofSeconds(2 * checkSeconds).toNanos();
     }
 
     /** Returns the new generation. The fields go back to their owners, or Helm's server-side apply would report conflicts. */

@@ -41,7 +41,7 @@ final class PodRollout {
     private final Plan plan;
 
     /**
-     * @param revision identifies the new pod template; a pod reports its own in {@code /actuator/info}
+     * @param revision identifies the new pod template; a pod reports its own in {@code /v1/version}
      * @param partition the lowest ordinal that Kubernetes replaces
      * @param currentReplicas the number of pods before the change, or 0 if it is unknown
      * @param service the URLs of the Service that routes to the ready pods
@@ -171,7 +171,11 @@ final class PodRollout {
         try {
             ready = preflight.report(url, "/readyz").path("status").asString("").equals("UP");
             running = true;
-            revision = preflight.report(url, "/actuator/info").path("pod").path("revision").asString("");
+            revision = preflight.report(url, "/v1/version").path("podRevision").asString("");
+            if (revision.isEmpty()) {
+                // Earlier releases report it only here.
+                revision = preflight.report(url, "/actuator/info").path("pod").path("revision").asString("");
+            }
         } catch (IOException _) {
             // The checks of the member report why. An unknown revision counts as a different one.
         }

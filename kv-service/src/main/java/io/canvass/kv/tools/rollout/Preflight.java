@@ -105,7 +105,7 @@ final class Preflight {
                 String id = member.path("id").asString();
                 add(Verdict.WARNING, id, "is demoted and will have no pod. When the pod is deleted, run: kvctl member remove " + id);
             } else {
-                member(member);
+                member(member, cluster.path("clusterId").asString(""));
             }
         }
         snapshot(cluster);
@@ -134,7 +134,15 @@ final class Preflight {
             throw new IOException(node.url() + path + " does not answer: "
                     + (e instanceof ConnectException ? "connection refused or host unreachable" : e.getMessage()), e);
         }
-        throw new IOException(node.url() + path + " answered with status " + status);
+        throw new UnexpectedStatusException(node.url() + path + " answered with status " + status);
+    }
+
+    private static final class UnexpectedStatusException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        UnexpectedStatusException(String message) {
+            super(message);
+        }
     }
 
     /** @throws IOException if the node does not return the members; the message is part of a sentence */
@@ -278,7 +286,7 @@ final class Preflight {
         return member.path("peerProtocol").path("max").asInt(0);
     }
 
-    private void member(JsonNode member) throws InterruptedException {
+    private void member(JsonNode member, String clusterId) throws InterruptedException {
         String name = member.path("id").asString();
         String url = member.path("url").asString("");
         if (url.isEmpty()) {
@@ -286,7 +294,7 @@ final class Preflight {
             return;
         }
         try {
-            JsonNode health = report(url, HEALTH);
+            JsonNode health = health(url, clusterId);
             JsonNode details = health.path("details");
             if (!isAt(member, details)) {
                 add(Verdict.FAILED, name, "its URL " + url + " leads to " + who(details) + ", not " + who(member));
@@ -301,11 +309,24 @@ final class Preflight {
         }
     }
 
+    /** Settings or a proxy can hide the actuator. It comes first, because the earliest releases have nothing else. */
+    private JsonNode health(String url, String clusterId) throws IOException, InterruptedException {
+        try {
+            return report(url, HEALTH);
+        } catch (UnexpectedStatusException _) {
+            JsonNode status = report(url, STATUS);
+            if (!status.path("clusterId").asString("").equals(clusterId)) {
+                throw new IOException(url + STATUS + " does not describe this cluster");
+            }
+            return OwnHealth.of(status);
+        }
+    }
+
     /** With a wrong URL, another node would be checked twice and this member not at all. */
     private static boolean isAt(JsonNode member, JsonNode details) {
         String directory = member.path("directoryId").asString("");
         return details.path("nodeId").asString("").equals(member.path("id").asString(""))
-                && (directory.isEmpty() || details.path("directoryId").asString("").equals(directory));
+                && (directory.isEmpty() || details.path("directoryId").asString(directory).equals(directory));
     }
 
     private static String who(JsonNode node) {

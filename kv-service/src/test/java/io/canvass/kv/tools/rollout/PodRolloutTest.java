@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -21,6 +22,7 @@ import io.canvass.kv.tools.cli.ExitStatus;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -127,6 +129,28 @@ class PodRolloutTest {
             assertThat(preflight()).as("%s", out).isEqualTo(ExitStatus.DONE);
             assertThat(kubernetes.changes()).containsExactly("deadline 480", "new OnDelete", "owners helm", "delete kv-1");
             assertThat(out.toString()).contains("replaced first: kv-1").doesNotContain("FAILED");
+        }
+    }
+
+    @Test
+    void aPodReportsItsRevisionWithoutTheActuator() {
+        cluster("old new old");
+        answers.keySet().removeIf(path -> path.endsWith("/actuator/info"));
+        answers.put("/kv-1/v1/version", "{\"podRevision\":\"new\"}");
+        assertThat(preflight()).isEqualTo(ExitStatus.DONE);
+        assertThat(out.toString()).contains("restarts   kv-2, kv-0");
+    }
+
+    @Test
+    @Timeout(120)
+    void theTimeForTheJobsStartDoesNotProlongARepair(@TempDir Path folder) throws IOException {
+        cluster("new down old");
+        try (FakeKubernetes kubernetes = new FakeKubernetes(folder, "old", 1, () -> {})) {
+            Files.writeString(folder.resolve("seconds"), "0");
+            options.put("--repair", folder.toString());
+            assertThat(preflight()).isEqualTo(ExitStatus.REFUSED);
+            assertThat(kubernetes.changes()).endsWith("old RollingUpdate", "owners helm");
+            assertThat(out.toString()).contains("did not become ready with the new revision in time");
         }
     }
 

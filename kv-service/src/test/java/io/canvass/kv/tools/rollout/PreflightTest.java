@@ -139,6 +139,27 @@ class PreflightTest {
                 "The rollout may begin.");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            "role"    | "role"     | 0 | WARNING   n3         alarm: MIGRATING: Soon.
+            "role"    | "notReady" | 1 | FAILED    n3         its health is OUT_OF_SERVICE: Why.
+            "role"    | "noLeader" | 1 | FAILED    n3         its health is OUT_OF_SERVICE: Why.
+            "id":"n3" | "id":"n4"  | 1 | it is not a member
+            MIGRATING | CORRUPT    | 1 | FAILED    n3         alarm: CORRUPT: Soon.
+            n3        | n2         | 1 | leads to n2, not n3
+            0007      | 0008       | 1 | does not describe this cluster
+            """)
+    void aMemberWhoseActuatorIsElsewhereIsCheckedThroughTheApi(String from, String to, int status, String words) {
+        answers.remove("/n3" + HEALTH);
+        answers.put("/n3/v1/cluster/status", """
+                {"clusterId":"00000000-0000-0007-0000-000000000007","node":"n3",
+                 "members":[{"id":"n1","notReady":"Other."},{"id":"n3","role":"Why."}],
+                 "alarms":[{"node":"n1","code":"STUCK"},{"node":"n3","code":"MIGRATING","detail":"Soon."}]}
+                """.replace(from, to));
+        assertThat(preflight()).as("%s", out).isEqualTo(status);
+        assertThat(out.toString()).contains(words);
+    }
+
     @Test
     void aSlowResponseIsAwaitedUntilTheTimeout() {
         delayTheMemberList(6);
