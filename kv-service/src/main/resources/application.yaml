@@ -49,7 +49,7 @@ spring:
       # No static files: an unknown path is 404 at once.
       add-mappings: false
 
-# Health, probes and metrics (docs/operate/monitoring.md). Only the cluster group always shows its details.
+# Health, probes and metrics (docs/operate/monitoring.md). Only the probes need no token, so they show no details.
 management:
   # OTLP trace export is off by default (docs/operate/monitoring.md).
   tracing:
@@ -72,9 +72,15 @@ management:
     web:
       exposure:
         include: health,info,prometheus,raft
+  health:
+    # The groups below need these two, also if Boot's probes or its default indicators are turned off.
+    livenessstate:
+      enabled: true
+    readinessstate:
+      enabled: true
   endpoint:
     health:
-      show-details: when-authorized
+      show-details: always
       group:
         cluster:
           include: raft,storage,security
@@ -82,9 +88,13 @@ management:
         liveness:
           include: livenessState,raftLoop
           additional-path: "server:/livez"
+          show-components: never
+          show-details: never
         readiness:
           include: readinessState,raftReady
           additional-path: "server:/readyz"
+          show-components: never
+          show-details: never
 
 # Canvass logs at info level, and libraries at warn level.
 logging:

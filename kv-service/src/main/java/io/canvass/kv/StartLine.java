@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.config.MemoryPlan;
+import io.canvass.kv.config.WebSettings;
 import io.canvass.kv.etcd.call.EtcdPort;
 import io.canvass.kv.replica.RaftAccess;
 import io.canvass.kv.tasks.Systemd;
@@ -60,6 +61,7 @@ class StartLine {
                 Runtime.getRuntime().maxMemory() >> MIB_SHIFT,
                 memory.cacheBytes() >> MIB_SHIFT,
                 memory.writeBufferBytes() >> MIB_SHIFT);
+        new WebSettings(environment).warnings(plan.url()).forEach(LOG::warn);
         Systemd.reportStarted();
         if (!hasAotCache()) {
             LOG.info("This node runs without an AOT cache, so it starts and warms up more slowly."

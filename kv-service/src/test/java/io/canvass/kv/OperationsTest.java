@@ -54,9 +54,16 @@ class OperationsTest {
                 .contains("\"raft\":{", "\"storage\":{", "\"bytes\":{", "\"stalledWriteMs\":0", "\"revision\":1044", "\"free\":[{", "\"low\":false");
     }
 
+    @Test
+    void theOverallHealthShowsTheLeaderTheEpochAndThePreVoteStatus() throws Exception {
+        HttpResponse<String> response = get("/actuator/health");
+        assertThat(response.statusCode()).isEqualTo(200);
+        assertThat(response.body()).contains("\"leader\":{\"id\":\"kv-0\"", "\"epoch\":7", "\"preVote\":{");
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"/actuator/health", "/actuator/health/liveness", "/actuator/health/readiness", "/livez", "/readyz"})
-    void otherHealthEndpointsShowOnlyTheStatus(String path) throws Exception {
+    @ValueSource(strings = {"/actuator/health/liveness", "/actuator/health/readiness", "/livez", "/readyz"})
+    void theProbesShowOnlyTheStatus(String path) throws Exception {
         HttpResponse<String> response = get(path);
         assertThat(response.statusCode()).isEqualTo(200);
         assertThat(response.body()).contains("\"status\":\"UP\"").doesNotContain("details", "components", "kv-0");

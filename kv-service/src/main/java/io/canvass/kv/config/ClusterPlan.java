@@ -155,7 +155,8 @@ public record ClusterPlan(
             members.add(new Member(ReplicaKey.ofNode(voter.id()), voter.address()));
             urls.put(
                     voter.id(),
-                    voter.httpUrl().map(Object::toString).orElseGet(() -> http.at(voter.host())));
+                    voter.httpUrl().map(url -> http.completed(url.toString(), voter.host()))
+                            .orElseGet(() -> http.at(voter.host())));
         }
         Voter self = voters.get(id);
         PeerAddresses where = self == null

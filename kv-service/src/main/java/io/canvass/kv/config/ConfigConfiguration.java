@@ -8,6 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
@@ -26,6 +27,12 @@ public class ConfigConfiguration {
         return new SettingsCheck(environment);
     }
 
+    /** Overrules spring.main.lazy-initialization. Nothing injects the beans that work in the background. */
+    @Bean
+    static LazyInitializationExcludeFilter eagerBeans() {
+        return (_, _, _) -> true;
+    }
+
     @Bean
     Exposure exposure(KvProperties properties, Environment environment) {
         return Exposure.of(properties.security(), environment);
@@ -40,7 +47,8 @@ public class ConfigConfiguration {
             Exposure exposure) {
         SettingConstraints.requireBundleForMode(properties.peer().tls(), environment.getProperty("kv.peer.tls.mode", ""));
         String scheme = usesTls(environment) ? "https" : "http";
-        HttpAddress http = new HttpAddress(scheme, environment.getProperty("server.address", ""), httpPort);
+        HttpAddress http = new HttpAddress(scheme, environment.getProperty("server.address", ""), httpPort,
+                new WebSettings(environment).contextPath());
         ClusterPlan plan = ClusterPlan.of(properties, http);
         http.requireFreeForEtcd(properties.etcd(), Map.of(
                 "HTTP", new Listener(http.address(), httpPort),

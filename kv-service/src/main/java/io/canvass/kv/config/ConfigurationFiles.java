@@ -29,7 +29,6 @@ public final class ConfigurationFiles {
      * working directory take precedence.
      */
     private static final String BESIDE_JAR = "canvass.beside-jar";
-    private static final String IN_JAR = "class path resource [application.yaml]";
 
     private ConfigurationFiles() {}
 
@@ -42,16 +41,14 @@ public final class ConfigurationFiles {
             String directory = home.getDir().toURI().toString().replace(",", "%2C").replace(";", "%3B");
             application.setDefaultProperties(Map.of(BESIDE_JAR, "optional:" + directory));
         }
+        application.addListeners(new BuiltInDefaults());
         application.addInitializers(context -> log(context.getEnvironment()));
     }
 
     private static void log(ConfigurableEnvironment environment) {
         Set<String> files = new LinkedHashSet<>();
-        boolean ownDefaults = false;
         for (PropertySource<?> source : environment.getPropertySources()) {
-            if (source.getName().contains(IN_JAR)) {
-                ownDefaults = true;
-            } else if (source instanceof EnumerablePropertySource<?> properties) {
+            if (!BuiltInDefaults.areIn(source) && source instanceof EnumerablePropertySource<?> properties) {
                 collect(properties, files);
             }
         }
@@ -61,10 +58,6 @@ public final class ConfigurationFiles {
                     Path.of("").toAbsolutePath());
         } else {
             LOG.info("Configuration files, the first one takes precedence: {}", String.join(", ", files));
-        }
-        if (!ownDefaults) {
-            LOG.warn("spring.config.location replaces the built-in defaults, which this service needs. Use"
-                    + " spring.config.additional-location instead.");
         }
     }
 

@@ -53,17 +53,16 @@ public record Exposure(boolean authentication, List<String> listensBeyond, boole
     }
 
     private static List<String> listensBeyond(Environment environment) {
+        WebSettings web = new WebSettings(environment);
         List<String> beyond = new ArrayList<>();
         for (String property : ADDRESSES) {
             boolean management = property.startsWith("management.");
-            String port = environment.getProperty("management.server.port", "");
-            if (management && (port.isEmpty() || port.equals("-1"))) {
+            if (management && !web.hasManagementPort()) {
                 // The actuator shares the main port.
                 continue;
             }
             String address = environment.getProperty(property, "");
-            boolean ownSsl = management && Binder.get(environment).bind("management." + SSL, Ssl.class).isBound();
-            if (!isLoopback(address) && !needsCertificate(environment, ownSsl ? "management." + SSL : SSL)) {
+            if (!isLoopback(address) && !needsCertificate(environment, management ? web.managementSsl() : SSL)) {
                 beyond.add(property + "=" + address);
             }
         }

@@ -4,12 +4,14 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The address of this node's HTTP API. Peers without a configured URL are assumed to use the same scheme and port.
+ * The address of this node's HTTP API. Peers without a configured URL are assumed to use the same scheme, port and
+ * path.
  *
  * @param scheme {@code http} or {@code https}
  * @param address the address to listen on, or empty for all interfaces
+ * @param path the context path, or empty
  */
-public record HttpAddress(String scheme, String address, int port) {
+public record HttpAddress(String scheme, String address, int port, String path) {
     /** The host at which a client on this machine reaches the API. */
     String localHost() {
         return listensEverywhere() ? PeerAddresses.LOOPBACK : HostNames.bracketed(address);
@@ -65,6 +67,11 @@ public record HttpAddress(String scheme, String address, int port) {
         return address.isEmpty() || HostNames.isWildcard(address);
     }
 
+    /** Adds the context path to a URL that leads straight to the port, as those that {@code kvctl init} writes do. */
+    String completed(String url, String host) {
+        return url.equals(scheme + "://" + host + ":" + port) ? url + path : url;
+    }
+
     /** @throws InvalidSettingException if no client could connect */
     String at(String host) {
         if (scheme.equals("https") && host.indexOf('_') >= 0) {
@@ -75,6 +82,6 @@ public record HttpAddress(String scheme, String address, int port) {
                     "use another name or the IP address, or set the client URL in " + Voter.PROPERTY
                             + " or kv.node.url");
         }
-        return scheme + "://" + host + ":" + port;
+        return scheme + "://" + host + ":" + port + path;
     }
 }

@@ -21,10 +21,15 @@ public final class HttpPorts {
         return address(environment, "server", DEFAULT_PORT);
     }
 
+    /** Port 0 means an ephemeral port or none. */
+    static InetSocketAddress management(Environment environment) {
+        return address(environment, "management.server", 0);
+    }
+
     /** @throws InvalidSettingException if a port cannot be bound */
     public static void requireFree(Environment environment) {
         requireFree("server.port", api(environment));
-        requireFree("management.server.port", address(environment, "management.server", 0));
+        requireFree("management.server.port", management(environment));
         int etcdPort = environment.getProperty("kv.etcd.port", Integer.class, 0);
         InetSocketAddress api = api(environment);
         if (!api.isUnresolved()) {

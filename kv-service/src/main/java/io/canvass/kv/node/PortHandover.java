@@ -1,6 +1,6 @@
 package io.canvass.kv.node;
 
-import java.util.Optional;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 
 import org.springframework.boot.availability.AvailabilityChangeEvent;
@@ -15,20 +15,20 @@ import org.springframework.context.SmartLifecycle;
  */
 final class PortHandover implements SmartLifecycle, AutoCloseable {
     private final ApplicationEventPublisher events;
-    private final AtomicReference<Optional<StartingHttp>> held = new AtomicReference<>(Optional.empty());
+    private final AtomicReference<List<StartingHttp>> held = new AtomicReference<>(List.of());
 
     PortHandover(ApplicationEventPublisher events) {
         this.events = events;
     }
 
     /** Called at most once. */
-    void hold(StartingHttp temporary) {
-        held.set(Optional.of(temporary));
+    void hold(List<StartingHttp> temporary) {
+        held.set(List.copyOf(temporary));
     }
 
     @Override
     public void start() {
-        if (held.get().isPresent()) {
+        if (!held.get().isEmpty()) {
             // Spring Boot would report the node as broken until the end of the start.
             AvailabilityChangeEvent.publish(events, this, LivenessState.CORRECT);
             close();
@@ -51,6 +51,6 @@ final class PortHandover implements SmartLifecycle, AutoCloseable {
     /** Also called if the start fails. */
     @Override
     public void close() {
-        held.getAndSet(Optional.empty()).ifPresent(StartingHttp::close);
+        held.getAndSet(List.of()).forEach(StartingHttp::close);
     }
 }

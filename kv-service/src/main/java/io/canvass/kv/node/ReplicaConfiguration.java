@@ -3,12 +3,14 @@ package io.canvass.kv.node;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 import io.canvass.kv.config.Capacity;
 import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.config.MemoryPlan;
+import io.canvass.kv.config.WebSettings;
 import io.canvass.kv.store.KvStore;
 import io.canvass.kv.store.model.StoreLimits;
 import io.canvass.kv.tasks.CarrierThreads;
@@ -72,10 +74,19 @@ public class ReplicaConfiguration {
         if (address.getPort() == 0 || plan.others().isEmpty() || RocksRaftStore.isFormatted(properties.raftDirectory())) {
             return begin;
         }
-        Optional<SslBundle> tls = Optional.ofNullable(HttpBundles.settings(environment).get("server.ssl"))
-                .map(ssl -> limits.open("server.ssl", ssl, bundles));
+        Function<String, Optional<SslBundle>> tls = prefix -> Optional
+                .ofNullable(HttpBundles.settings(environment).get(prefix))
+                .map(ssl -> limits.open(prefix, ssl, bundles));
+        WebSettings web = new WebSettings(environment);
+        InetSocketAddress management = HttpPorts.management(environment);
+        Optional<SslBundle> apiTls = tls.apply("server.ssl");
+        Optional<SslBundle> managementTls = tls.apply(web.managementSsl());
+        List<String> liveness = List.of("/livez", web.contextPath() + "/livez", web.liveness());
         return () -> {
-            port.hold(new StartingHttp(address, tls));
+            StartingHttp api = new StartingHttp(address, apiTls, liveness);
+            port.hold(web.hasManagementPort() && management.getPort() > 0
+                    ? List.of(api, new StartingHttp(management, managementTls, List.of(web.liveness())))
+                    : List.of(api));
             return begin.formation();
         };
     }

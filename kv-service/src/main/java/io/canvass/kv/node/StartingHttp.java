@@ -3,6 +3,7 @@ package io.canvass.kv.node;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -24,8 +25,6 @@ import org.springframework.boot.ssl.SslBundle;
  * Without it, a supervisor would restart the waiting node. {@link PortHandover} closes it.
  */
 final class StartingHttp implements AutoCloseable {
-    static final String LIVENESS = "/livez";
-
     private static final String ALIVE = "{\"status\":\"UP\"}";
     private static final String STARTING = "{\"type\":\"/problems/starting\",\"title\":\"The node is starting\",\"status\":503,"
             + "\"detail\":\"This node is starting, or waiting for the other nodes that its log names. Nothing was done.\","
@@ -39,10 +38,13 @@ final class StartingHttp implements AutoCloseable {
      * Only logs a warning if the port cannot be bound. The real server reports that error later.
      *
      * @param tls empty for plain HTTP
+     * @param liveness the paths that answer 200
      */
-    StartingHttp(InetSocketAddress address, Optional<SslBundle> tls) {
+    StartingHttp(InetSocketAddress address, Optional<SslBundle> tls, List<String> liveness) {
         // The JDK's server has no other way to limit its connections, and the search for peers needs descriptors too.
-        System.setProperty("jdk.httpserver.maxConnections", Integer.toString(FileShares.of(Resources.ofThisProcess().openFiles()).clients()));
+        // The limit applies to each of up to two ports.
+        int connections = Math.ceilDiv(FileShares.of(Resources.ofThisProcess().openFiles()).clients(), 2);
+        System.setProperty("jdk.httpserver.maxConnections", Integer.toString(connections));
         Optional<HttpServer> opened;
         try {
             opened = Optional.of(open(address, tls));
@@ -53,7 +55,7 @@ final class StartingHttp implements AutoCloseable {
         server = opened;
         server.ifPresent(http -> {
             http.setExecutor(requests);
-            http.createContext("/", StartingHttp::answer);
+            http.createContext("/", exchange -> answer(exchange, liveness));
             http.start();
         });
     }
@@ -76,9 +78,9 @@ final class StartingHttp implements AutoCloseable {
         return server.map(http -> http.getAddress().getPort()).orElse(-1);
     }
 
-    private static void answer(HttpExchange exchange) throws IOException {
+    private static void answer(HttpExchange exchange, List<String> liveness) throws IOException {
         try (exchange) {
-            boolean alive = exchange.getRequestURI().getPath().equals(LIVENESS);
+            boolean alive = liveness.contains(exchange.getRequestURI().getPath());
             byte[] body = (alive ? ALIVE : STARTING).getBytes(StandardCharsets.UTF_8);
             exchange.getResponseHeaders().set("Content-Type", alive ? "application/json" : "application/problem+json");
             if (!alive) {

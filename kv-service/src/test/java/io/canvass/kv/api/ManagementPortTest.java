@@ -52,6 +52,18 @@ class ManagementPortTest {
     }
 
     @Test
+    void bootsProbesNeedNoTokenAndOpenNothingElse() {
+        for (String group : List.of("liveness", "readiness")) {
+            assertThat(management.get("/actuator/health/" + group).text()).isEqualTo("{\"status\":\"UP\"}");
+        }
+        for (String path : List.of("", "cluster", "ping", "liveness/livenessState", "liveness/../ping", "ping/liveness",
+                "ping;/liveness", "livenessState", "ping?path=liveness")) {
+            assertThat(management.get("/actuator/health/" + path).status()).as(path).isEqualTo(401);
+        }
+        assertThat(management.get("/actuator/health/liveness?path=diskSpace").text()).doesNotContain("details");
+    }
+
+    @Test
     void theActuatorPortRequiresAuthentication() {
         Rights rights = new Rights(server.store());
         String monitor = rights.token("ops", Rights.grant(Right.MONITOR, ""));

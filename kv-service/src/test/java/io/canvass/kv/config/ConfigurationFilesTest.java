@@ -22,6 +22,7 @@ import org.springframework.boot.Banner;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.support.EnvironmentPostProcessorApplicationListener;
+import org.springframework.core.env.Environment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -81,15 +82,19 @@ class ConfigurationFilesTest {
                 .doesNotContain("kv.node.id");
     }
 
-    /** Starts an application that has no beans, reads its configuration files, and leaves this JVM's logging alone. */
-    private static List<String> loggedWith(String... arguments) {
+    /** An application that has no beans, reads its configuration files, and leaves this JVM's logging alone. */
+    private static SpringApplication application() {
         SpringApplication application = new SpringApplication(Object.class);
         application.setWebApplicationType(WebApplicationType.NONE);
         application.setBannerMode(Banner.Mode.OFF);
         application.setListeners(List.of(new EnvironmentPostProcessorApplicationListener()));
         ConfigurationFiles.attach(application, CanvassApplication.class);
+        return application;
+    }
+
+    private static List<String> loggedWith(String... arguments) {
         try (LogLines log = LogLines.of(ConfigurationFiles.class.getName())) {
-            application.run(arguments).close();
+            application().run(arguments).close();
             return log.all().stream().map(LogLines.Line::text).toList();
         }
     }
@@ -100,9 +105,16 @@ class ConfigurationFilesTest {
     }
 
     @Test
-    void aLocationThatReplacesTheDefaultsLogsAWarning() throws IOException {
-        Path file = Files.writeString(folder.resolve("mine.yaml"), "kv.node.id: kv-2\n");
-        assertThat(loggedWith("--spring.config.location=file:" + file))
-                .anyMatch(line -> line.contains("Use spring.config.additional-location instead"));
+    void anotherLocationOrNameKeepsTheBuiltInDefaultsBelowIt() throws IOException {
+        Path file = Files.writeString(folder.resolve("mine.yaml"), "server.tomcat.accept-count: 7\n");
+        for (Path location : List.of(file, folder)) {
+            try (var context = application().run("--spring.config.name=mine",
+                    "--spring.config.location=" + location.toUri())) {
+                Environment settings = context.getEnvironment();
+                assertThat(settings.getProperty("server.tomcat.accept-count")).isEqualTo("7");
+                assertThat(settings.getProperty("spring.mvc.formcontent.filter.enabled")).isEqualTo("false");
+                assertThat(settings.getProperty("server.address")).as("all addresses, as released").isNull();
+            }
+        }
     }
 }

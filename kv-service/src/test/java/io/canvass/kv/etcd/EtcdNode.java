@@ -84,6 +84,10 @@ public final class EtcdNode implements AutoCloseable {
         return context.getBean(type);
     }
 
+    public boolean hasCreated(String bean) {
+        return context.getBeanFactory().containsSingleton(bean);
+    }
+
     /** Stops the node as SIGTERM does. */
     @Override
     public void close() {

@@ -8,6 +8,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.util.List;
 import java.util.Optional;
 
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,7 @@ class StartingHttpTest {
     @Test
     void aWaitingNodeIsAliveButNotReadyAndThenFreesThePort() throws IOException, InterruptedException {
         int port;
-        try (StartingHttp http = new StartingHttp(ANY, Optional.empty())) {
+        try (StartingHttp http = new StartingHttp(ANY, Optional.empty(), List.of("/livez"))) {
             port = http.port();
             assertThat(get(port, "/livez").statusCode()).isEqualTo(200);
             assertThat(get(port, "/readyz").statusCode()).isEqualTo(503);
@@ -41,7 +42,8 @@ class StartingHttpTest {
     @Test
     void aPortConflictIsLeftForTheRealServerToReport() throws IOException {
         try (ServerSocket other = new ServerSocket(0, 1, ANY.getAddress());
-                StartingHttp http = new StartingHttp(new InetSocketAddress(ANY.getAddress(), other.getLocalPort()), Optional.empty())) {
+                StartingHttp http = new StartingHttp(new InetSocketAddress(ANY.getAddress(), other.getLocalPort()),
+                        Optional.empty(), List.of())) {
             assertThat(http.port()).isEqualTo(-1);
         }
     }

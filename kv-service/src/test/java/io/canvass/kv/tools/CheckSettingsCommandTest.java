@@ -55,6 +55,32 @@ class CheckSettingsCommandTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
+            management.endpoints.web.exposure.include: prometheus         | /livez and /readyz
+            management.endpoints.web.exposure.exclude: [env, prometheus]  | get no metrics
+            management.endpoints.access.default: none                     | /livez and /readyz
+            management.server.port: -1                                    | turns off the actuator
+            spring.mvc.servlet.path: /mvc                                 | moves /livez
+            management.endpoint.health.show-details: when_authorized      | even from a valid token
+            {server.servlet.context-path: /kv, kv.node.url: "http://a:1"} | missing from this node's URL
+            """)
+    void aSettingOfSpringBootThatBreaksSomethingIsAWarning(String setting, String words) throws IOException {
+        assertThat(check(setting)).as("%s", err).isEqualTo(ExitStatus.DONE);
+        assertThat(out.toString()).contains("Warning: ", words);
+    }
+
+    @Test
+    void theUsualSettingsOfSpringBootCauseNoWarning() throws IOException {
+        assertThat(check("""
+                server: {port: 8090, servlet.context-path: /kv/}
+                kv.cluster.voters: kv-1@localhost:9090=http://localhost:8090
+                management.server.port: 8090
+                management.endpoints.web: {base-path: /, exposure.include: "*"}
+                """, "--elsewhere")).as("%s", err).isEqualTo(ExitStatus.DONE);
+        assertThat(out.toString()).doesNotContain("Warning");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
             kv.raft.election-timout: 2s        | The nearest is kv.raft.election-timeout
             kv.raft.election-timeout: soon     | but that is not a duration
             kv.raft.election-timeout: 2000     | add the unit

@@ -89,7 +89,7 @@ final class ClusterRequests implements Endpoints {
         AdminReply reply = ask(asked);
         if (!asked.getDryRun()) {
             response.setStatus(HttpServletResponse.SC_CREATED);
-            response.setHeader("Location", "/v1/cluster/members/" + asked.getAdd().getId());
+            response.setHeader("Location", request.getContextPath() + "/v1/cluster/members/" + asked.getAdd().getId());
         }
         changed(request, response, "add", asked, reply, asked.getAdd().getId());
     }

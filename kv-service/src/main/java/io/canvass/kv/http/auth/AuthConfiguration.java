@@ -1,7 +1,9 @@
 package io.canvass.kv.http.auth;
 
+import io.canvass.kv.config.WebSettings;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 import org.springframework.web.servlet.handler.MappedInterceptor;
 
 /** Adds authorization to the actuator. */
@@ -9,7 +11,7 @@ import org.springframework.web.servlet.handler.MappedInterceptor;
 class AuthConfiguration {
     /** A MappedInterceptor bean is the only kind that also applies on the actuator's separate port. */
     @Bean
-    MappedInterceptor springGate(Gate gate) {
-        return new MappedInterceptor(null, null, new SpringGate(gate));
+    MappedInterceptor springGate(Gate gate, Environment environment) {
+        return new MappedInterceptor(null, null, new SpringGate(gate, new WebSettings(environment)));
     }
 }

@@ -298,7 +298,7 @@ final class AuthRequests implements Endpoints {
         Result result = put(put, Repeat.UNSAFE);
         catchUp();
         response.setStatus(HttpServletResponse.SC_CREATED);
-        response.setHeader("Location", TOKENS + "/" + name);
+        response.setHeader("Location", request.getContextPath() + TOKENS + "/" + name);
         reply(request, response, json -> {
             json.writeStringProperty("name", name);
             json.writeStringProperty("token", token.text());

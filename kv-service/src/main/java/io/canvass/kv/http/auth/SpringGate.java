@@ -1,7 +1,9 @@
 package io.canvass.kv.http.auth;
 
 import java.util.Optional;
+import java.util.Set;
 
+import io.canvass.kv.config.WebSettings;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.request.Access;
@@ -14,6 +16,7 @@ import org.springframework.boot.webmvc.error.ErrorController;
 import org.springframework.web.method.HandlerMethod;
 import org.springframework.web.servlet.HandlerInterceptor;
 import org.springframework.web.servlet.HandlerMapping;
+import org.springframework.web.util.ServletRequestPathUtils;
 
 /**
  * Applies the {@link Gate} to the handlers that Spring provides: the actuator on either port and the
@@ -23,11 +26,16 @@ import org.springframework.web.servlet.HandlerMapping;
 final class SpringGate implements HandlerInterceptor {
     private static final String ACCESS = SpringGate.class.getName();
     private static final String ACTUATOR = "org.springframework.boot.webmvc.actuate.";
+    private static final Set<String> READS = Set.of("GET", "HEAD", "OPTIONS");
 
     private final Gate gate;
+    private final String health;
+    private final String heapDump;
 
-    SpringGate(Gate gate) {
+    SpringGate(Gate gate, WebSettings web) {
         this.gate = gate;
+        health = web.endpoint("health");
+        heapDump = web.endpoint("heapdump");
     }
 
     @Override
@@ -64,14 +72,14 @@ final class SpringGate implements HandlerInterceptor {
     }
 
     /** Returns empty for an unknown kind of handler. */
-    private static Optional<Access> access(HttpServletRequest request, Object handler) {
+    private Optional<Access> access(HttpServletRequest request, Object handler) {
         if (handler instanceof HandlerMethod method) {
             if (ErrorController.class.isAssignableFrom(method.getBeanType())) {
                 return Optional.of(Access.OPEN);
             }
             String type = method.getBeanType().getName();
             if (type.startsWith(ACTUATOR)) {
-                return Optional.of(isProbe(request) ? Access.OPEN : Access.to(Right.MONITOR));
+                return Optional.of(toActuator(request));
             }
             if (request.getMethod().equals("OPTIONS")) {
                 // Spring's built-in handler, which lists the methods of a path.
@@ -82,8 +90,20 @@ final class SpringGate implements HandlerInterceptor {
     }
 
     /** Uses the matched pattern, which the client cannot forge. */
-    private static boolean isProbe(HttpServletRequest request) {
-        Object pattern = request.getAttribute(HandlerMapping.BEST_MATCHING_PATTERN_ATTRIBUTE);
-        return pattern != null && (pattern.toString().equals("/livez") || pattern.toString().equals("/readyz"));
+    private Access toActuator(HttpServletRequest request) {
+        String pattern = String.valueOf(request.getAttribute(HandlerMapping.BEST_MATCHING_PATTERN_ATTRIBUTE));
+        // A heap dump holds the tokens of other callers.
+        if (!READS.contains(request.getMethod()) || pattern.equals(heapDump)) {
+            return Access.to(Right.ADMIN);
+        }
+        boolean probe = pattern.equals("/livez") || pattern.equals("/readyz")
+                || (pattern.equals(health + "/**") && namesProbeGroup(request));
+        return probe ? Access.OPEN : Access.to(Right.MONITOR);
+    }
+
+    /** All health groups share one pattern, so only the exact spelling of these two counts. */
+    private boolean namesProbeGroup(HttpServletRequest request) {
+        String path = ServletRequestPathUtils.getParsedRequestPath(request).pathWithinApplication().value();
+        return path.equals(health + "/liveness") || path.equals(health + "/readiness");
     }
 }

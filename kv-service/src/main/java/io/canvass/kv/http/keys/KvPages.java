@@ -118,8 +118,8 @@ final class KvPages implements Endpoints {
             Optional<String> next = page.more()
                     ? page.last().map(last -> new PageCursor(page.revision(), KeyMarks.of(last)).encode(range))
                     : Optional.empty();
-            next.ifPresent(following -> response.setHeader(
-                    "Link", "<" + PATH + "?" + query.with(PageCursor.PARAMETER, following) + ">; rel=\"next\""));
+            next.ifPresent(following -> response.setHeader("Link", "<" + request.getContextPath() + PATH
+                    + "?" + query.with(PageCursor.PARAMETER, following) + ">; rel=\"next\""));
             label(freshness, page.revision(), request, response);
             Replies.sendJson(response, json -> write(json, range, page, next));
         });

@@ -94,7 +94,7 @@ final class LeaseRequests implements Endpoints {
         Result result = writes.write(command, IdempotencyKeys.of(request), Repeat.UNSAFE);
         LeaseInfo lease = granted(result);
         response.setStatus(HttpServletResponse.SC_CREATED);
-        response.setHeader("Location", ROOT + "/" + KvJson.lease(lease.getId()));
+        response.setHeader("Location", request.getContextPath() + ROOT + "/" + KvJson.lease(lease.getId()));
         replyWithLease(request, response, lease, beganNanos);
     }
 
@@ -182,7 +182,7 @@ final class LeaseRequests implements Endpoints {
         Replies.stamp(request, response, reads.view());
         response.setHeader("Kv-Consistency", had.word());
         if (more) {
-            PageCursors.link(response, ROOT + "/" + KvJson.lease(id) + "?keys=true&limit=" + limit,
+            PageCursors.link(request, response, ROOT + "/" + KvJson.lease(id) + "?keys=true&limit=" + limit,
                     PageCursors.of(KeyMarks.of(page.getLast())));
         }
         response.setHeader("Cache-Control", "no-store");
@@ -216,7 +216,7 @@ final class LeaseRequests implements Endpoints {
         Optional<String> next = page.more()
                 ? Optional.of(PageCursors.of(page.leases().getLast().getId()))
                 : Optional.empty();
-        next.ifPresent(cursor -> PageCursors.link(response, ROOT + "?limit=" + limit, cursor));
+        next.ifPresent(cursor -> PageCursors.link(request, response, ROOT + "?limit=" + limit, cursor));
         reply(response, KvJson.object(json -> LeaseJson.page(json, page, left, next)));
     }
 

@@ -7,6 +7,7 @@ import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.request.Base64Url;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.raft.core.Bytes;
+import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 
 /** Encodes the last item of a page as an opaque cursor. */
@@ -36,8 +37,8 @@ final class PageCursors {
     }
 
     /** {@code Link: <…>; rel="next"} (RFC 8288). */
-    static void link(HttpServletResponse response, String page, String cursor) {
-        response.setHeader("Link", "<" + page + "&cursor=" + cursor + ">; rel=\"next\"");
+    static void link(HttpServletRequest request, HttpServletResponse response, String page, String cursor) {
+        response.setHeader("Link", "<" + request.getContextPath() + page + "&cursor=" + cursor + ">; rel=\"next\"");
     }
 
     private static ProblemException invalid(String cursor) {

@@ -73,7 +73,8 @@ final class QueueLists implements Endpoints {
         response.setHeader("Kv-Consistency", had.word());
         response.setHeader("Kv-Store-Revision", Long.toString(page.revision()));
         response.setHeader("Cache-Control", "no-store");
-        next.ifPresent(cursor -> response.setHeader("Link", "<" + path(kind) + "?" + query.with(CURSOR, cursor) + ">; rel=\"next\""));
+        next.ifPresent(cursor -> response.setHeader("Link",
+                "<" + request.getContextPath() + path(kind) + "?" + query.with(CURSOR, cursor) + ">; rel=\"next\""));
         Replies.sendJson(response, json -> QueueJson.page(json, kind, page, left, next));
     }
 }

@@ -57,6 +57,7 @@ final class TomcatSettings implements WebServerFactoryCustomizer<ConfigurableTom
         factory.addConnectorCustomizers(TomcatSettings::customize);
         lameDuck.ifAvailable(duck -> factory.addConnectorCustomizers(connector -> duck.watch(connector, streams)));
         factory.addConnectorCustomizers(ports::limitApi);
+        factory.addContextCustomizers(RootProbes::addTo);
         customizeAnyPort(factory);
     }
 

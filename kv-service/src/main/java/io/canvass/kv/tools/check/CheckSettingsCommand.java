@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 
 import io.canvass.kv.config.MemoryPlan;
 import io.canvass.kv.config.SettingsDryRun;
+import io.canvass.kv.config.WebSettings;
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.tools.cli.Output;
 import io.canvass.kv.tools.cli.Printable;
@@ -108,6 +109,8 @@ public final class CheckSettingsCommand implements Callable<Integer> {
             if (!certificate.isEmpty()) {
                 settings.requireNames(readCertificate(), List.of(nodeIds.split(",")));
             }
+            new WebSettings(settings.environment()).warnings(settings.plan().url())
+                    .forEach(warning -> notes.add("Warning: " + warning));
             List<Path> absent = absentPaths();
             new FileChecks(settings, absent, notes::add).run();
             if (!elsewhere && absent.isEmpty()) {

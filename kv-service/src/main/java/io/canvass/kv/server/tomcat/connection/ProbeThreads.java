@@ -2,12 +2,11 @@ package io.canvass.kv.server.tomcat.connection;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
+import java.util.regex.Pattern;
 
 /**
  * A few platform threads for liveness and readiness probes. Virtual threads run in the order of their arrival, so behind a
@@ -15,11 +14,10 @@ import java.util.stream.Stream;
  */
 final class ProbeThreads {
     private static final int THREADS = 2;
-    private static final List<ByteBuffer> REQUESTS = Stream.of(
-                    "GET /livez", "GET /readyz", "GET /actuator/health/liveness", "GET /actuator/health/readiness",
-                    "HEAD /livez", "HEAD /readyz", "OPTIONS / ")
-            .map(start -> ByteBuffer.wrap(start.getBytes(StandardCharsets.US_ASCII)))
-            .toList();
+    private static final int MAX_START_BYTES = 128;
+    /** Settings can put a prefix before each path. The path of a key can end like that of a probe. */
+    private static final Pattern START =
+            Pattern.compile("(?:GET|HEAD) (?![^ ?]*?/v1/)[^ ?]*/(?:livez|readyz|liveness|readiness)[ ?]|OPTIONS / ");
 
     private static final ScopedValue<Boolean> SERVING = ScopedValue.newInstance();
     /** A thread ends when it has had no work for a minute. */
@@ -28,12 +26,9 @@ final class ProbeThreads {
     private final Semaphore free = new Semaphore(THREADS);
 
     static boolean isProbe(ByteBuffer input) {
-        for (ByteBuffer start : REQUESTS) {
-            if (input.remaining() >= start.remaining() && input.slice(input.position(), start.remaining()).equals(start)) {
-                return true;
-            }
-        }
-        return false;
+        byte[] start = new byte[Math.min(input.remaining(), MAX_START_BYTES)];
+        input.get(input.position(), start);
+        return START.matcher(new String(start, StandardCharsets.ISO_8859_1)).lookingAt();
     }
 
     static boolean isCurrent() {
