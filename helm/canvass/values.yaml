@@ -144,6 +144,7 @@ preflight:
   version: ""
   maxLag: 1000
   deadlineSeconds: 120
+  startSeconds: 180
   resources:
     requests:
       cpu: 100m
@@ -239,6 +240,7 @@ extraEnv: []
 extraEnvFrom: []
 extraVolumes: []
 extraVolumeMounts: []
+extraInitContainers: []
 
 monitoring:
   serviceMonitor:

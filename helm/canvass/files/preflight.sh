@@ -44,8 +44,10 @@ kvctl check-settings || [ $? = 2 ] ||
 # An installation has no cluster to check.
 [ -n "${INSTALLED_VOTERS:-}" ] || exit 0
 
-# The pods still use the installed port and scheme. If all of them use TLS, the token is never sent without it.
+# The pods use the installed port, path and scheme. If all of them use TLS, the token is never sent without it.
 service=$SERVICE_HOST:${INSTALLED_PORT:-$SERVICE_PORT}
+voter=${INSTALLED_VOTERS##*://}
+case $voter in */*) service=$service/${voter#*/} ;; esac
 urls=
 if [ -e "$tls/ca.crt" ]; then
   export KVCTL_CA="$tls/ca.crt"

@@ -22,6 +22,7 @@
 {{- fail (printf "ports: http and peer are both %d. Use different ports. Nothing was changed." (int .Values.ports.http)) }}
 {{- end }}
 {{- include "canvass.checkEtcd" . }}
+{{- include "canvass.checkWeb" . }}
 {{- include "canvass.checkBackup" . }}
 {{- $name := include "canvass.fullname" . }}
 {{- if not (regexMatch "^[a-z][-a-z0-9]*$" $name) }}

@@ -28,6 +28,7 @@
 {{/* The URL of the client Service, which routes to ready nodes. */}}
 {{- define "canvass.url" -}}
 {{- printf "%s://%s.%s.svc.%s:%d" (include "canvass.scheme" .) (include "canvass.fullname" .) .Release.Namespace .Values.clusterDomain (int .Values.service.port) -}}
+{{- include "canvass.contextPath" . -}}
 {{- end -}}
 
 {{- define "canvass.selectorLabels" -}}
@@ -82,10 +83,11 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" | 
 {{/* The initial voters, used only for bootstrap. After that, the log defines the members. */}}
 {{- define "canvass.voters" -}}
 {{- $voters := list -}}
+{{- $path := include "canvass.contextPath" . -}}
 {{- range $i := until (int (min .Values.replicas .Values.bootstrapReplicas)) -}}
 {{- $pod := printf "%s-%d" (include "canvass.fullname" $) $i -}}
 {{- $host := printf "%s.%s" $pod (include "canvass.podDomain" $) -}}
-{{- $voters = append $voters (printf "%s@%s:%d=%s://%s:%d" $pod $host (int $.Values.ports.peer) (include "canvass.scheme" $) $host (int $.Values.ports.http)) -}}
+{{- $voters = append $voters (printf "%s@%s:%d=%s://%s:%d%s" $pod $host (int $.Values.ports.peer) (include "canvass.scheme" $) $host (int $.Values.ports.http) $path) -}}
 {{- end -}}
 {{- join "," $voters -}}
 {{- end -}}

@@ -1,8 +1,9 @@
 {{/* The environment that a node shares with the preflight. It follows KV_NODE_ID, which is the pod's name. */}}
 {{- define "canvass.nodeEnv" -}}
 {{- $host := printf "$(KV_NODE_ID).%s" (include "canvass.podDomain" .) -}}
+{{- $path := include "canvass.contextPath" . -}}
 - name: KV_NODE_URL
-  value: {{ printf "%s://%s:%d" (include "canvass.scheme" .) $host (int .Values.ports.http) | quote }}
+  value: {{ printf "%s://%s:%d%s" (include "canvass.scheme" .) $host (int .Values.ports.http) $path | quote }}
 - name: KV_PEER_ADVERTISE
   value: {{ printf "%s:%d" $host (int .Values.ports.peer) | quote }}
 # A subdirectory, because the volume may contain lost+found and a restore needs an empty directory.
@@ -31,6 +32,35 @@
 - name: KV_MEMORY_TOTAL
   value: {{ . | quote }}
 {{- end }}
+{{- end -}}
+
+{{/*
+Takes a container's variables as YAML, and keeps the last of each name, because Helm 4 refuses duplicates. An earlier
+one that other values refer to stays under another name.
+*/}}
+{{- define "canvass.uniqueEnv" -}}
+{{- $all := fromYamlArray . }}
+{{- $last := dict }}
+{{- range $i, $variable := $all }}
+{{- $_ := set $last $variable.name $i }}
+{{- end }}
+{{- $kept := list }}
+{{- $names := dict }}
+{{- range $i, $variable := $all }}
+{{- if $variable.value }}
+{{- range $old, $new := $names }}
+{{- $_ := set $variable "value" (replace (printf "$(%s)" $old) (printf "$(%s)" $new) $variable.value) }}
+{{- end }}
+{{- end }}
+{{- if eq $i (get $last $variable.name) }}
+{{- $_ := unset $names $variable.name }}
+{{- $kept = append $kept $variable }}
+{{- else if contains (printf "$(%s)" $variable.name) $ }}
+{{- $_ := set $names $variable.name (printf "REPLACED_%d_%s" $i $variable.name) }}
+{{- $kept = append $kept (set $variable "name" (get $names $variable.name)) }}
+{{- end }}
+{{- end }}
+{{- ternary . (toYaml $kept) (eq (len $last) (len $all)) }}
 {{- end -}}
 
 {{/* Spreads the pods across hosts and zones. */}}

@@ -32,7 +32,52 @@ spec:
   {{- include "canvass.podSpec" . | nindent 2 }}
 {{- end -}}
 
+{{- define "canvass.podEnv" -}}
+- name: KV_NODE_ID
+  valueFrom:
+    fieldRef:
+      fieldPath: metadata.name
+- name: KV_CLUSTER_VOTERS
+  valueFrom:
+    configMapKeyRef:
+      name: {{ include "canvass.fullname" . }}
+      key: voters
+# Set only if no earlier cluster can exist. Like the voters, it is used only with an empty data directory.
+- name: KV_CLUSTER_CONFIRMNEW
+  valueFrom:
+    configMapKeyRef:
+      name: {{ include "canvass.fullname" . }}
+      key: new
+      optional: true
+{{- include "canvass.nodeEnv" . | nindent 0 }}
+{{- with .Values.memory.heapPercent }}
+# Overrides the image's default. KV_MEMORY_TOTAL takes the actual heap size into account.
+- name: JAVA_TOOL_OPTIONS
+  value: -XX:MaxRAMPercentage={{ . }}
+{{- end }}
+# Shown in /actuator/info, so that the preflight knows which pods a change restarts.
+- name: MANAGEMENT_INFO_ENV_ENABLED
+  value: "true"
+- name: INFO_POD_REVISION
+  valueFrom:
+    fieldRef:
+      fieldPath: metadata.annotations['canvass.io/revision']
+{{- range .Values.extraEnv }}
+{{- toYaml (list .) | nindent 0 }}
+{{- /* A reference to a variable that is missing would stay as text, and stop the JVM. */}}
+{{- $optional := or ((.valueFrom).configMapKeyRef).optional ((.valueFrom).secretKeyRef).optional }}
+{{- if and (eq .name "JAVA_TOOL_OPTIONS") $.Values.memory.heapPercent (not $optional) }}
+{{- $own := ternary (default "" .value) "$(JAVA_TOOL_OPTIONS)" (not .valueFrom) }}
+{{- if not (contains "$(JAVA_TOOL_OPTIONS)" (default "" .value)) }}
+- name: JAVA_TOOL_OPTIONS
+  value: {{ printf "-XX:MaxRAMPercentage=%v %s" $.Values.memory.heapPercent $own | toJson }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end -}}
+
 {{- define "canvass.podSpec" -}}
+{{- $path := include "canvass.contextPath" . }}
 {{- $tls := .Values.tls }}
 {{- $scheme := include "canvass.scheme" . | upper -}}
 serviceAccountName: {{ include "canvass.serviceAccountName" . }}
@@ -60,6 +105,13 @@ tolerations:
 {{- with include "canvass.placement" . | trim }}
 {{ . }}
 {{- end }}
+{{- with .Values.extraInitContainers }}
+initContainers:
+  {{- range . }}
+  {{- $context := default $.Values.securityContext .securityContext }}
+  {{- list (set (deepCopy .) "securityContext" $context) | toYaml | nindent 2 }}
+  {{- end }}
+{{- end }}
 containers:
   - name: canvass
     image: {{ include "canvass.image" . }}
@@ -70,38 +122,7 @@ containers:
     securityContext:
       {{- toYaml .Values.securityContext | nindent 6 }}
     env:
-      - name: KV_NODE_ID
-        valueFrom:
-          fieldRef:
-            fieldPath: metadata.name
-      - name: KV_CLUSTER_VOTERS
-        valueFrom:
-          configMapKeyRef:
-            name: {{ include "canvass.fullname" . }}
-            key: voters
-      # Set only if no earlier cluster can exist. Like the voters, it is used only with an empty data directory.
-      - name: KV_CLUSTER_CONFIRMNEW
-        valueFrom:
-          configMapKeyRef:
-            name: {{ include "canvass.fullname" . }}
-            key: new
-            optional: true
-      {{- include "canvass.nodeEnv" . | nindent 6 }}
-      {{- with .Values.memory.heapPercent }}
-      # Overrides the image's default. KV_MEMORY_TOTAL takes the actual heap size into account.
-      - name: JAVA_TOOL_OPTIONS
-        value: -XX:MaxRAMPercentage={{ . }}
-      {{- end }}
-      # Shown in /actuator/info, so that the preflight knows which pods a change restarts.
-      - name: MANAGEMENT_INFO_ENV_ENABLED
-        value: "true"
-      - name: INFO_POD_REVISION
-        valueFrom:
-          fieldRef:
-            fieldPath: metadata.annotations['canvass.io/revision']
-      {{- with .Values.extraEnv }}
-      {{- toYaml . | nindent 6 }}
-      {{- end }}
+      {{- include "canvass.podEnv" . | include "canvass.uniqueEnv" | nindent 6 }}
     {{- with .Values.extraEnvFrom }}
     envFrom:
       {{- toYaml . | nindent 6 }}
@@ -113,6 +134,11 @@ containers:
       - name: peer
         containerPort: {{ .Values.ports.peer }}
         protocol: TCP
+      {{- with include "canvass.managementPort" . }}
+      - name: management
+        containerPort: {{ . }}
+        protocol: TCP
+      {{- end }}
       {{- with include "canvass.etcdPort" . }}
       - name: etcd
         containerPort: {{ . }}
@@ -127,21 +153,21 @@ containers:
     # A node that is replaying its log or waiting for bootstrap is live but not ready.
     startupProbe:
       httpGet:
-        path: /livez
+        path: {{ $path }}/livez
         port: http
         scheme: {{ $scheme }}
       {{- toYaml .Values.probes.startup | nindent 6 }}
     # Fails only if a restart can help, never for a missing leader, a full disk or an expired certificate.
     livenessProbe:
       httpGet:
-        path: /livez
+        path: {{ $path }}/livez
         port: http
         scheme: {{ $scheme }}
       {{- toYaml .Values.probes.liveness | nindent 6 }}
     {{- end }}
     readinessProbe:
       httpGet:
-        path: /readyz
+        path: {{ $path }}/readyz
         port: http
         scheme: {{ $scheme }}
       {{- toYaml .Values.probes.readiness | nindent 6 }}

@@ -59,6 +59,18 @@ change that follows the preflight may create it.
 {{- toYaml (dict "absent" $absent "env" $env "envFrom" $envFrom "mayChangeHeap" $mayChangeHeap "volumes" $volumes "volumeMounts" $mounts) }}
 {{- end -}}
 
+{{- define "canvass.preflightEnv" -}}
+# The environment of the first pod.
+- name: KV_NODE_ID
+  value: {{ include "canvass.fullname" . }}-0
+- name: KV_CLUSTER_VOTERS
+  value: {{ include "canvass.voters" . | quote }}
+{{- include "canvass.nodeEnv" . | nindent 0 }}
+{{- with (include "canvass.preflightExtras" . | fromYaml).env }}
+{{- toYaml . | nindent 0 }}
+{{- end }}
+{{- end -}}
+
 {{/*
 The hook events of each check, by the suffix of its Job. A rollback runs the hook of the revision that it returns to,
 however that revision was installed. Fewer replicas are always checked, because preflight.enabled=false may be left from
@@ -90,6 +102,7 @@ scale-check: pre-upgrade
 {{ include "canvass.settingsAnnotation" . }}
 {{- if include "canvass.mayRepair" . }}
 canvass.io/url: https://kubernetes.default.svc
+canvass.io/seconds: {{ .Values.preflight.deadlineSeconds | toString | quote }}
 canvass.io/template: {{ include "canvass.podTemplate" . | fromYaml | toJson | quote }}
 {{- end }}
 {{- end -}}
@@ -106,6 +119,7 @@ projected:
           - {path: namespace, fieldRef: {fieldPath: metadata.namespace}}
           - {path: job, fieldRef: {fieldPath: "metadata.labels['job-name']"}}
           - {path: url, fieldRef: {fieldPath: "metadata.annotations['canvass.io/url']"}}
+          - {path: seconds, fieldRef: {fieldPath: "metadata.annotations['canvass.io/seconds']"}}
           - {path: template, fieldRef: {fieldPath: "metadata.annotations['canvass.io/template']"}}
 {{- end -}}
 

@@ -78,8 +78,14 @@ kv.security.admin-token-file: "/etc/canvass/admin/token"
 {{- if not (regexMatch "^[a-z][a-z0-9-]*(\\.[A-Za-z0-9_\\[\\]-]+)+$" $name) }}
 {{- fail (printf "config: %s is not the full name of a setting. Use a name such as kv.raft.election-timeout. Nothing was changed." $name) }}
 {{- end }}
-{{- range $own := list "kv.node." "kv.data-dir" "kv.cluster.voters" "kv.peer.advertise" "kv.peer.port" "kv.peer.host" "kv.peer.tls." "kv.console.enabled" "kv.etcd.port" "kv.etcd.metrics-port" "kv.etcd.url" "server.port" "server.ssl." "server.address" "spring.ssl." "kv.security.insecure" "kv.security.authentication" "kv.security.admin-token-file" }}
-{{- if hasPrefix $own $name }}
+{{- $portLimit := regexMatch "^server[.]ssl[.](enabled-?[pP]rotocols|ciphers)" $name }}
+{{- $bundleLimit := hasPrefix "spring.ssl.bundle.pem.canvass.options." $name }}
+{{- if or (and $portLimit (ne (include "canvass.scheme" $) "https")) (and $bundleLimit (not $.Values.tls.enabled)) }}
+{{- $needed := ternary "tls.enabled and tls.client" "tls.enabled" $portLimit }}
+{{- fail (printf "config: %s needs %s. Nothing was changed." $name $needed) }}
+{{- end }}
+{{- range $own := list "kv.node." "kv.data-dir" "kv.cluster.voters" "kv.peer.advertise" "kv.peer.port" "kv.peer.host" "kv.peer.tls." "kv.console.enabled" "kv.etcd.port" "kv.etcd.metrics-port" "kv.etcd.url" "server.port" "server.ssl." "server.address" "spring.ssl.bundle.pem.canvass." "kv.security.insecure" "kv.security.authentication" "kv.security.admin-token-file" }}
+{{- if and (hasPrefix $own $name) (not $portLimit) (not $bundleLimit) }}
 {{- fail (printf "config: %s is set by the chart itself. Remove it from config and use the matching value ('helm show readme' lists them). Nothing was changed." $name) }}
 {{- end }}
 {{- end }}

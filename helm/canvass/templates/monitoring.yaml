@@ -1,5 +1,6 @@
 {{- with .Values.monitoring.serviceMonitor }}
 {{- if .enabled }}
+{{- $web := include "canvass.web" $ | fromYaml }}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
@@ -20,9 +21,9 @@ spec:
       {{- include "canvass.selectorLabels" $ | nindent 6 }}
       app.kubernetes.io/component: node
   endpoints:
-    - port: http
-      path: /actuator/prometheus
-      scheme: {{ include "canvass.scheme" $ }}
+    - port: {{ if $web.managementPort }}management{{ else }}http{{ end }}
+      path: {{ toYaml $web.metricsPath }}
+      scheme: {{ $web.metricsScheme }}
       interval: {{ .interval }}
       scrapeTimeout: {{ .scrapeTimeout }}
       {{- if .tokenSecret.name }}
@@ -32,7 +33,7 @@ spec:
           name: {{ .tokenSecret.name }}
           key: {{ .tokenSecret.key }}
       {{- end }}
-      {{- if and $.Values.tls.enabled $.Values.tls.client }}
+      {{- if and (eq $web.metricsScheme "https") (or $.Values.tls.enabled .caSecret.name) }}
       tlsConfig:
         serverName: {{ include "canvass.fullname" $ }}.{{ $.Release.Namespace }}.svc
         ca:

@@ -23,6 +23,10 @@ spec:
     - ports:
         - port: http
           protocol: TCP
+        {{- if include "canvass.managementPort" . }}
+        - port: management
+          protocol: TCP
+        {{- end }}
         {{- if include "canvass.etcdPort" . }}
         - port: etcd
           protocol: TCP

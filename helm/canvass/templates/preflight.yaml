@@ -24,7 +24,7 @@ metadata:
 spec:
   # A failed check is a valid result. Retries would only delay it.
   backoffLimit: 0
-  activeDeadlineSeconds: {{ .Values.preflight.deadlineSeconds }}
+  activeDeadlineSeconds: {{ add .Values.preflight.deadlineSeconds (default 0 .Values.preflight.startSeconds) }}
   template:
     metadata:
       {{- include "canvass.toolMetadata" (dict "root" . "component" "preflight" "annotations" (include "canvass.preflightAnnotations" . | fromYaml)) | nindent 6 }}
@@ -49,15 +49,7 @@ spec:
             - --version={{ include "canvass.version" . }}
             - --max-lag={{ int64 .Values.preflight.maxLag }}
           env:
-            # The environment of the first pod.
-            - name: KV_NODE_ID
-              value: {{ $name }}-0
-            - name: KV_CLUSTER_VOTERS
-              value: {{ include "canvass.voters" . | quote }}
-            {{- include "canvass.nodeEnv" . | nindent 12 }}
-            {{- with $extras.env }}
-            {{- toYaml . | nindent 12 }}
-            {{- end }}
+            {{- include "canvass.preflightEnv" . | include "canvass.uniqueEnv" | nindent 12 }}
             # Options of kvctl are variables, because the image of an earlier release would refuse unknown arguments.
             - name: KVCTL_REVISION
               value: {{ include "canvass.revision" . | quote }}

@@ -27,6 +27,12 @@ spec:
       port: {{ .Values.ports.peer }}
       targetPort: peer
       protocol: TCP
+    {{- with include "canvass.managementPort" . }}
+    - name: management
+      port: {{ . }}
+      targetPort: management
+      protocol: TCP
+    {{- end }}
     {{- if include "canvass.etcdPort" . }}
     - name: etcd
       port: {{ include "canvass.etcdPort" . }}

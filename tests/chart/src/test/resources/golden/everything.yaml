@@ -903,7 +903,7 @@ metadata:
 spec:
   # A failed check is a valid result. Retries would only delay it.
   backoffLimit: 0
-  activeDeadlineSeconds: 120
+  activeDeadlineSeconds: 300
   template:
     metadata:
       labels:
@@ -926,6 +926,7 @@ spec:
           kv.security.admin-token-file: "/etc/canvass/admin/token"
           "kv.history.max-revisions": "2000000"
           "kv.raft.election-timeout": "2s"
+        canvass.io/seconds: "120"
         canvass.io/template: '{"metadata":{"annotations":{"canvass.io/application.yaml":"server.address:
           \"0.0.0.0\"\nspring.ssl.bundle.pem.canvass.keystore.certificate: \"file:/etc/canvass/tls/tls.crt\"\nspring.ssl.bundle.pem.canvass.keystore.private-key:
           \"file:/etc/canvass/tls/tls.key\"\nspring.ssl.bundle.pem.canvass.truststore.certificate:
@@ -1002,8 +1003,10 @@ spec:
               # An installation has no cluster to check.
               [ -n "${INSTALLED_VOTERS:-}" ] || exit 0
               
-              # The pods still use the installed port and scheme. If all of them use TLS, the token is never sent without it.
+              # The pods use the installed port, path and scheme. If all of them use TLS, the token is never sent without it.
               service=$SERVICE_HOST:${INSTALLED_PORT:-$SERVICE_PORT}
+              voter=${INSTALLED_VOTERS##*://}
+              case $voter in */*) service=$service/${voter#*/} ;; esac
               urls=
               if [ -e "$tls/ca.crt" ]; then
                 export KVCTL_CA="$tls/ca.crt"
@@ -1196,6 +1199,9 @@ spec:
                 - fieldRef:
                     fieldPath: metadata.annotations['canvass.io/url']
                   path: url
+                - fieldRef:
+                    fieldPath: metadata.annotations['canvass.io/seconds']
+                  path: seconds
                 - fieldRef:
                     fieldPath: metadata.annotations['canvass.io/template']
                   path: template

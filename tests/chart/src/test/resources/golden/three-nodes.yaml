@@ -600,7 +600,7 @@ metadata:
 spec:
   # A failed check is a valid result. Retries would only delay it.
   backoffLimit: 0
-  activeDeadlineSeconds: 120
+  activeDeadlineSeconds: 300
   template:
     metadata:
       labels:
@@ -612,6 +612,7 @@ spec:
           server.address: "0.0.0.0"
           kv.security.authentication: "true"
           kv.security.admin-token-file: "/etc/canvass/admin/token"
+        canvass.io/seconds: "120"
         canvass.io/template: '{"metadata":{"annotations":{"canvass.io/application.yaml":"server.address:
           \"0.0.0.0\"\nkv.security.authentication: \"true\"\nkv.security.admin-token-file:
           \"/etc/canvass/admin/token\"\n","canvass.io/revision":"3bfbe3c64af01d0d"},"labels":{"app.kubernetes.io/component":"node","app.kubernetes.io/instance":"kv","app.kubernetes.io/name":"canvass"}},"spec":{"affinity":{"podAntiAffinity":{"preferredDuringSchedulingIgnoredDuringExecution":[{"podAffinityTerm":{"labelSelector":{"matchLabels":{"app.kubernetes.io/component":"node","app.kubernetes.io/instance":"kv","app.kubernetes.io/name":"canvass"}},"topologyKey":"kubernetes.io/hostname"},"weight":100}]}},"automountServiceAccountToken":false,"containers":[{"env":[{"name":"KV_NODE_ID","valueFrom":{"fieldRef":{"fieldPath":"metadata.name"}}},{"name":"KV_CLUSTER_VOTERS","valueFrom":{"configMapKeyRef":{"key":"voters","name":"kv-canvass"}}},{"name":"KV_CLUSTER_CONFIRMNEW","valueFrom":{"configMapKeyRef":{"key":"new","name":"kv-canvass","optional":true}}},{"name":"KV_NODE_URL","value":"http://$(KV_NODE_ID).kv-canvass-headless.stores.svc.cluster.local:8080"},{"name":"KV_PEER_ADVERTISE","value":"$(KV_NODE_ID).kv-canvass-headless.stores.svc.cluster.local:9080"},{"name":"KV_DATADIR","value":"/data/node"},{"name":"SERVER_PORT","value":"8080"},{"name":"KVCTL_URL","value":"$(KV_NODE_URL)"},{"name":"KVCTL_TOKEN_FILE","value":"/etc/canvass/admin/token"},{"name":"SPRING_CONFIG_ADDITIONALLOCATION","value":"file:/etc/canvass/config/"},{"name":"MANAGEMENT_INFO_ENV_ENABLED","value":"true"},{"name":"INFO_POD_REVISION","valueFrom":{"fieldRef":{"fieldPath":"metadata.annotations[''canvass.io/revision'']"}}}],"image":"canvass:0.1.0-SNAPSHOT","imagePullPolicy":"IfNotPresent","lifecycle":{"preStop":{"sleep":{"seconds":5}}},"livenessProbe":{"failureThreshold":3,"httpGet":{"path":"/livez","port":"http","scheme":"HTTP"},"periodSeconds":10,"timeoutSeconds":5},"name":"canvass","ports":[{"containerPort":8080,"name":"http","protocol":"TCP"},{"containerPort":9080,"name":"peer","protocol":"TCP"}],"readinessProbe":{"failureThreshold":3,"httpGet":{"path":"/readyz","port":"http","scheme":"HTTP"},"periodSeconds":5,"timeoutSeconds":2},"resources":{"limits":{"memory":"2Gi"},"requests":{"cpu":"500m","memory":"2Gi"}},"securityContext":{"allowPrivilegeEscalation":false,"capabilities":{"drop":["ALL"]},"readOnlyRootFilesystem":true},"startupProbe":{"failureThreshold":120,"httpGet":{"path":"/livez","port":"http","scheme":"HTTP"},"periodSeconds":5,"timeoutSeconds":2},"volumeMounts":[{"mountPath":"/data","name":"data"},{"mountPath":"/tmp","name":"tmp"},{"mountPath":"/etc/canvass/config","name":"config","readOnly":true},{"mountPath":"/etc/canvass/admin","name":"admin-token","readOnly":true}]}],"enableServiceLinks":false,"securityContext":{"fsGroup":10001,"fsGroupChangePolicy":"OnRootMismatch","runAsGroup":10001,"runAsNonRoot":true,"runAsUser":10001,"seccompProfile":{"type":"RuntimeDefault"}},"serviceAccountName":"kv-canvass","terminationGracePeriodSeconds":60,"topologySpreadConstraints":[{"labelSelector":{"matchLabels":{"app.kubernetes.io/component":"node","app.kubernetes.io/instance":"kv","app.kubernetes.io/name":"canvass"}},"maxSkew":1,"topologyKey":"topology.kubernetes.io/zone","whenUnsatisfiable":"ScheduleAnyway"}],"volumes":[{"emptyDir":{"sizeLimit":"1Gi"},"name":"tmp"},{"downwardAPI":{"items":[{"fieldRef":{"fieldPath":"metadata.annotations[''canvass.io/application.yaml'']"},"path":"application.yaml"}]},"name":"config"},{"name":"admin-token","secret":{"defaultMode":288,"items":[{"key":"token","path":"token"}],"secretName":"canvass-admin"}}]}}'
@@ -683,8 +684,10 @@ spec:
               # An installation has no cluster to check.
               [ -n "${INSTALLED_VOTERS:-}" ] || exit 0
               
-              # The pods still use the installed port and scheme. If all of them use TLS, the token is never sent without it.
+              # The pods use the installed port, path and scheme. If all of them use TLS, the token is never sent without it.
               service=$SERVICE_HOST:${INSTALLED_PORT:-$SERVICE_PORT}
+              voter=${INSTALLED_VOTERS##*://}
+              case $voter in */*) service=$service/${voter#*/} ;; esac
               urls=
               if [ -e "$tls/ca.crt" ]; then
                 export KVCTL_CA="$tls/ca.crt"
@@ -830,6 +833,9 @@ spec:
                 - fieldRef:
                     fieldPath: metadata.annotations['canvass.io/url']
                   path: url
+                - fieldRef:
+                    fieldPath: metadata.annotations['canvass.io/seconds']
+                  path: seconds
                 - fieldRef:
                     fieldPath: metadata.annotations['canvass.io/template']
                   path: template

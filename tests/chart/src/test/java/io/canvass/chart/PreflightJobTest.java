@@ -157,6 +157,15 @@ class PreflightJobTest {
     }
 
     @Test
+    void itAsksTheContextPathThatIsInstalled() throws Exception {
+        Manifests moved = Manifests.of("three-nodes", Map.of("config.server.servlet.context-path", "/a/kv"));
+        assertThat(run(moved, installed("three-nodes")).output())
+                .contains("--url=http://" + SERVICE + "/a/kv ", "urls=http://" + SERVICE + ";");
+        assertThat(run(Manifests.of("three-nodes"), moved.settings().getData()).output())
+                .contains("urls=http://" + SERVICE + "/a/kv;");
+    }
+
+    @Test
     void anUpgradeToAMissingCertificateIsRefused() throws Exception {
         Result result = run(Manifests.of("tls-by-secret"), installed("three-nodes"));
         assertThat(result.status()).isEqualTo(1);
