@@ -95,10 +95,13 @@ final class Acquisition implements Open {
     }
 
     private void attempt() {
+        attempt(lock.withOwner());
+    }
+
+    private void attempt(CanvassLock claimant) {
         if (result.isDone()) {
             return;
         }
-        CanvassLock claimant = lock.withOwner();
         Duration wait = nextWait();
         // A named owner may hold the lock already, and would give it up after a broken wait.
         if (wait.toMillis() == 0 || (lock.hasOwner() && !triedAtOnce.getAndSet(true))) {
@@ -125,6 +128,10 @@ final class Acquisition implements Open {
         }, failure -> {
             if (sent.isCancelled() && !result.isDone()) {
                 findPlace(claimant);
+            } else if (awaitsToken(failure)) {
+                // The same claimant keeps its place, if that has not expired.
+                boolean broken = failure.outcome() == CanvassException.Outcome.UNKNOWN;
+                pauseWithinWait(broken ? () -> findPlace(claimant) : () -> attempt(claimant));
             } else {
                 failed(claimant, failure);
             }
@@ -198,8 +205,13 @@ final class Acquisition implements Open {
             request.stopAttempts();
             calls.holdings().finishBeforeClose(handled);
         });
-        then(sent, reply -> granted(claimant, reply, sentNanos), failure -> failed(claimant, failure))
-                .whenComplete((reply, failure) -> handled.complete(true));
+        then(sent, reply -> granted(claimant, reply, sentNanos), failure -> {
+            if (awaitsToken(failure)) {
+                pauseWithinWait(() -> claim(claimant));
+            } else {
+                failed(claimant, failure);
+            }
+        }).whenComplete((reply, failure) -> handled.complete(true));
     }
 
     private void granted(CanvassLock claimant, Reply reply, long sentNanos) {
@@ -243,7 +255,7 @@ final class Acquisition implements Open {
             } else if (type.equals("lock-held")) {
                 attempt();
             } else {
-                pause(nextWait().compareTo(PAUSE) < 0 ? nextWait() : PAUSE, this::attempt);
+                pauseWithinWait(this::attempt);
             }
         } else if (waits && over && failure instanceof UnavailableException && failure.outcome() == CanvassException.Outcome.UNKNOWN
                 && !ForeignResponseException.suggestsWrongUrl(failure.getCause())) {
@@ -285,6 +297,14 @@ final class Acquisition implements Open {
         }
     }
 
+    private boolean awaitsToken(CanvassException failure) {
+        return !result.isDone() && !nextWait().isZero() && calls.tokens().awaitsRenewal(failure);
+    }
+
+    private void pauseWithinWait(Runnable next) {
+        pause(nextWait().compareTo(PAUSE) < 0 ? nextWait() : PAUSE, next);
+    }
+
     private void pause(Duration time, Runnable next) {
         then(after(time), due -> next.run(), result::completeExceptionally);
     }
@@ -302,6 +322,10 @@ final class Acquisition implements Open {
         CompletableFuture<?> left = claimant.leaveQueue(this::within);
         onStop(() -> left.cancel(true));
         then(left, done -> attempt(), failure -> {
+            if (awaitsToken(failure)) {
+                pauseWithinWait(() -> findPlace(claimant));
+                return;
+            }
             withdraw(claimant);
             result.completeExceptionally(failure.afterUnansweredWrite());
         });

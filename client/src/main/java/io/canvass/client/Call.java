@@ -206,11 +206,16 @@ final class Call {
         calls.nodes().reached();
         binding.learn(reply);
         if (reply.status() < 300) {
+            calls.tokens().accepted();
             answered(attempt, reply);
             stop();
             return true;
         }
         CanvassException refusal = CanvassException.of(reply);
+        // A wait for a lock may be the client's only request. It ends so when its time or its JWT runs out.
+        if (refusal.type().equals("lock-held") || (isWait() && refusal.type().equals("out-of-service"))) {
+            calls.tokens().accepted();
+        }
         if (refusal.type().equals(Refusals.SINCE_UNKNOWN) && binding.correctTime(reply, since)) {
             repeat(attempt);
         } else if (refusal.type().equals(CanvassException.CLUSTER_CHANGED) && binding.canMoveTo(reply)

@@ -158,7 +158,8 @@ public final class CanvassLock {
 
     /**
      * Waits for the lock. The result is empty if the wait times out. The call ends at most one second after the wait. If the node
-     * fails, the caller rejoins the queue at its end.
+     * fails, the caller rejoins the queue at its end. The wait goes on while a token from a file or a supplier is
+     * renewed late.
      */
     public Optional<HeldLock> acquire(Duration wait) {
         return Results.await(calls.localQueues().join(this, wait, Thread.currentThread()), held -> held.ifPresent(this::abandon));
@@ -196,6 +197,12 @@ public final class CanvassLock {
             } catch (UnavailableException e) {
                 CanvassException unused = Results.expect(e, Call.WAIT_BROKEN);
                 claimant.leaveBrokenWait();
+            } catch (CanvassException e) {
+                long leftNanos = wait.toNanos() - (System.nanoTime() - startNanos);
+                if (leftNanos <= 0 || !lease.isValid() || !calls.tokens().awaitsRenewal(e)) {
+                    throw e;
+                }
+                LockSupport.parkNanos(Math.min(leftNanos, TimeUnit.SECONDS.toNanos(1)));
             }
         }
     }

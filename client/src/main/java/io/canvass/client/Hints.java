@@ -22,6 +22,9 @@ final class Hints {
     private Hints() {}
 
     static String describe(URI node, @Nullable Throwable failure) {
+        if (failure != null && failure.getCause() instanceof CanvassException refusal && Tokens.isCauseOf(refusal)) {
+            return node + ": " + refusal.getMessage();
+        }
         String hint = hasCause(failure, SSLException.class) ? TLS : NODES;
         return node + ": " + reason(failure) + "." + (ForeignResponseException.showsTooLarge(failure) ? "" : hint);
     }

@@ -64,7 +64,9 @@ final class HolderFeed implements Feed {
         try {
             holder = read.get();
         } catch (CanvassException e) {
-            if (e instanceof UnavailableException || e.getCause() instanceof ForeignResponseException) {
+            // After a refused token, the watch's next request decides whether it ends.
+            if (e instanceof UnavailableException || e.getCause() instanceof ForeignResponseException
+                    || (begun && Tokens.isCauseOf(e))) {
                 throw new IOException(e);
             }
             throw e;

@@ -4,6 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
@@ -20,6 +21,8 @@ final class Tokens {
     private final Supplier<String> supplier;
     private final Semaphore threads = new Semaphore(MAX_BLOCKED_THREADS);
     private volatile @Nullable String previous;
+    private volatile boolean everAccepted;
+    private final AtomicBoolean warned = new AtomicBoolean();
 
     /** A supplier that cannot block. */
     record Fixed(String secret) implements Supplier<String> {
@@ -77,6 +80,33 @@ final class Tokens {
         if (supplier instanceof TokenFile file) {
             file.rejected(secret);
         }
+    }
+
+    /** Reports that a node has accepted a token. */
+    void accepted() {
+        // Each response comes here, so the usual case writes nothing.
+        if (!everAccepted || warned.get()) {
+            everAccepted = true;
+            warned.set(false);
+        }
+    }
+
+    /**
+     * Whether the failure is an outage that a new token can end. A source that has never given a valid token is more
+     * likely a wrong setting. Logs the beginning of an outage.
+     */
+    boolean awaitsRenewal(CanvassException failure) {
+        boolean late = everAccepted && !(supplier instanceof Fixed) && isCauseOf(failure);
+        if (late && !warned.getAndSet(true)) {
+            System.getLogger(Tokens.class.getName()).log(System.Logger.Level.WARNING,
+                    "Watches and waits for locks are delayed until there is a new token. " + failure.getMessage());
+        }
+        return late;
+    }
+
+    /** Whether the token was refused, or could not be read. */
+    static boolean isCauseOf(CanvassException failure) {
+        return failure.type().equals("unauthenticated") || failure.type().equals("invalid-token");
     }
 
     /** Calls the supplier on this thread. */

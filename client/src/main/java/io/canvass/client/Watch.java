@@ -25,7 +25,8 @@ import java.util.concurrent.TimeoutException;
 /**
  * Reports every change to the watched keys until the watch is closed. If its node stops, hangs or disconnects, the watch
  * resumes on another node at the same revision: nothing is missed and nothing is reported twice. If the watch cannot resume, it
- * notifies the {@link WatchListener}.
+ * notifies the {@link WatchListener}. If a token from a file or a supplier is refused, a running watch waits for the
+ * next one.
  */
 public final class Watch implements AutoCloseable, Open {
     private static final long MAX_PAUSE_MILLIS = 1000;
@@ -212,9 +213,7 @@ public final class Watch implements AutoCloseable, Open {
 
     /** @throws IOException when the stream should be resumed */
     private void follow(URI route, Request request, Duration patience) throws IOException {
-        inTokenSupplier = true;
-        Denials.Credentials sent = denials.requireUntried(calls.tokens().now());
-        inTokenSupplier = false;
+        Denials.Credentials sent = credentials();
         Response response = open(route, Calls.request(route, request, sent.token()).build(), patience);
         try (InputStream raw = response.body(); WatchStream body = new WatchStream(raw, calls.timer())) {
             onClose(body::close);
@@ -226,6 +225,7 @@ public final class Watch implements AutoCloseable, Open {
                 return;
             }
             reasons.answered(route);
+            calls.tokens().accepted();
             BufferedReader lines = new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8));
             for (String line = lines.readLine(); line != null && !closed.isDone(); line = lines.readLine()) {
                 JsonObject event = parse(line);
@@ -236,6 +236,25 @@ public final class Watch implements AutoCloseable, Open {
             }
             throw new IOException("The stream ended");
         }
+    }
+
+    private Denials.Credentials credentials() throws IOException {
+        inTokenSupplier = true;
+        try {
+            return denials.requireUntried(calls.tokens().now());
+        } catch (CanvassException e) {
+            throw outageOrEnd(e);
+        } finally {
+            inTokenSupplier = false;
+        }
+    }
+
+    /** @throws CanvassException the failure, unless the watch is running and a new token can help */
+    private IOException outageOrEnd(CanvassException failure) {
+        if (feed.hasBegun() && calls.tokens().awaitsRenewal(failure)) {
+            return new IOException(failure);
+        }
+        throw failure;
     }
 
     private void onClose(Runnable action) {
@@ -291,7 +310,7 @@ public final class Watch implements AutoCloseable, Open {
             throw new IOException(refusal);
         }
         if (!denials.add(sent, refusal) && !request.fallBackToPlainName(request.path(), refusal)) {
-            throw refusal;
+            throw outageOrEnd(refusal);
         }
         follow(route, request, patience);
     }

@@ -7,8 +7,13 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 import com.sun.net.httpserver.HttpExchange;
@@ -16,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -132,6 +138,72 @@ class TokenChangeTest {
         Path next = Files.createSymbolicLink(folder.resolve("..next"), Path.of("2"));
         Files.move(next, data, StandardCopyOption.ATOMIC_MOVE);
         assertThat(token.get()).isEqualTo("b");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"lock", "named lock", "leased lock"})
+    void aWaitLastsUntilALateTokenArrivesIfAnEarlierOneHasWorked(String kind) {
+        AtomicLong lateCalls = new AtomicLong();
+        try (FakeNode node = new FakeNode(exchange ->
+                        (has(exchange, "new") ? (FakeNode.Behaviour) TokenChangeTest::grant : DENIES).answer(exchange));
+                CanvassClient client = client(node, () -> lateCalls.getAndDecrement() > 0 ? "old" : "new");
+                CanvassClient wrong = client(node, () -> "never valid")) {
+            Lease lease = client.lease(LONG);
+            CanvassLock lock = client.lock("l").ttl(LONG);
+            Function<Duration, Optional<?>> acquire = switch (kind) {
+                case "lock" -> lock::acquire;
+                case "named lock" -> lock.owner("me")::acquire;
+                default -> wait -> lock.acquireWith(lease, wait);
+            };
+            lateCalls.set(Long.MAX_VALUE);
+            assertThatThrownBy(() -> acquire.apply(Duration.ZERO)).isInstanceOf(DeniedException.class);
+            assertThatThrownBy(() -> wrong.lock("l").acquire(LONG)).isInstanceOf(DeniedException.class);
+            lateCalls.set(2);
+            assertThat(acquire.apply(LONG)).isPresent();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"same,disconnected", "changing,disconnected", "throwing,disconnected", "fixed,ended"})
+    void aRefusedTokenIsAnOutageForARunningWatchUnlessItIsFixed(String source, String result) throws Exception {
+        AtomicBoolean late = new AtomicBoolean();
+        BlockingQueue<String> events = new LinkedBlockingQueue<>();
+        FakeNode.Behaviour brief = FakeNode.answers(200, "{\"event\":\"connected\",\"revision\":1}\n");
+        Supplier<String> token = switch (source) {
+            case "same" -> () -> "same";
+            case "changing" -> () -> "t" + nanos.incrementAndGet();
+            case "throwing" -> () -> Optional.of("t").filter(secret -> !late.get()).orElseThrow();
+            default -> new Tokens.Fixed("fixed");
+        };
+        AtomicBoolean first = new AtomicBoolean(true);
+        try (FakeNode node = new FakeNode(exchange -> (late.get() ? DENIES : brief).answer(exchange));
+                CanvassClient client = client(node, token)) {
+            client.watch("a", new WatchListener() {
+                @Override
+                public void changed(long revision, List<Change> changes) {}
+
+                @Override
+                public void connected(Optional<String> cluster) {
+                    late.set(first.getAndSet(false));
+                    events.add("connected");
+                }
+
+                @Override
+                public void disconnected(CanvassException reason) {
+                    late.set(false);
+                    events.add("disconnected");
+                }
+
+                @Override
+                public void ended(CanvassException reason) {
+                    events.add("ended");
+                }
+            });
+            assertThat(List.of(events.take(), events.take())).containsExactly("connected", result);
+            if (!result.equals("ended")) {
+                assertThat(events.take()).isEqualTo("connected");
+            }
+        }
     }
 
     @Test

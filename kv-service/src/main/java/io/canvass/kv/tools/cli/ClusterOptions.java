@@ -58,6 +58,11 @@ public sealed class ClusterOptions {
         }
     }
 
+    /** Whether the last {@link #keyClient} had a login, or a file with a JWT. */
+    public boolean expectsNewTokens() {
+        return nodes.expectsNewTokens();
+    }
+
     private CanvassClient buildKeyClient() {
         CanvassClient.Builder builder = CanvassClient.builder()
                 .timeout(NodeOptions.timeout(timeoutSeconds))

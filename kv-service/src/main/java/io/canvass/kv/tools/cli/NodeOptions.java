@@ -66,6 +66,7 @@ public final class NodeOptions {
     private @Nullable Connection connection;
     /** Shared by the command's clients, because only one of them may lock its file. */
     private Optional<Login> opened = Optional.empty();
+    private boolean followsTokenFile;
 
     /** The options of a command that names only this context. */
     public static NodeOptions ofContext(Path file) {
@@ -161,7 +162,12 @@ public final class NodeOptions {
         }
         String token = token().orElse("");
         Path file = Path.of(connection().get("token-file"));
-        return token.startsWith("eyJ") && Files.isRegularFile(file) ? client.tokenFile(file) : client.token(token);
+        followsTokenFile = token.startsWith("eyJ") && Files.isRegularFile(file);
+        return followsTokenFile ? client.tokenFile(file) : client.token(token);
+    }
+
+    boolean expectsNewTokens() {
+        return opened.isPresent() || followsTokenFile;
     }
 
     /** @throws ToolException if the login has ended */

@@ -3,6 +3,7 @@ package io.canvass.kv.tools.folder;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -33,11 +34,12 @@ record PrefixFollower(String prefix, Pull pull, Consumer<String> warnings) {
     }
 
     /**
-     * Ends only with an exception: if the first pull is refused, or if the cluster refuses the credentials.
+     * Ends only with an exception: if the first pull is refused, or if the credentials are refused permanently.
      *
      * @param clients reads the files of the credentials at each call, so that a rotated token is picked up
+     * @param renewable whether a refused token is an outage, because a new one is expected
      */
-    void follow(Supplier<CanvassClient> clients) throws InterruptedException {
+    void follow(Supplier<CanvassClient> clients, BooleanSupplier renewable) throws InterruptedException {
         boolean begun = false;
         while (true) {
             // Whether the cluster has accepted the credentials of this client.
@@ -54,7 +56,9 @@ record PrefixFollower(String prefix, Pull pull, Consumer<String> warnings) {
                 } while (!signals.ended);
             } catch (CanvassException | ToolException e) {
                 boolean outage = e instanceof UnavailableException down && !down.type().equals("untrusted-certificate");
-                if (e instanceof DeniedException ? !accepted : !(begun || outage)) {
+                boolean late = begun && e instanceof DeniedException denied && denied.type().equals("unauthenticated")
+                        && renewable.getAsBoolean();
+                if (e instanceof DeniedException ? !(accepted || late) : !(begun || outage)) {
                     throw e;
                 }
                 Exception explained = e instanceof CanvassException failure ? ClientFailures.explain(failure) : e;

@@ -107,7 +107,8 @@ public final class PullCommand implements Callable<Integer> {
                 open();
             }
             if (watch) {
-                new PrefixFollower(prefix, client -> pull(client, prefix), this::warn).follow(cluster::keyClient);
+                new PrefixFollower(prefix, client -> pull(client, prefix), this::warn)
+                        .follow(cluster::keyClient, cluster::expectsNewTokens);
             } else {
                 try (CanvassClient client = cluster.keyClient()) {
                     pull(client, prefix);
