@@ -205,7 +205,11 @@ final class AccessPlan {
     private Optional<AccessChange> credential(Holder holder) {
         Principal before = state.principals().get(holder.name());
         if (before == null) {
-            return Optional.of(change(Action.CREATE, holder.kind(), holder.name(), holder.roles().stream().map(role -> "+role " + role).toList(),
+            List<String> details = Stream.concat(
+                            holder.kind() == Kind.IDENTITY ? Stream.of(matches(holder)) : Stream.empty(),
+                            holder.roles().stream().map(role -> "+role " + role))
+                    .toList();
+            return Optional.of(change(Action.CREATE, holder.kind(), holder.name(), details,
                     Command.newBuilder().setPrincipalPut(holder.put().setMustBeNew(true))));
         }
         List<String> details = new ArrayList<>();
@@ -218,14 +222,18 @@ final class AccessPlan {
         } else {
             commands = List.of(Command.newBuilder().setPrincipalPut(holder.put()).build());
             if (!before.credential().equals(Credential.of(holder.put()))) {
-                String claims = holder.claims().isEmpty() ? "" : " " + new TreeMap<>(holder.claims());
-                details.add("matches " + holder.credential() + claims);
+                details.add(matches(holder));
             }
             if (losesAllRoles(holder)) {
                 holder.roles().forEach(role -> details.add("+role " + role));
             }
         }
         return details.isEmpty() ? Optional.empty() : Optional.of(new AccessChange(Action.UPDATE, holder.kind(), holder.name(), details, commands));
+    }
+
+    private static String matches(Holder holder) {
+        String claims = holder.claims().isEmpty() ? "" : " " + new TreeMap<>(holder.claims());
+        return "matches " + holder.credential() + claims;
     }
 
     private static <T> Stream<T> without(List<T> all, List<T> others) {

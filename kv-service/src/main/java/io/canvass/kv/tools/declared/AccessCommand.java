@@ -79,7 +79,7 @@ public final class AccessCommand {
                 print(Output.of(spec), result.path("changes"));
             }
             if (result.has("warning")) {
-                spec.commandLine().getErr().println(result.path("warning").asString());
+                spec.commandLine().getErr().println("Warning: " + result.path("warning").asString());
             }
             return ExitStatus.DONE;
         }

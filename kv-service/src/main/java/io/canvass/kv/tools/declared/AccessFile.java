@@ -3,6 +3,7 @@ package io.canvass.kv.tools.declared;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 import io.canvass.kv.files.TextFile;
@@ -54,6 +55,8 @@ final class AccessFile {
             // A forgotten prefix must not grant all keys, and a forgotten list must not prune all tokens.
             case null -> throw invalid(place + " has no value. Write \"\" for an empty text, or [] for an empty list");
             case String text -> JsonNodeFactory.instance.stringNode(counted(text));
+            case YamlFile.Flag(String text) ->
+                tree(place.contains("].claims.") ? text.toLowerCase(Locale.ROOT) : text, place, depth);
             case List<?> list -> {
                 ArrayNode array = JsonNodeFactory.instance.arrayNode();
                 list.forEach(item -> array.add(tree(item, place + "[" + array.size() + "]", depth + 1)));

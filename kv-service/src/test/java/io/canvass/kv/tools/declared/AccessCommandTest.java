@@ -367,6 +367,21 @@ class AccessCommandTest {
     }
 
     @Test
+    void aDryRunShowsANewIdentitysClaimsInWhichOnlyUnquotedBooleansAreLowered() throws IOException {
+        server.store().speak(Commands.IDENTITIES_VERSION);
+        applied("""
+                roles: [{name: True, rights: [{right: read, prefix: FALSE}]}]
+                identities:
+                  - name: team
+                    issuer: company
+                    claims: {a: True, b: FALSE, c: 'True', d: NO, e: true, f: Trueman, TRUE: 010}
+                    roles: [True]
+                """, "--dry-run");
+        assertThat(output).contains("+read prefix 'FALSE'",
+                "matches company {TRUE=010, a=true, b=false, c=True, d=NO, e=true, f=Trueman}, +role True");
+    }
+
+    @Test
     void aFileCanReachEveryLimit() throws IOException {
         StringBuilder file = new StringBuilder("roles:\n");
         IntStream.range(0, 1000).forEach(i -> file.append("- {name: r" + i + ", rights: [{right: monitor}]}\n"));
