@@ -46,6 +46,8 @@ public class CanvassApplication {
     private static final int DAMAGED_STATUS = 65;
 
     public static void main(String[] args) {
+        // Java would drop the password for a provider's proxy. It reads this once, before its first request.
+        System.getProperties().putIfAbsent("jdk.http.auth.tunneling.disabledSchemes", "");
         if (Kvctl.isCommand(args)) {
             System.exit(Kvctl.run(args));
         }

@@ -711,6 +711,8 @@ public record KvProperties(
      * @param kubernetesTokenFile File with the node's own service account token. The URL is then the API server's
      * @param signIn Whether the console and kvctl sign people in here, with the audience as their client ID
      * @param scope The scopes that they request, separated by spaces
+     * @param proxy URL of an HTTP proxy for this issuer, such as http://proxy:3128
+     * @param proxyCredentialsFile File with the line USER:PASSWORD, for the proxy's Basic authentication
      */
     public record Issuer(
             @DefaultValue("") String url,
@@ -720,7 +722,9 @@ public record KvProperties(
             @DefaultValue("") String keysFile,
             @DefaultValue("") String kubernetesTokenFile,
             @DefaultValue("false") boolean signIn,
-            @DefaultValue("openid profile email") String scope) {
+            @DefaultValue("openid profile email") String scope,
+            @DefaultValue("") String proxy,
+            @DefaultValue("") String proxyCredentialsFile) {
         public static final String PREFIX = "kv.security.issuers";
     }
 }

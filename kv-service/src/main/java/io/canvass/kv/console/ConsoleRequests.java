@@ -2,6 +2,7 @@ package io.canvass.kv.console;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 import io.canvass.kv.config.KvProperties;
@@ -28,15 +29,11 @@ public final class ConsoleRequests implements Endpoints {
 
     private final ConsoleFiles files = new ConsoleFiles();
     private final boolean enabled;
-    private final String policy;
+    private final Supplier<List<String>> signInOrigins;
 
-    ConsoleRequests(KvProperties settings) {
+    ConsoleRequests(KvProperties settings, Supplier<List<String>> signInOrigins) {
         enabled = settings.console().enabled();
-        policy = POLICY.replace("ISSUERS", settings.security().issuers().values().stream()
-                .filter(KvProperties.Issuer::signIn)
-                .map(issuer -> " " + issuer.url().replaceFirst("(//[^/]*)/.*", "$1"))
-                .distinct()
-                .collect(Collectors.joining()));
+        this.signInOrigins = signInOrigins;
     }
 
     @Override
@@ -79,7 +76,8 @@ public final class ConsoleRequests implements Endpoints {
     }
 
     private void protect(HttpServletResponse response) {
-        response.setHeader("Content-Security-Policy", policy);
+        String origins = signInOrigins.get().stream().map(" "::concat).collect(Collectors.joining());
+        response.setHeader("Content-Security-Policy", POLICY.replace("ISSUERS", origins));
         response.setHeader("X-Frame-Options", "DENY");
         response.setHeader("Referrer-Policy", "same-origin");
         response.setHeader("Cross-Origin-Resource-Policy", "same-origin");

@@ -7,10 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-import com.nimbusds.jose.jwk.ECKey;
-import com.nimbusds.jose.jwk.JWK;
-import com.nimbusds.jose.jwk.JWKSet;
-import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import io.canvass.kv.config.InvalidSettingException;
@@ -22,11 +18,9 @@ import io.canvass.raft.transport.GrowingLimit;
 /**
  * An issuer whose settings are valid.
  *
- * @param iss the {@code iss} claim of its tokens
+ * @param iss the {@code iss} claim of its tokens when the node started
  */
 public record Issuer(String name, String iss, KvProperties.Issuer settings) {
-    private static final int MIN_RSA_BITS = 2048;
-
     private interface Reading<T> {
         T read(Path file) throws IOException;
     }
@@ -40,7 +34,8 @@ public record Issuer(String name, String iss, KvProperties.Issuer settings) {
     public static Issuer of(String name, KvProperties.Issuer settings) {
         checkSettings(name, settings);
         var _ = read(name + ".ca-file", settings.caFile(), ProviderClient::trusting);
-        var _ = read(name + ".keys-file", settings.keysFile(), file -> parseKeys(TextFile.read(file)));
+        var _ = read(name + ".keys-file", settings.keysFile(), file -> PublishedKeys.parse(TextFile.read(file)));
+        var _ = read(name + ".proxy-credentials-file", settings.proxyCredentialsFile(), ProviderProxy::login);
         Optional<JWTClaimsSet> own = read(
                 name + ".kubernetes-token-file", settings.kubernetesTokenFile(), file -> claims(TextFile.read(file)));
         if (own.filter(claims -> claims.getAudience().contains(settings.audience())).isPresent()) {
@@ -69,6 +64,11 @@ public record Issuer(String name, String iss, KvProperties.Issuer settings) {
             throw invalid(name + ".scope", settings.scope(), "a sign-in needs an ID token",
                     "include openid, and separate the scopes with spaces");
         }
+        if (!(settings.proxy() + settings.proxyCredentialsFile()).isEmpty() && !ProviderProxy.isUrl(settings.proxy())) {
+            throw invalid(name + ".proxy", settings.proxy().replaceFirst("(?s).*@", "...@"),
+                    "a proxy needs a URL of the form http://HOST:PORT",
+                    "set it to one, and put a password into the issuer's proxy-credentials-file");
+        }
     }
 
     private static <T> Optional<T> read(String setting, String file, Reading<T> reading) {
@@ -96,36 +96,28 @@ public record Issuer(String name, String iss, KvProperties.Issuer settings) {
         throw new IOException("it has no JWT with an issuer and an expiry");
     }
 
+    /** A Kubernetes cluster can change its {@code iss}, which then shows in the node's next token. Blocks. */
+    String currentIss() throws IOException {
+        String file = settings.kubernetesTokenFile();
+        return file.isEmpty() ? iss : claims(TextFile.read(Path.of(file))).getIssuer();
+    }
+
     /** Reads all files again, because Kubernetes replaces them. Blocks. */
-    JWKSet fetchKeys(GrowingLimit limit) throws IOException {
+    PublishedKeys fetchKeys(GrowingLimit limit) throws IOException {
         if (!settings.keysFile().isEmpty()) {
-            return parseKeys(TextFile.read(Path.of(settings.keysFile())));
+            return PublishedKeys.parse(TextFile.read(Path.of(settings.keysFile())));
         }
-        try (ProviderClient provider = new ProviderClient(settings.url(), settings.caFile(), limit)) {
+        ProviderProxy proxy = ProviderProxy.of(settings);
+        try (ProviderClient provider = new ProviderClient(settings.url(), settings.caFile(), proxy, limit)) {
             if (settings.kubernetesTokenFile().isEmpty()) {
-                return parseKeys(provider.get(provider.endpoint("jwks_uri"), Map.of()));
+                PublishedKeys read = PublishedKeys.parse(provider.get(provider.endpoint("jwks_uri"), Map.of()));
+                return new PublishedKeys(read.keys(), provider.findEndpoint("token_endpoint").orElse(""));
             }
             String token = TextFile.read(Path.of(settings.kubernetesTokenFile()));
             // The JDK's error for an invalid header would reveal the file's content.
             var _ = claims(token);
             Map<String, String> headers = Map.of("Authorization", "Bearer " + token);
-            return parseKeys(provider.get(provider.below("/openid/v1/jwks"), headers));
+            return PublishedKeys.parse(provider.get(provider.below("/openid/v1/jwks"), headers));
         }
-    }
-
-    /** Keeps only the public keys that are strong enough. */
-    static JWKSet parseKeys(String text) throws IOException {
-        List<JWK> keys;
-        try {
-            keys = JWKSet.parse(text).toPublicJWKSet().getKeys().stream()
-                    .filter(key -> key instanceof ECKey || (key instanceof RSAKey && key.size() >= MIN_RSA_BITS))
-                    .toList();
-        } catch (ParseException | RuntimeException _) {
-            throw new IOException("the keys are not a JWK set");
-        }
-        if (keys.isEmpty()) {
-            throw new IOException("the JWK set has no EC key, and no RSA key of at least " + MIN_RSA_BITS + " bits");
-        }
-        return new JWKSet(keys);
     }
 }

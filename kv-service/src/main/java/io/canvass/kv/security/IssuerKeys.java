@@ -4,20 +4,21 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSHeader;
-import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.JWKMatcher;
-import com.nimbusds.jose.jwk.JWKSet;
 import io.canvass.kv.disk.DurableFile;
 import io.canvass.kv.files.TextFile;
+import io.canvass.kv.security.PublishedKeys.Key;
 import io.canvass.kv.tasks.GuardedScheduler;
 import io.canvass.raft.transport.GrowingLimit;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,8 @@ import org.slf4j.LoggerFactory;
 final class IssuerKeys implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(IssuerKeys.class);
     private static final long REFRESH_SECONDS = 60;
+    /** Allows no character that has a meaning in a content security policy. */
+    private static final Pattern ORIGIN = Pattern.compile("https?://[A-Za-z0-9.-]{1,253}(:\\d{1,5})?(?=[/?]|$)");
 
     final Issuer issuer;
 
@@ -35,7 +38,11 @@ final class IssuerKeys implements AutoCloseable {
     private final long pauseNanos;
     private final GrowingLimit limit = ProviderClient.newLimit();
     private final GuardedScheduler fetcher = new GuardedScheduler("kv-issuer-keys");
-    private volatile List<Key> keys = List.of();
+    private final LongSupplier clockMillis;
+    private volatile PublishedKeys published = PublishedKeys.NONE;
+    private volatile long readMillis;
+    /** The current {@code iss}, and the one before it, which unexpired tokens may still have. */
+    private volatile List<String> names;
     /** The fetch that began last. It may be in progress. */
     private volatile CompletableFuture<Boolean> latest = CompletableFuture.completedFuture(true);
 
@@ -47,18 +54,18 @@ final class IssuerKeys implements AutoCloseable {
     private String savedText = "";
     private String problem = "";
 
-    /** @param thumbprint a hash of the key itself, without its attributes */
-    record Key(JWK jwk, String thumbprint) {}
-
     /** @param pause the least time between two fetches */
-    IssuerKeys(Issuer issuer, Path folder, Duration pause) {
+    IssuerKeys(Issuer issuer, Path folder, Duration pause, LongSupplier clockMillis) {
         this.issuer = issuer;
+        this.clockMillis = clockMillis;
+        readMillis = clockMillis.getAsLong();
+        names = List.of(issuer.iss());
         pauseNanos = pause.toNanos();
         saved = folder.resolve(issuer.name());
         try {
             String text = Files.exists(saved) ? Files.readString(saved) : "";
             if (text.startsWith(source())) {
-                use(Issuer.parseKeys(text.substring(source().length())));
+                published = PublishedKeys.parse(text.substring(source().length()));
                 savedText = text;
             }
         } catch (IOException e) {
@@ -70,24 +77,39 @@ final class IssuerKeys implements AutoCloseable {
     }
 
     /** The first line of the saved file. Keys from another source must not outlast a change of the settings. */
-    private String source() {
-        return String.join(" ", issuer.iss(), issuer.settings().url(), issuer.settings().keysFile()) + "\n";
+    String source() {
+        return String.join(" ", names.getFirst(), issuer.settings().url(), issuer.settings().keysFile()) + "\n";
     }
 
     /** The keys that fit the header's algorithm and key ID. Keys and addresses in the header are never used. */
     List<Key> candidates(JWSHeader header) {
         JWSHeader wanted = new JWSHeader.Builder(header.getAlgorithm()).keyID(header.getKeyID()).build();
         JWKMatcher matcher = JWKMatcher.forJWSHeader(wanted);
-        return keys.stream().filter(key -> matcher.matches(key.jwk())).toList();
+        return published.keys().stream().filter(key -> matcher.matches(key.jwk())).toList();
     }
 
     boolean has(String thumbprint) {
-        for (Key key : keys) {
-            if (key.thumbprint().equals(thumbprint)) {
-                return true;
-            }
+        return published.has(thumbprint);
+    }
+
+    boolean isCalled(@Nullable String iss) {
+        return iss != null && names.contains(iss);
+    }
+
+    double ageSeconds() {
+        return Math.max(0, clockMillis.getAsLong() - readMillis) / 1000.0;
+    }
+
+    Stream<String> signInOrigins() {
+        if (!issuer.settings().signIn()) {
+            return Stream.empty();
         }
-        return false;
+        String url = issuer.settings().url();
+        String own = url.replaceFirst("(//[^/]*)/.*", "$1");
+        Matcher other = ORIGIN.matcher(published.tokenEndpoint());
+        return other.lookingAt() && ProviderClient.isEndpoint(url, other.group())
+                ? Stream.of(own, other.group())
+                : Stream.of(own);
     }
 
     /**
@@ -115,40 +137,42 @@ final class IssuerKeys implements AutoCloseable {
             allowedNanos = System.nanoTime() + pauseNanos;
         }
         try {
-            JWKSet fetched = issuer.fetchKeys(limit);
-            save(source() + fetched);
-            if (use(fetched) || !problem.isEmpty()) {
-                LOG.info("Read {} keys of the issuer '{}'", fetched.size(), issuer.name());
+            String iss = issuer.currentIss();
+            if (!iss.equals(names.getFirst())) {
+                LOG.info("The tokens of the issuer '{}' now have the iss {}", issuer.name(), Jwt.shown(iss));
+                names = List.of(iss, names.getFirst());
             }
-            problem = "";
+            use(issuer.fetchKeys(limit));
             return true;
         } catch (IOException | RuntimeException e) {
             String reason = e instanceof IOException failure ? TextFile.reason(failure) : e.toString();
             if (!reason.equals(problem) && !fetcher.isShutdown()) {
                 LOG.warn("Cannot read the keys of the issuer '{}', so its {} known keys stay in use: {}",
-                        issuer.name(), keys.size(), Jwt.shown(reason));
+                        issuer.name(), published.keys().size(), Jwt.shown(reason));
             }
             problem = reason;
             return false;
         }
     }
 
-    /** Returns whether the keys have changed. */
-    private boolean use(JWKSet set) throws IOException {
-        List<Key> found = new ArrayList<>();
-        try {
-            for (JWK key : set.getKeys()) {
-                found.add(new Key(key, key.computeThumbprint().toString()));
+    private void use(PublishedKeys fetched) {
+        save(fetched);
+        String lack = fetched.keys().isEmpty() ? "no usable key" : "";
+        if (!lack.equals(problem) || !Set.copyOf(fetched.keys()).equals(Set.copyOf(published.keys()))) {
+            if (lack.isEmpty()) {
+                LOG.info("Read {} keys of the issuer '{}'", fetched.keys().size(), issuer.name());
+            } else {
+                LOG.warn("The issuer '{}' has no EC key, and no RSA key of at least {} bits, so all its tokens are"
+                        + " refused", issuer.name(), PublishedKeys.MIN_RSA_BITS);
             }
-        } catch (JOSEException e) {
-            throw new IOException(e);
         }
-        boolean changed = !Set.copyOf(found).equals(Set.copyOf(keys));
-        keys = List.copyOf(found);
-        return changed;
+        problem = lack;
+        readMillis = clockMillis.getAsLong();
+        published = fetched;
     }
 
-    private void save(String text) {
+    private void save(PublishedKeys fetched) {
+        String text = source() + fetched.text();
         try {
             if (!text.equals(savedText)) {
                 Files.createDirectories(Objects.requireNonNull(saved.getParent()));
@@ -157,6 +181,10 @@ final class IssuerKeys implements AutoCloseable {
             }
         } catch (IOException e) {
             LOG.warn("Cannot save {}, so the next start needs the issuer: {}", saved, TextFile.reason(e));
+            // A full disk must not bring a withdrawn key back at the next start.
+            if (!published.keys().stream().map(Key::thumbprint).allMatch(fetched::has) && saved.toFile().delete()) {
+                savedText = "";
+            }
         }
     }
 

@@ -9,12 +9,9 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import com.nimbusds.jwt.JWTClaimsSet;
@@ -28,16 +25,16 @@ public final class Jwt {
     /** Both ports allow 16 KiB of headers, and a path may need 3 KiB of them. */
     public static final int MAX_CHARACTERS = 12 << 10;
 
-    static final int CLOCK_SKEW_SECONDS = 60;
+    /** A node accepts a token for so long after its expiry. */
+    public static final int CLOCK_SKEW_SECONDS = 60;
 
     private static final Pattern UNPRINTABLE = Pattern.compile("[\\\\\\p{Cc}\\p{Cf}\\p{Cs}\\p{Z}&&[^ ]]");
     private static final String CUT = "...";
 
     private final String issuer;
-    private final String sub;
     private final String subject;
     private final String label;
-    private final Map<String, Set<String>> claims = new TreeMap<>();
+    private final JwtClaims claims;
     private final long expiresMillis;
     private final BooleanSupplier keyIsCurrent;
     private volatile @Nullable Match last;
@@ -47,22 +44,23 @@ public final class Jwt {
      *
      * @param state weak, so that an idle token does not keep an old state in memory
      * @param untilMillis when the first of the identities expires
+     * @param refusal empty unless there is no identity
      */
     record Match(
             WeakReference<AuthState> state, long untilMillis, List<Principal> identities,
-            Optional<Principal> principal) {}
+            Optional<Principal> principal, String refusal) {}
 
     /** @param verified must have a subject and an expiry */
     Jwt(Issuer from, JWTClaimsSet verified, BooleanSupplier keyIsCurrent) {
         this.keyIsCurrent = keyIsCurrent;
         issuer = from.name();
-        sub = verified.getSubject();
+        claims = new JwtClaims(verified.getClaims());
+        String sub = verified.getSubject();
         byte[] hash = Tokens.sha256(escaped(sub)).array();
         subject = issuer + "/" + Base64.getUrlEncoder().withoutPadding().encodeToString(hash);
-        Object name = verified.getClaim(from.settings().nameClaim());
-        label = shown(issuer + "/" + (name instanceof String text && !text.isBlank() ? text : sub));
+        Optional<String> name = claims.text(from.settings().nameClaim()).filter(text -> !text.isBlank());
+        label = shown(issuer + "/" + name.orElse(sub));
         expiresMillis = verified.getExpirationTime().toInstant().toEpochMilli();
-        verified.getClaims().forEach((claim, value) -> claims.put(claim, texts(value)));
     }
 
     /** Whether the text begins like a JSON object in base64url, and has several parts. */
@@ -70,11 +68,9 @@ public final class Jwt {
         return (token.startsWith("ey") || token.startsWith("ew")) && token.indexOf('.') > 0;
     }
 
-    private static Set<String> texts(@Nullable Object claim) {
-        Stream<?> values = claim instanceof List<?> list ? list.stream() : Stream.ofNullable(claim);
-        return values.filter(value -> value instanceof String || value instanceof Boolean || value instanceof Long)
-                .map(Object::toString)
-                .collect(Collectors.toUnmodifiableSet());
+    /** Whether any user of the provider can usually get a token with these claims, by editing a profile. */
+    public static boolean canUsersChoose(Map<String, String> required) {
+        return JwtClaims.areEditable(required);
     }
 
     private static String escaped(String text) {
@@ -125,37 +121,52 @@ public final class Jwt {
         Match match = last;
         if (match == null || !match.state().refersTo(state) || nowMillis >= match.untilMillis()) {
             List<Principal> found = state.principals().values().stream()
-                    .filter(principal -> matches(principal) && !principal.isExpired(nowMillis))
+                    .filter(principal -> matches(principal.credential()) && !principal.isExpired(nowMillis))
                     .toList();
             long untilMillis = found.stream()
                     .mapToLong(Principal::expiresMillis)
                     .filter(millis -> millis != 0)
                     .min()
                     .orElse(Long.MAX_VALUE);
-            match = new Match(new WeakReference<>(state), untilMillis, found, Principal.ofSubject(subject, found));
+            match = new Match(new WeakReference<>(state), untilMillis, found, Principal.ofSubject(subject, found),
+                    found.isEmpty() ? mismatch(state) : "");
             last = match;
         }
         return match;
     }
 
-    private boolean matches(Principal principal) {
-        return principal.credential() instanceof Principal.Credential.Claims wanted
+    /** Whether the credential is an identity's, and this token has its issuer and claims. */
+    public boolean matches(Principal.Credential credential) {
+        return credential instanceof Principal.Credential.Claims wanted
                 && wanted.issuer().equals(issuer)
                 && wanted.required().entrySet().stream()
-                        .allMatch(claim -> claims.getOrDefault(claim.getKey(), Set.of()).contains(claim.getValue()));
+                        .allMatch(claim -> claims.has(claim.getKey(), claim.getValue()));
+    }
+
+    /** A sentence with this token's subject, and its values of these claims. */
+    public String describe(Stream<String> names) {
+        List<String> all = Stream.concat(Stream.of("sub"), names.sorted()).distinct().toList();
+        return "The token's claims from the issuer '" + issuer + "': " + claims.describe(all) + ".";
+    }
+
+    /** Anyone with an account can read this, so it must not depend on the values that identities require. */
+    private String mismatch(AuthState state) {
+        return describe(state.principals().values().stream().flatMap(principal ->
+                principal.credential() instanceof Principal.Credential.Claims wanted && wanted.issuer().equals(issuer)
+                        ? wanted.required().keySet().stream()
+                        : Stream.empty()));
     }
 
     /** Why the token gives no access, if it has ended or matches nothing. */
-    Caller.Nobody refusal(long nowMillis) {
+    Caller.Nobody refusal(AuthState state, long nowMillis) {
         String token = "The token of '" + label + "' ";
         if (hasEnded(nowMillis)) {
             return new Caller.Nobody(token + (millisLeft(nowMillis) <= 0
                     ? "expired at " + Instant.ofEpochMilli(expiresMillis) + "."
                     : "has a key that its issuer has withdrawn."));
         }
-        String why = token + "is valid, but matches no identity. An admin can declare one with the issuer '" + issuer
-                + "', and the claim sub='" + shown(sub) + "' or others of this token: "
-                + shown(String.join(", ", claims.keySet())) + ".";
+        String why = token + "is valid, but matches no identity. An admin can declare one. "
+                + match(state, nowMillis).refusal();
         return new Caller.Nobody(DeniedException.Why.FORBIDDEN, why, Optional.empty());
     }
 }

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
@@ -70,7 +72,7 @@ public final class JwtVerifier implements AutoCloseable {
 
     /** What to do with a token that no known key has signed. */
     private interface UnknownKey {
-        CompletableFuture<Jwt> handle(Issuer issuer, Supplier<CompletableFuture<Boolean>> lookAgain);
+        CompletableFuture<Jwt> handle(String issuerNames, Supplier<CompletableFuture<Boolean>> lookAgain);
     }
 
     /** @param folder where the issuers' keys are saved */
@@ -81,7 +83,7 @@ public final class JwtVerifier implements AutoCloseable {
     JwtVerifier(List<Issuer> issuers, Path folder, LongSupplier clockMillis, Duration fetchPause) {
         this.issuers = List.copyOf(issuers);
         this.clockMillis = clockMillis;
-        sources = issuers.stream().map(issuer -> new IssuerKeys(issuer, folder, fetchPause)).toList();
+        sources = issuers.stream().map(issuer -> new IssuerKeys(issuer, folder, fetchPause, clockMillis)).toList();
         valid = Caffeine.newBuilder()
                 .executor(Runnable::run)
                 .maximumWeight(MAX_CACHED_CHARACTERS)
@@ -95,6 +97,10 @@ public final class JwtVerifier implements AutoCloseable {
         return issuers;
     }
 
+    List<IssuerKeys> sources() {
+        return sources;
+    }
+
     /** The result of an earlier check. It may have {@link Jwt#hasEnded ended} since. */
     Optional<Jwt> cached(String token) {
         return Optional.ofNullable(valid.getIfPresent(Tokens.sha256(token))).map(Verified::jwt);
@@ -106,9 +112,9 @@ public final class JwtVerifier implements AutoCloseable {
         if (token.length() > Jwt.MAX_CHARACTERS) {
             return CompletableFuture.failedFuture(invalid("has more than " + Jwt.MAX_CHARACTERS + " characters"));
         }
-        UnknownKey withNewKeys = (issuer, lookAgain) -> forKeys.hold(remote, () -> lookAgain.get()
+        UnknownKey withNewKeys = (names, lookAgain) -> forKeys.hold(remote, () -> lookAgain.get()
                 .thenComposeAsync(fetched -> paced(token, (_, _) -> {
-                    throw unknownKey(issuer, fetched ? Why.UNAUTHENTICATED : Why.ISSUER_DOWN);
+                    throw unknownKey(names, fetched ? Why.UNAUTHENTICATED : Why.ISSUER_DOWN);
                 }), checker));
         return forCheck.hold(remote, () -> CompletableFuture.supplyAsync(() -> paced(token, withNewKeys), checker))
                 .thenCompose(result -> result)
@@ -153,33 +159,49 @@ public final class JwtVerifier implements AutoCloseable {
             throw invalid("has the type '" + Jwt.shown(header.getType()) + "', which is not for signing in");
         }
         JWTClaimsSet claims = signed.getJWTClaimsSet();
-        IssuerKeys keys = sourceOf(claims);
+        List<IssuerKeys> possible = sourcesOf(claims);
         checkClaims(claims);
-        List<IssuerKeys.Key> candidates = keys.candidates(header);
-        for (IssuerKeys.Key key : candidates) {
-            if (isSignedBy(signed, key.jwk())) {
-                String thumbprint = key.thumbprint();
-                Jwt jwt = new Jwt(keys.issuer, claims, () -> keys.has(thumbprint));
-                valid.put(Tokens.sha256(token), new Verified(jwt, token.length()));
-                return CompletableFuture.completedFuture(jwt);
+        Map<IssuerKeys, List<PublishedKeys.Key>> tried = new HashMap<>();
+        for (IssuerKeys keys : possible) {
+            List<PublishedKeys.Key> candidates = keys.candidates(header);
+            for (PublishedKeys.Key key : candidates) {
+                if (isSignedBy(signed, key.jwk())) {
+                    String thumbprint = key.thumbprint();
+                    Jwt jwt = new Jwt(keys.issuer, claims, () -> keys.has(thumbprint));
+                    valid.put(Tokens.sha256(token), new Verified(jwt, token.length()));
+                    return CompletableFuture.completedFuture(jwt);
+                }
+            }
+            if (candidates.isEmpty() || header.getKeyID() == null) {
+                tried.put(keys, candidates);
             }
         }
-        if (!candidates.isEmpty() && header.getKeyID() != null) {
+        if (tried.isEmpty()) {
             throw invalid("has an invalid signature");
         }
-        return ifKeyIsUnknown.handle(keys.issuer, () -> keys.lookAgain(header, candidates));
+        String names = possible.stream().map(keys -> keys.issuer.name()).collect(Collectors.joining("' or '"));
+        return ifKeyIsUnknown.handle(names, () -> tried.entrySet().stream()
+                .map(source -> source.getKey().lookAgain(header, source.getValue()))
+                .reduce((one, other) -> one.thenCombine(other, Boolean::logicalAnd))
+                .orElseThrow());
     }
 
-    private IssuerKeys sourceOf(JWTClaimsSet claims) {
-        List<IssuerKeys> named = sources.stream().filter(keys -> keys.issuer.iss().equals(claims.getIssuer())).toList();
+    /** Several Kubernetes clusters can have the same {@code iss}. Only their keys tell them apart. */
+    private List<IssuerKeys> sourcesOf(JWTClaimsSet claims) {
+        List<IssuerKeys> named = sources.stream().filter(keys -> keys.isCalled(claims.getIssuer())).toList();
         if (named.isEmpty()) {
             throw invalid("has the issuer '" + Jwt.shown(claims.getIssuer()) + "', which this node does not trust");
         }
-        return named.stream()
+        // Of issuers that share their keys, the first gets the token, even if another has read a new key earlier.
+        Map<String, IssuerKeys> bySource = new LinkedHashMap<>();
+        named.stream()
                 .filter(keys -> claims.getAudience().contains(keys.issuer.settings().audience()))
-                .findFirst()
-                .orElseThrow(() -> invalid("is for the audience " + Jwt.shown(claims.getAudience()) + ", not for '"
-                        + named.getFirst().issuer.settings().audience() + "'"));
+                .forEach(keys -> bySource.putIfAbsent(keys.source(), keys));
+        if (bySource.isEmpty()) {
+            throw invalid("is for the audience " + Jwt.shown(claims.getAudience()) + ", not for '"
+                    + named.getFirst().issuer.settings().audience() + "'");
+        }
+        return List.copyOf(bySource.values());
     }
 
     private void checkClaims(JWTClaimsSet claims) {
@@ -207,8 +229,8 @@ public final class JwtVerifier implements AutoCloseable {
         }
     }
 
-    private static DeniedException unknownKey(Issuer issuer, Why why) {
-        return new DeniedException(why, "The token is not signed with a known key of the issuer '" + issuer.name()
+    private static DeniedException unknownKey(String issuerNames, Why why) {
+        return new DeniedException(why, "The token is not signed with a known key of the issuer '" + issuerNames
                 + (why == Why.ISSUER_DOWN ? "', which this node cannot ask now. Try another node." : "'."));
     }
 

@@ -12,10 +12,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 import javax.net.ssl.SSLContext;
@@ -23,6 +24,7 @@ import javax.net.ssl.SSLContext;
 import io.canvass.kv.config.HostNames;
 import io.canvass.kv.files.TextFile;
 import io.canvass.raft.transport.GrowingLimit;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.pem.PemContent;
 import org.springframework.boot.ssl.pem.PemSslStore;
@@ -40,20 +42,25 @@ public final class ProviderClient implements AutoCloseable {
     private final String url;
     private final HttpClient http;
     private final GrowingLimit limit;
+    private final ProviderProxy proxy;
+    private @Nullable JsonNode discovery;
 
     /**
+     * Uses the proxy of the variable {@code HTTPS_PROXY}.
+     *
      * @param url the issuer's
      * @param caFile empty for the CAs that Java trusts
      */
     public ProviderClient(String url, String caFile) throws IOException {
-        this(url, caFile, newLimit());
+        this(url, caFile, ProviderProxy.ofVariables(System.getenv()), newLimit());
     }
 
     /** @param limit shared by repeated attempts, so that a slow node still finishes one */
-    ProviderClient(String url, String caFile, GrowingLimit limit) throws IOException {
+    ProviderClient(String url, String caFile, ProviderProxy proxy, GrowingLimit limit) throws IOException {
         this.url = url;
+        this.proxy = proxy;
         this.limit = limit;
-        HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
+        HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).proxy(proxy);
         http = (caFile.isEmpty() ? builder : builder.sslContext(trusting(Path.of(caFile)))).build();
     }
 
@@ -81,6 +88,11 @@ public final class ProviderClient implements AutoCloseable {
         }
     }
 
+    /** Whether the issuer may have an endpoint at this address. */
+    static boolean isEndpoint(String issuerUrl, String address) {
+        return isSecure(address) && (!issuerUrl.startsWith("https:") || address.startsWith("https:"));
+    }
+
     /** The URL of a path below the issuer's. */
     String below(String path) {
         return url.replaceFirst("/$", "") + path;
@@ -88,17 +100,24 @@ public final class ProviderClient implements AutoCloseable {
 
     /** Reads an address, such as {@code jwks_uri}, from the issuer's discovery document. */
     public String endpoint(String name) throws IOException {
-        JsonNode document = json(get(below("/.well-known/openid-configuration"), Map.of()));
-        if (!document.path("issuer").asString("").equals(url)) {
-            throw new IOException("it calls itself " + Jwt.shown(document.path("issuer")) + ", not \"" + url + "\"");
+        return findEndpoint(name).orElseThrow(() -> new IOException("it offers no " + name));
+    }
+
+    /** Like {@link #endpoint}, for one that a provider may lack. */
+    public Optional<String> findEndpoint(String name) throws IOException {
+        if (discovery == null) {
+            discovery = json(get(below("/.well-known/openid-configuration"), Map.of()));
         }
-        return document.path(name).stringValueOpt().orElseThrow(() -> new IOException("it offers no " + name));
+        if (!discovery.path("issuer").asString("").equals(url)) {
+            throw new IOException("it calls itself " + Jwt.shown(discovery.path("issuer")) + ", not \"" + url + "\"");
+        }
+        return discovery.path(name).stringValueOpt();
     }
 
     String get(String address, Map<String, String> headers) throws IOException {
         HttpRequest.Builder request = request(address);
         headers.forEach(request::header);
-        return send(request.build(), Set.of(200));
+        return send(request.build(), _ -> false);
     }
 
     /** Posts a form. Also returns OAuth's refusals, which have the member {@code error}. */
@@ -107,31 +126,45 @@ public final class ProviderClient implements AutoCloseable {
                 .map(field -> field.getKey() + "=" + URLEncoder.encode(field.getValue(), StandardCharsets.UTF_8))
                 .collect(Collectors.joining("&"));
         HttpRequest.Builder request = request(address).header("Content-Type", "application/x-www-form-urlencoded");
-        return json(send(request.POST(HttpRequest.BodyPublishers.ofString(body)).build(), Set.of(200, 400, 401, 403)));
+        return json(send(request.POST(HttpRequest.BodyPublishers.ofString(body)).build(), ProviderClient::isRefusal));
+    }
+
+    /** RFC 6749 asks for 400, but providers also use 403, 428 and 429. */
+    private static boolean isRefusal(HttpResponse<String> response) {
+        try {
+            // A proxy's 407 has no body.
+            return response.statusCode() / 100 == 4 && response.body() != null && json(response.body()).has("error");
+        } catch (IOException _) {
+            return false;
+        }
     }
 
     private HttpRequest.Builder request(String address) throws IOException {
-        if (!isSecure(address) || (url.startsWith("https:") && !address.startsWith("https:"))) {
+        if (!isEndpoint(url, address)) {
             throw new IOException(Jwt.shown(address) + " is not an HTTPS URL");
         }
-        return HttpRequest.newBuilder(URI.create(address));
+        URI uri = URI.create(address);
+        HttpRequest.Builder request = HttpRequest.newBuilder(uri);
+        proxy.authorization(uri).ifPresent(value -> request.header("Proxy-Authorization", value));
+        return request;
     }
 
-    private String send(HttpRequest request, Set<Integer> expected) throws IOException {
+    private String send(HttpRequest request, Predicate<HttpResponse<String>> isExpected) throws IOException {
+        String target = request.uri() + proxy.address(request.uri()).map(" through the proxy "::concat).orElse("");
         var body = HttpResponse.BodyHandlers.limiting(HttpResponse.BodyHandlers.ofString(), MAX_RESPONSE_BYTES);
         long limitNanos = limit.nanos();
         try {
             HttpResponse<String> response = http.sendAsync(request, body).get(limitNanos, TimeUnit.NANOSECONDS);
-            if (!expected.contains(response.statusCode())) {
-                throw new IOException(request.uri() + " returned status " + response.statusCode());
+            if (response.statusCode() != 200 && !isExpected.test(response)) {
+                throw new IOException(target + " returned status " + response.statusCode());
             }
             return response.body();
         } catch (ExecutionException e) {
-            throw new IOException(request.uri() + " failed with " + e.getCause(), e);
+            throw new IOException(target + " failed with " + e.getCause(), e);
         } catch (TimeoutException e) {
             limit.ranOut(limitNanos);
             long seconds = TimeUnit.NANOSECONDS.toSeconds(limitNanos);
-            throw new IOException(request.uri() + " did not answer within " + seconds + " s", e);
+            throw new IOException(target + " did not answer within " + seconds + " s", e);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the call was interrupted");

@@ -98,6 +98,20 @@ public final class Security {
         return jwts.isPresent() ? jwts.get().issuers() : List.of();
     }
 
+    /** The origins that a browser calls to sign in. Each is safe to put into a content security policy. */
+    public List<String> signInOrigins() {
+        return issuerKeys().stream().flatMap(IssuerKeys::signInOrigins).distinct().toList();
+    }
+
+    List<IssuerKeys> issuerKeys() {
+        return jwts.isPresent() ? jwts.get().sources() : List.of();
+    }
+
+    /** Whether this node checks such a token as a JWT. */
+    public boolean takesForJwt(String token) {
+        return jwts.isPresent() && Jwt.resembles(token);
+    }
+
     /** The roles and principals that this node has applied. */
     public AuthState auth() {
         return auth.get();
@@ -156,7 +170,8 @@ public final class Security {
     /** A public issuer signs tokens for anyone, so a JWT that matches no identity counts as no credential. */
     private Caller ofJwt(Jwt jwt) {
         Caller.Known known = new Caller.Known(jwt.subject(), 0, Optional.empty(), jwt.label(), false, Optional.of(jwt));
-        return principal(auth.get(), known).isPresent() ? known : jwt.refusal(clockMillis.getAsLong());
+        AuthState state = auth.get();
+        return principal(state, known).isPresent() ? known : jwt.refusal(state, clockMillis.getAsLong());
     }
 
     /** Whether this is the token in this node's admin token file. */
@@ -308,7 +323,7 @@ public final class Security {
         return switch (call.caller()) {
             case Caller.Nobody nobody -> denied(call, nobody.kind(), nobody.why());
             case Caller.Known known when known.jwt().isPresent() && principal(auth.get(), known).isEmpty() -> {
-                Caller.Nobody refusal = known.jwt().get().refusal(clockMillis.getAsLong());
+                Caller.Nobody refusal = known.jwt().get().refusal(auth.get(), clockMillis.getAsLong());
                 yield denied(call, refusal.kind(), refusal.why());
             }
             case Caller.Known known when principal(auth.get(), known).isEmpty() ->

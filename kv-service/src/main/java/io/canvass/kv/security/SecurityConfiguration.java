@@ -3,6 +3,7 @@ package io.canvass.kv.security;
 import io.canvass.kv.config.Exposure;
 import io.canvass.kv.store.KvStore;
 import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,6 +22,16 @@ class SecurityConfiguration {
         return registry -> FunctionCounter.builder("kv.audit.dropped", audit, AuditLog::dropped)
                 .description("Denied requests that the audit log combined instead of logging them individually")
                 .register(registry);
+    }
+
+    @Bean
+    MeterBinder issuerMeters(Security security) {
+        return registry -> security.issuerKeys().forEach(keys -> Gauge
+                .builder("kv.auth.issuer.keys.age", keys, IssuerKeys::ageSeconds)
+                .baseUnit("seconds")
+                .tag("issuer", keys.issuer.name())
+                .description("Time since the node last read the issuer's keys, or else since its start")
+                .register(registry));
     }
 
     @Bean

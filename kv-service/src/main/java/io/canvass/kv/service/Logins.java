@@ -53,7 +53,8 @@ public final class Logins {
     public String logIn(String name, String password) {
         // A token that was read from a file may end in a line break, which no header can carry.
         String token = password.strip();
-        if (isTokenOf(name, token)) {
+        Caller ofToken = identify(token);
+        if (mayLogInAs(name, ofToken)) {
             return token;
         }
         Call request = security.current();
@@ -65,10 +66,15 @@ public final class Logins {
         limits.admit(request.remote(), user);
         try {
             String derived = ofPassword(name, password, request.remote()).orElse(token);
-            if (!isTokenOf(name, derived)) {
+            if (!mayLogInAs(name, identify(derived))) {
                 // An unknown name is not audited, because it may be a password in the wrong field.
-                Caller nobody = new Caller.Nobody(
-                        user.isEmpty() ? "The login has an unknown name." : "The login as '" + user + "' has a wrong password or token.");
+                String reason = user.isEmpty()
+                        ? "The login has an unknown name."
+                        : "The login as '" + user + "' has a wrong password or token.";
+                if (security.takesForJwt(token) && ofToken instanceof Caller.Nobody refused) {
+                    reason = (user.isEmpty() ? "The login has a JWT as its password." : reason) + " " + refused.why();
+                }
+                Caller nobody = new Caller.Nobody(reason);
                 security.requireKnown(new Call(nobody, request.method(), request.path(), request.remote(), request.id()));
             }
             return derived;
@@ -99,12 +105,16 @@ public final class Logins {
         return security.auth().principal(name).map(principal -> principal.credential() instanceof Credential.User user ? user : null);
     }
 
-    private boolean isTokenOf(String name, String token) {
+    private Caller identify(String token) {
         String remote = security.current().remote();
         Caller caller = security.identify(Optional.of("Bearer " + token), List.of(), remote).awaited();
         if (caller instanceof Caller.Nobody nobody && nobody.kind().isTemporary()) {
             throw Refusal.from(new DeniedException(nobody.kind(), nobody.why())).orElseThrow();
         }
+        return caller;
+    }
+
+    private static boolean mayLogInAs(String name, Caller caller) {
         return caller instanceof Caller.FileAdmin || caller.jwt().isPresent()
                 || (caller instanceof Caller.Known known && known.principal().equals(name));
     }

@@ -134,6 +134,6 @@ class ConsoleRequestsTest extends ApiTest {
     @Test
     void theSettingRemovesTheConsole() {
         assertThat(new CheckRequests(TestServer.settings("console.enabled=false")).endpoints()).isEmpty();
-        assertThat(new ConsoleRequests(TestServer.settings("console.enabled=false")).endpoints()).isEmpty();
+        assertThat(new ConsoleRequests(TestServer.settings("console.enabled=false"), List::of).endpoints()).isEmpty();
     }
 }

@@ -44,7 +44,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 @Tag("gate")
 class JwtVerifierTest {
     private final TestIssuer issuer = new TestIssuer();
-    private final long now = Instant.now().getEpochSecond();
+    private volatile long now = Instant.now().getEpochSecond();
     private final List<JwtVerifier> started = new ArrayList<>();
 
     @TempDir
@@ -59,7 +59,8 @@ class JwtVerifierTest {
     private void start(Duration pause, String... settings) {
         String[] all = Stream.concat(
                         Stream.of(issuer.settings()).map(setting -> setting.substring("--kv.".length())),
-                        Stream.of(settings).map("security.issuers.company."::concat))
+                        Stream.of(settings).map(setting ->
+                                "security.issuers." + (setting.startsWith("west.") ? "" : "company.") + setting))
                 .toArray(String[]::new);
         started.forEach(JwtVerifier::close);
         started.add(new JwtVerifier(Issuer.all(TestServer.settings(all).security()), folder, () -> now * 1000, pause));
@@ -163,8 +164,7 @@ class JwtVerifierTest {
         JWK next = TestIssuer.ecKey();
         String early = sign(next, header(next), issuer.claims("ann"));
         String largest = ("%" + ProviderClient.MAX_RESPONSE_BYTES + "s").formatted(new JWKSet(next));
-        String weak = new JWKSet(TestIssuer.generate(new RSAKeyGenerator(1024, true))).toString();
-        for (String answer : List.of("", "<html>", "null", "{\"keys\":[]}", weak, largest + " ")) {
+        for (String answer : List.of("", "<html>", "null", "{}", "{\"keys\":{}}", "{\"keys\":[", largest + " ")) {
             issuer.routes.put("/keys", _ -> answer);
             assertRefused(early, Why.ISSUER_DOWN, "Try another node");
             verify(issuer.token("ann"));
@@ -242,12 +242,131 @@ class JwtVerifierTest {
         assertThatThrownBy(() -> start(setting, "audience=api")).hasMessageContaining("tokens for the API server");
     }
 
+    /** A token of an unknown key makes the node read the keys. */
+    private void readKeys(Why result) {
+        assertRefused(sign(issuer.key(), header(issuer.key()).keyID("unknown"), issuer.claims("eve")), result, "key");
+    }
+
+    @Test
+    void aSetWithoutAUsableKeyEndsAllTokensAlsoAfterARestartInAnOutage() {
+        String weak = TestIssuer.generate(new RSAKeyGenerator(1024, true)).toPublicJWK().toString();
+        String edwards = "{\"kty\":\"OKP\",\"crv\":\"Ed25519\",\"x\":\"" + "A".repeat(43) + "\"}";
+        String forEncryption = issuer.key().toPublicJWK().toString().replace("{", "{\"use\":\"enc\",");
+        start();
+        for (String keys : List.of("", weak, edwards, forEncryption)) {
+            issuer.routes.put("/keys", _ -> issuer.keys());
+            Jwt known = verify(issuer.token("ann"));
+            issuer.routes.put("/keys", _ -> "{\"keys\":[" + keys + "]}");
+            readKeys(Why.UNAUTHENTICATED);
+            assertThat(known.hasEnded(now * 1000)).as(keys).isTrue();
+            assertInvalid(issuer.token("ann"), "known key");
+        }
+        issuer.routes.remove("/keys");
+        start();
+        assertRefused(issuer.token("ann"), Why.ISSUER_DOWN, "known key");
+    }
+
+    @Test
+    void aWithdrawnKeyStaysAwayIfTheNewSetCannotBeSaved() throws IOException {
+        start();
+        String token = issuer.token("ann");
+        verify(token);
+        Files.createDirectory(folder.resolve("company.writing"));
+        issuer.publish(TestIssuer.ecKey());
+        verify(issuer.token("ann"));
+        assertThat(folder.resolve("company")).exists();
+        issuer.withdrawOldKeys();
+        readKeys(Why.UNAUTHENTICATED);
+
+        issuer.routes.remove("/keys");
+        start();
+        assertRefused(token, Why.ISSUER_DOWN, "known key");
+    }
+
+    @Test
+    void anEmptiedFileOfKeysEndsItsTokensAndStillLetsTheNodeStart() throws IOException {
+        Path file = Files.writeString(folder.resolve("k"), issuer.keys());
+        start("keys-file=" + file);
+        verify(issuer.token("ann"));
+        Files.writeString(file, "{\"keys\":[]}");
+        start("keys-file=" + file);
+        readKeys(Why.UNAUTHENTICATED);
+        assertInvalid(issuer.token("ann"), "known key");
+    }
+
+    @Test
+    void unusableKeysDoNotHideAGoodOne() {
+        issuer.routes.put("/keys", _ -> issuer.keys().replace("[", "[null,1,{},{\"kty\":\"RSA\"},{\"kty\":\"new\"},"));
+        start();
+        verify(issuer.token("ann"));
+    }
+
+    @Test
+    void theKeysAgeOnlyWhileTheyCannotBeRead() {
+        start();
+        verify(issuer.token("ann"));
+        IssuerKeys keys = started.getLast().sources().getFirst();
+        issuer.routes.remove("/keys");
+        readKeys(Why.ISSUER_DOWN);
+        now += 900;
+        readKeys(Why.ISSUER_DOWN);
+        assertThat(keys.ageSeconds()).isEqualTo(900);
+        issuer.routes.put("/keys", _ -> issuer.keys());
+        readKeys(Why.UNAUTHENTICATED);
+        assertThat(keys.ageSeconds()).isZero();
+    }
+
+    @Test
+    void onlyAPlainOriginOfTheTokenEndpointIsAllowedAndItOutlastsARestart() {
+        start("sign-in=true");
+        String longest = "https://" + "a.".repeat(123) + "invalid";
+        for (String endpoint : List.of("https://*", "https://*.invalid/t", "https://a.invalid; script-src *", "data:",
+                "https://a.invalid\r\nA: b", "https://a@b.invalid/", "https://a.invalid,b", "https://a.invalid:65536",
+                "http://a.invalid/t", "http://localhost/t", "", longest + "a")) {
+            issuer.announce(endpoint);
+            readKeys(Why.UNAUTHENTICATED);
+            assertThat(started.getLast().sources().getFirst().signInOrigins()).containsExactly(issuer.url());
+        }
+        issuer.announce(longest + ":8443/token; script-src *");
+        readKeys(Why.UNAUTHENTICATED);
+        issuer.routes.clear();
+        start("sign-in=true");
+        assertThat(started.getLast().sources().getFirst().signInOrigins())
+                .containsExactly(issuer.url(), longest + ":8443");
+        start();
+        assertThat(started.getLast().sources().getFirst().signInOrigins()).isEmpty();
+    }
+
+    @Test
+    void theKeyDecidesBetweenIssuersWithTheSameIss() throws IOException {
+        JWK west = TestIssuer.ecKey();
+        Path file = Files.writeString(folder.resolve("k"), new JWKSet(west).toString());
+        start("west.url=" + issuer.url(), "west.audience=canvass", "west.keys-file=" + file);
+        assertThat(verify(issuer.token("ann")).label()).isEqualTo("company/ann");
+        assertThat(verify(sign(west, header(west), issuer.claims("ann"))).label()).isEqualTo("west/ann");
+        assertThat(verify(sign(west, header(west).keyID(null), issuer.claims("ann"))).label()).isEqualTo("west/ann");
+        assertInvalid(sign(TestIssuer.ecKey(), header(west), issuer.claims("ann")), "'company' or 'west'");
+    }
+
+    @Test
+    void aClustersNewIssIsReadWithItsKeysAndTheFormerOneStillWorks() throws IOException {
+        issuer.routes.put("/openid/v1/jwks", _ -> issuer.keys());
+        Path file = Files.writeString(folder.resolve("token"), with("aud", "api"));
+        start("kubernetes-token-file=" + file);
+        assertInvalid(with("iss", "after"), "does not trust");
+        Files.writeString(file, issuer.sign(issuer.claims("node").issuer("after").audience("api")));
+        readKeys(Why.UNAUTHENTICATED);
+        verify(with("iss", "after"));
+        verify(issuer.token("ann"));
+    }
+
     @Test
     void unusableSettingsAreRefusedByName() throws IOException {
         Path junk = Files.writeString(folder.resolve("junk"), "secret");
         for (String setting : List.of("url=", "url=http://login.invalid", "url=http://localhost.invalid", "audience=",
                 "url=https://a:secret@login.invalid", "url=https://login.invalid?a", "scope=email", "ca-file=" + junk,
-                "keys-file=" + junk, "kubernetes-token-file=" + junk, "ca-file=" + folder.resolve("missing"))) {
+                "keys-file=" + junk, "kubernetes-token-file=" + junk, "ca-file=" + folder.resolve("missing"),
+                "proxy=proxy.invalid:1", "proxy=http://a:secret@proxy.invalid:1", "proxy=http://proxy.invalid:65536")) {
             KvProperties settings = TestServer.settings("security.issuers.a.url=" + issuer.url(),
                     "security.issuers.a.audience=a", "security.issuers.a." + setting);
             assertThatThrownBy(() -> Issuer.all(settings.security()), "%s", setting)

@@ -31,6 +31,7 @@ import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jose.jwk.gen.JWKGenerator;
 import com.nimbusds.jose.jwk.gen.RSAKeyGenerator;
+import com.nimbusds.jose.util.JSONObjectUtils;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import com.sun.net.httpserver.HttpExchange;
@@ -41,7 +42,7 @@ import io.canvass.raft.transport.TestAuthority;
 /** An issuer on loopback, with HTTPS under its own CA. */
 public final class TestIssuer implements AutoCloseable {
     public final AtomicInteger fetches = new AtomicInteger();
-    /** The responses by path, which replace the usual ones. */
+    /** The responses by path, which replace the usual ones. One may set the header {@code Status}. */
     public final Map<String, Function<HttpExchange, String>> routes = new ConcurrentHashMap<>();
 
     private final List<JWK> published = new CopyOnWriteArrayList<>();
@@ -61,8 +62,7 @@ public final class TestIssuer implements AutoCloseable {
         }
         ca.toFile().deleteOnExit();
         publish(ecKey());
-        routes.put("/.well-known/openid-configuration",
-                _ -> "{\"issuer\":\"%1$s\",\"jwks_uri\":\"%1$s/keys\"}".formatted(url()));
+        announce(url() + "/token");
         routes.put("/keys", _ -> {
             fetches.incrementAndGet();
             return keys();
@@ -70,11 +70,19 @@ public final class TestIssuer implements AutoCloseable {
         server.createContext("/", exchange -> {
             try (exchange) {
                 String body = routes.getOrDefault(exchange.getRequestURI().getPath(), _ -> "").apply(exchange);
-                exchange.sendResponseHeaders(body.isEmpty() ? 404 : 200, 0);
+                String status = exchange.getResponseHeaders().getFirst("Status");
+                exchange.sendResponseHeaders(status != null ? Integer.parseInt(status) : body.isEmpty() ? 404 : 200, 0);
                 exchange.getResponseBody().write(body.getBytes(StandardCharsets.UTF_8));
             }
         });
         server.start();
+    }
+
+    /** Publishes the discovery document. */
+    public void announce(String tokenEndpoint) {
+        routes.put("/.well-known/openid-configuration", _ -> JSONObjectUtils.toJSONString(Map.of(
+                "issuer", url(), "jwks_uri", url() + "/keys", "token_endpoint", tokenEndpoint,
+                "device_authorization_endpoint", url() + "/device")));
     }
 
     public static JWK ecKey() {

@@ -45,7 +45,8 @@ final class FileChecks {
         }
         settings.properties().security().issuers().forEach((name, issuer) -> {
             Issuer.checkSettings(name, issuer);
-            if (!lacks(issuer.caFile(), issuer.keysFile(), issuer.kubernetesTokenFile())) {
+            if (!lacks(issuer.caFile(), issuer.keysFile(), issuer.kubernetesTokenFile(),
+                    issuer.proxyCredentialsFile())) {
                 var _ = Issuer.of(name, issuer);
             }
         });

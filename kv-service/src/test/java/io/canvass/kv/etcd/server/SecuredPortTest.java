@@ -224,6 +224,18 @@ class SecuredPortTest {
     }
 
     @Test
+    void theAuditLogHasTheReasonWhyAJwtIsNoValidPassword() throws IOException {
+        String token = issuer.sign(issuer.claims("ann").audience("the-wiki"));
+        AuthenticateRequest login = AuthenticateRequest.newBuilder().setName("hunter2").setPassword(token).build();
+        assertThatThrownBy(() -> AuthGrpc.newBlockingStub(anonymous).authenticate(login))
+                .hasMessageContaining("authentication failed");
+        Wire http = new Wire(URI.create(node.httpUrl()).getPort(), HttpCertificates.sockets(authority));
+        assertThat(http.get("/v1/audit?limit=1000", "Kv-Token: " + ADMIN).text())
+                .contains("audience [the-wiki]")
+                .doesNotContain("hunter2", token);
+    }
+
+    @Test
     void callsWithoutValidCredentialsGetEtcdsErrors() throws InterruptedException {
         assertThatThrownBy(() -> write(anonymous, "app/a")).hasMessage("INVALID_ARGUMENT: etcdserver: user name is empty");
         assertThatThrownBy(() -> KVGrpc.newBlockingStub(anonymous).put(put("app/a", 1 << 20))).hasMessageContaining("user name is empty");
