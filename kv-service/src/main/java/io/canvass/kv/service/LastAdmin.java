@@ -1,9 +1,13 @@
 package io.canvass.kv.service;
 
+import java.util.List;
 import java.util.Optional;
 
+import io.canvass.kv.security.Caller;
+import io.canvass.kv.security.Jwt;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.store.model.AuthState;
+import io.canvass.kv.store.model.Principal;
 import io.canvass.kv.store.model.RequiredPermission;
 import io.canvass.kv.store.model.Right;
 import io.canvass.raft.runtime.Host;
@@ -11,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.stereotype.Component;
 
-/** Warns when a change leaves no principal with the {@code admin} right. Thread-safe. */
+/** Guards against changes that leave the cluster or their caller without the {@code admin} right. Thread-safe. */
 @Component
 public final class LastAdmin {
     private static final String WARNING = "No token or certificate has the right 'admin' any more. Only the token in"
@@ -48,6 +52,22 @@ public final class LastAdmin {
         }
         LOG.warn(WARNING);
         return Optional.of(WARNING);
+    }
+
+    /** @throws Refusal if the caller is an admin only by this identity, and its JWT lacks the new claims */
+    public void requireNoLockout(AuthState state, String identity, Principal.Credential.Claims claims) {
+        Caller caller = security.current().caller();
+        Optional<Jwt> excluded = caller.jwt().filter(jwt -> !jwt.matches(claims));
+        List<String> admins = security.sources(state, caller).stream()
+                .filter(source -> state.grants(source, RequiredPermission.of(Right.ADMIN)))
+                .map(Principal::name)
+                .toList();
+        if (excluded.isPresent() && admins.equals(List.of(identity))) {
+            throw Refusal.of(Refusal.Kind.INVALID, "'" + caller.name() + "' makes this request, and would lose its"
+                    + " admin role, because its token would no longer match '" + identity + "'. "
+                    + excluded.get().describe(claims.required().keySet().stream())
+                    + " Correct the identity, or change it as another admin. Nothing was changed.");
+        }
     }
 
     private boolean hasAdmin(AuthState state) {

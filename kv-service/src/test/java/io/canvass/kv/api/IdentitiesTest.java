@@ -1,9 +1,13 @@
 package io.canvass.kv.api;
 
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
@@ -28,10 +32,12 @@ import io.canvass.kv.security.Security;
 import io.canvass.kv.security.TestIssuer;
 import io.canvass.kv.store.model.Commands;
 import io.canvass.kv.store.model.Right;
+import io.canvass.kv.tools.Kvctl;
 import io.canvass.proto.kv.v1.Grant;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -58,8 +64,10 @@ class IdentitiesTest {
 
     @BeforeAll
     void start(@TempDir Path folder) {
+        issuer.announce("https://tokens.invalid/token");
         KvProperties settings = TestServer.settings(
-                Stream.of(issuer.settings("--kv.security.authentication=true", "--kv.security.audit-writes=true"))
+                Stream.of(issuer.settings("--kv.security.authentication=true", "--kv.security.audit-writes=true",
+                                "--kv.security.issuers.company.sign-in=true"))
                         .map(setting -> setting.substring("--kv.".length()))
                         .toArray(String[]::new));
         LongSupplier clock = () -> System.currentTimeMillis() + aheadMillis.get();
@@ -225,6 +233,158 @@ class IdentitiesTest {
         assertReply(wire.json("/v1/auth/apply", moved, as("ann")), 200, "\"changes\":[]");
         assertThat(server.store().store().auth().principals()).containsOnlyKeys("ops", "team");
         assertReply(wire.put("/v1/kv/web/a", "", as("bob")), 201);
+    }
+
+    private Wire.Reply whoami(Map<String, ?> claims) {
+        JWTClaimsSet.Builder all = issuer.claims("bob").claim("groups", null);
+        claims.forEach(all::claim);
+        return wire.get("/v1/auth/whoami", as(all));
+    }
+
+    @Test
+    void anUnverifiedClaimGivesNeitherARoleNorAName() {
+        Map.of("email_verified", "email", "xms_edov", "email", "phone_number_verified", "phone_number",
+                "https://a.example/email_verified", "https://a.example/email").forEach((flag, claim) -> {
+            identity("carol", "'" + claim + "':'carol'", "admin");
+            for (Object no : List.of(false, "false", "False", 0, List.of("false"))) {
+                assertReply(whoami(Map.of(claim, "carol", flag, no)), 403, "company/bob", claim + " is not verified");
+            }
+            assertReply(whoami(Map.of(claim, "carol", flag, true)), 200);
+            assertReply(whoami(Map.of(claim, "carol")), 200);
+        });
+        identity("carol", "'user.email':'carol'", "admin");
+        assertReply(whoami(Map.of("user", Map.of("email", "carol", "email_verified", false))), 403);
+
+        wire.put("/v1/kv/shop/a", "", as(issuer.claims("bob").claim("email", "carol").claim("email_verified", false)));
+        assertThat(wire.get("/v1/kv/shop/a?history=true", admin).json().findValuesAsString("author"))
+                .containsExactly("company/bob");
+    }
+
+    @Test
+    void anIdentityOfOnlyEditableClaimsGivesAWarning() {
+        for (String claims : List.of("'email':'a'", "'preferred_username':'a','aud':'canvass'", "'custom:team':'a'",
+                "'name':'a','email_verified':true", "'email':'a','email_verified':false", "'address.country':'a'")) {
+            assertReply(identity("team", claims, "shop"), 200, "edit their profile to match 'team'");
+            String declared = json("'identities':[{'name':'new'," + entry(claims, "shop") + "}]");
+            assertReply(wire.json("/v1/auth/apply?dry-run=true", declared, admin), 200, "profile to match 'new'");
+        }
+        for (String claims : List.of("'sub':'a'", "'azp':'job'", "'email':'a','email_verified':true",
+                "'name':'a','groups':'b'")) {
+            assertThat(identity("team", claims, "shop").text()).contains("authRevision").doesNotContain("warning");
+        }
+    }
+
+    @Test
+    void aDottedNameLeadsIntoObjectsUnlessAClaimHasThatName() {
+        identity("role", "'realm_access.roles':'editor'", "web");
+        identity("pods", "'kubernetes.io.serviceaccount.name':'cart'", "web");
+        Map<String, ?> editor = Map.of("roles", List.of("a", "editor"));
+        assertReply(whoami(Map.of("realm_access", editor)), 200, "[\"role\"]");
+        assertReply(whoami(Map.of("kubernetes.io", Map.of("serviceaccount", Map.of("name", "cart")))), 200, "pods");
+        assertReply(whoami(Map.of("realm_access.roles", "editor", "realm_access", Map.of("roles", "a"))), 200);
+        assertReply(whoami(Map.of("realm_access.roles", "a", "realm_access", editor)), 403, "realm_access.roles='a'");
+        assertReply(whoami(Map.of("realm_access", List.of(editor), "roles", "editor")), 403);
+        assertReply(whoami(Map.of("groups", Map.of("shop", true))), 403, "groups is an object with [groups.shop]");
+    }
+
+    @Test
+    void aRefusalShowsOnlyTheCallersValuesOfTheClaimsThatMatter() {
+        identity("hidden", "'ref':'hidden','level':'hidden'", "web");
+        wire.put("/v1/auth/identities/far", json(entry("'nonce':'a'", "web").replace("company", "far")), JSON, admin);
+        assertThat(whoami(Map.of("groups", List.of("/b", "/a\n"), "ref", 7, "nonce", "n")).json().path("detail")
+                .asString())
+                .contains("sub='bob'; groups='/a\\u{a}', '/b'; ref='7'; level is missing.")
+                .doesNotContain("hidden", "shop", "team", "nonce");
+
+        assertReply(whoami(Map.of("ref", "r".repeat(194))), 403, "r';");
+        assertReply(whoami(Map.of("ref", "r".repeat(195))), 403, "r...;");
+        identity("many", "'a':'1','b':'1','c':'1','z':'1'", "web");
+        assertReply(whoami(Map.of()), 403, "z is missing.");
+        identity("more", "'d':'1'", "web");
+        assertReply(whoami(Map.of("z", "mine")), 403, "z='mine'", "; and 1 more.");
+    }
+
+    @Test
+    void pruningRemovesAGroupOfTheCallerOrChangesNothing() {
+        identity("staff", "'groups':'staff'", "admin");
+        String narrowed = json("'identities':[{'name':'ops'," + entry("'groups':'ops'", "admin") + "}]");
+        String ann = as(issuer.claims("ann").claim("groups", List.of("staff", "shop", "ops")));
+        assertReply(wire.json("/v1/auth/apply?prune=true", narrowed, ann), 400, "'staff'", "would be pruned");
+        assertThat(server.store().store().auth().principals()).containsOnlyKeys("admin", "staff", "team");
+
+        assertReply(wire.json("/v1/auth/apply", narrowed, ann), 200);
+        assertReply(wire.json("/v1/auth/apply?prune=true", narrowed, ann), 200);
+        assertThat(server.store().store().auth().principals()).containsOnlyKeys("ops");
+        assertReply(wire.get("/v1/auth/tokens", as("bob")), 403);
+    }
+
+    @Test
+    void aMistypedClaimOrIssuerDoesNotLockItsAdminOut() {
+        identity("ops", "'groups':'staff'", "admin");
+        long revision = server.store().store().auth().revision();
+        for (String mistyped : List.of(entry("'groups':'staf'", "admin"), entry("'group':'staff'", "admin"),
+                entry("'groups':'staff'", "admin").replace("company", "compny"))) {
+            assertReply(wire.put("/v1/auth/identities/ops", json(mistyped), JSON, as("ann")), 400, "no longer match");
+            String declared = json("'identities':[{'name':'ops'," + mistyped + "}]");
+            assertReply(wire.json("/v1/auth/apply", declared, as("ann")), 400, "no longer match", "sub='ann'");
+        }
+        assertThat(server.store().store().auth().revision()).isEqualTo(revision);
+
+        assertReply(wire.put("/v1/auth/identities/ops", json(entry("'sub':'ann'", "admin")), JSON, as("ann")), 200);
+        identity("second", "'groups':'staff'", "admin");
+        assertReply(wire.put("/v1/auth/identities/ops", json(entry("'sub':'bob'", "admin")), JSON, as("ann")), 200);
+    }
+
+    @Test
+    void theConsoleMayCallTheIssuerAndItsTokenEndpoint() {
+        assertReply(wire.get("/v1/auth/whoami", as("ann")), 200);
+        assertThat(wire.get("/ui/").header("Content-Security-Policy").orElseThrow())
+                .contains("; connect-src 'self' " + issuer.url() + " https://tokens.invalid;");
+    }
+
+    @Test
+    @Tag("gate")
+    void watchesAWaiterAndAPullGoOnWhenALateTokenArrives(@TempDir Path folder) throws Exception {
+        Path file = Files.writeString(folder.resolve("token"), issuer.token("ann"));
+        String lock = "/v1/locks/shop/late";
+        JsonNode holder = wire.put(lock, json("'owner':'first','ttl':'1h'"), JSON, admin).json();
+        wire.put("/v1/kv/shop/a", "", admin);
+        List<Long> revisions = new CopyOnWriteArrayList<>();
+        AtomicReference<Optional<String>> leader = new AtomicReference<>(Optional.empty());
+        String url = "http://127.0.0.1:" + server.port();
+        PrintWriter out = new PrintWriter(Writer.nullWriter());
+        Thread pull = Thread.ofPlatform().start(() -> Kvctl.run(out, out,
+                "pull", "shop/", folder + "/pulled", "--watch", "--url=" + url, "--token-file=" + file));
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+                CanvassClient client = CanvassClient.builder().nodes(url).tokenFile(file).timeout(PATIENCE).build()) {
+            client.watch("shop/", (revision, _) -> revisions.add(revision));
+            client.lock("shop/late").watchHolder(leader::set);
+            Future<Optional<HeldLock>> held = threads.submit(
+                    () -> client.lock("shop/late").ttl(Duration.ofHours(1)).acquire(Duration.ofMinutes(5)));
+            long place = await().atMost(PATIENCE)
+                    .until(() -> wire.get(lock, admin).json().at("/waiting/0/token").asLong(0), found -> found > 0);
+            await().atMost(PATIENCE).until(() -> Files.exists(folder.resolve("pulled/a")));
+
+            aheadMillis.set(Duration.ofHours(2).toMillis());
+            List<Long> missed = Stream.of("b", "c")
+                    .map(key -> wire.put("/v1/kv/shop/" + key, "", admin).json().path("revision").asLong())
+                    .toList();
+            await().atMost(PATIENCE).until(() -> wire.get("/v1/audit?limit=1000", admin).json().findParents("path")
+                    .stream()
+                    .filter(entry -> entry.toString().matches(".*PUT.*" + lock + ".*expired at.*"))
+                    .count() >= 3);
+            assertThat(revisions).isEmpty();
+            Files.writeString(file, issuer.sign(issuer.claims("ann").claim("exp", Integer.MAX_VALUE * 2L)));
+            wire.delete(lock, "If-Match: \"" + holder.path("token") + "\"", admin);
+
+            assertThat(held.get().orElseThrow().token()).isEqualTo(place);
+            await().atMost(PATIENCE).until(() -> revisions.equals(missed) && Files.exists(folder.resolve("pulled/c"))
+                    && !Optional.of("first").equals(leader.get()));
+            wire.delete("/v1/auth/identities/team", admin);
+            assertThat(pull.join(PATIENCE)).as("a deleted identity is no outage").isTrue();
+        } finally {
+            pull.interrupt();
+        }
     }
 
     @Test

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 import io.canvass.kv.http.json.JsonBody;
 import io.canvass.kv.http.json.JsonReader;
@@ -77,13 +76,6 @@ final class AuthJson {
             claims.put(name, json.isFlag() ? json.scalar() : json.utf8().toUtf8());
         });
         return claims;
-    }
-
-    /** An unknown issuer is no error, because the nodes get new settings one by one. */
-    static Optional<String> issuerWarning(Stream<String> named, List<Issuer> known) {
-        return named.filter(name -> known.stream().noneMatch(issuer -> issuer.name().equals(name)))
-                .findFirst()
-                .map(name -> "This node has no kv.security.issuers." + name + ", so it accepts no token from there.");
     }
 
     /** Writes where people can sign in, if anywhere. */

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -381,6 +382,8 @@ final class AuthRequests implements Endpoints {
         QueryParameters.parse(request.getQueryString(), List.of());
         AuthJson.Wanted wanted = AuthJson.wanted(request, List.of("issuer", "claims", "roles", "ttl"));
         AuthState before = fresh();
+        Credential.Claims claims = new Credential.Claims(wanted.claims().getIssuer(), wanted.claims().getRequiredMap());
+        lastAdmin.requireNoLockout(before, name, claims);
         PrincipalPut.Builder put = PrincipalPut.newBuilder()
                 .setName(name)
                 .setClaims(wanted.claims())
@@ -392,8 +395,8 @@ final class AuthRequests implements Endpoints {
         response.setStatus(result.getAuthChanged().getExisted()
                 ? HttpServletResponse.SC_OK
                 : HttpServletResponse.SC_CREATED);
-        changed(request, response, name, result, lastAdmin.warning(before)
-                .or(() -> AuthJson.issuerWarning(Stream.of(wanted.claims().getIssuer()), security.issuers())));
+        changed(request, response, name, result,
+                IdentityWarnings.add(lastAdmin.warning(before), Map.of(name, claims), security.issuers()));
     }
 
     /**

@@ -2,8 +2,9 @@ package io.canvass.kv.http.auth;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.json.JsonReader;
@@ -20,6 +21,7 @@ import io.canvass.kv.service.access.AccessChange;
 import io.canvass.kv.service.access.Declaration;
 import io.canvass.kv.service.access.DeclaredAccess;
 import io.canvass.kv.store.model.AuthState;
+import io.canvass.kv.store.model.Principal.Credential.Claims;
 import io.canvass.kv.store.model.Right;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -60,11 +62,11 @@ final class DeclarationRequests implements Endpoints {
         }
         AuthState before = security.auth();
         List<AccessChange> changes = dryRun ? access.preview(declared) : access.apply(declared);
-        Stream<String> issuers = declared.principals().stream()
+        Map<String, Claims> identities = declared.principals().stream()
                 .filter(holder -> holder.kind() == Declaration.Kind.IDENTITY)
-                .map(Declaration.Holder::credential);
-        Optional<String> warning =
-                lastAdmin.warning(before).or(() -> AuthJson.issuerWarning(issuers, security.issuers()));
+                .collect(Collectors.toMap(
+                        Declaration.Holder::name, holder -> new Claims(holder.credential(), holder.claims())));
+        Optional<String> warning = IdentityWarnings.add(lastAdmin.warning(before), identities, security.issuers());
         Replies.stamp(request, response, reads.view());
         response.setHeader("Cache-Control", "no-store");
         Replies.sendJson(response, json -> {

@@ -7,10 +7,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.canvass.kv.security.Jwt;
 import io.canvass.kv.security.TokenIndex;
 import io.canvass.kv.service.Refusal;
 import io.canvass.kv.service.access.Declaration.Holder;
@@ -18,6 +20,7 @@ import io.canvass.kv.service.access.Declaration.Kind;
 import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.kv.store.model.AuthState;
 import io.canvass.kv.store.model.Principal;
+import io.canvass.kv.store.model.Principal.Credential.Claims;
 import io.canvass.kv.store.model.Right;
 import io.canvass.kv.store.model.Role;
 import io.canvass.kv.store.model.Validity;
@@ -96,15 +99,39 @@ final class DeclarationCheck {
     }
 
     /** Every change is authorized by itself, so the caller needs one role that makes it an admin throughout. */
-    static Principal lastingAdmin(AuthState state, Declaration declared, List<Principal> callers, long nowMillis) {
+    static Principal lastingAdmin(
+            AuthState state, Declaration declared, List<Principal> callers, Optional<Jwt> jwt, long nowMillis) {
         DeclarationCheck check = new DeclarationCheck(state, declared, _ -> false, nowMillis);
         Set<String> names = declared.principals().stream().map(Holder::name).collect(Collectors.toSet());
+        List<Principal> admins = callers.stream().filter(check::staysAdmin).toList();
+        String loss = "' makes this request, and would lose its admin role";
+        require(!admins.isEmpty(),
+                "'" + callers.getFirst().name() + loss + " or expire. Apply this change as another admin.");
+        Function<Principal, Optional<String>> exclusion = admin -> jwt.flatMap(token -> check.excludes(token, admin));
         // A declared one comes first, because the chosen one is not pruned.
-        return callers.stream()
-                .filter(check::staysAdmin)
+        return admins.stream()
+                .filter(admin -> exclusion.apply(admin).isEmpty())
                 .max(Comparator.comparing(caller -> names.contains(caller.name())))
-                .orElseThrow(() -> invalid("'" + callers.getFirst().name() + "' makes this request, and would lose its"
-                        + " admin role or expire. Apply this change as another admin."));
+                .orElseThrow(() -> invalid("A caller with the identity '" + admins.getFirst().name() + loss
+                        + ", because " + exclusion.apply(admins.getFirst()).orElseThrow()
+                        + ", or apply this change as another admin."));
+    }
+
+    /** Why the token would lose this identity, and what to do. */
+    private Optional<String> excludes(Jwt token, Principal identity) {
+        Optional<Holder> after =
+                declared.principals().stream().filter(holder -> holder.name().equals(identity.name())).findFirst();
+        if (after.isPresent()) {
+            return after.filter(holder -> holder.kind() == Kind.IDENTITY)
+                    .filter(holder -> !token.matches(new Claims(holder.credential(), holder.claims())))
+                    .map(holder -> "its token would no longer match. "
+                            + token.describe(holder.claims().keySet().stream()) + " Correct the identity");
+        }
+        // Only an identity for one subject is the caller's own credential. Any other may admit a whole group.
+        boolean own = identity.credential() instanceof Claims claims && claims.required().containsKey("sub");
+        return declared.prune() && !own
+                ? Optional.of("that identity would be pruned. Declare it, or first add its successor without pruning")
+                : Optional.empty();
     }
 
     private boolean staysAdmin(Principal caller) {

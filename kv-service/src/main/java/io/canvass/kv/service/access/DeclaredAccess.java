@@ -3,10 +3,12 @@ package io.canvass.kv.service.access;
 import java.net.HttpURLConnection;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Gatherers;
 
 import io.canvass.kv.security.AuditLog;
 import io.canvass.kv.security.Call;
+import io.canvass.kv.security.Jwt;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.service.Admitted;
 import io.canvass.kv.service.Consistency;
@@ -67,7 +69,8 @@ public final class DeclaredAccess {
         AuthState state = security.auth();
         long nowMillis = host.currentTimeMillis();
         List<Principal> own = security.sources(state, security.current().caller());
-        String caller = own.isEmpty() ? "" : DeclarationCheck.lastingAdmin(state, declared, own, nowMillis).name();
+        Optional<Jwt> jwt = security.current().caller().jwt();
+        String caller = own.isEmpty() ? "" : DeclarationCheck.lastingAdmin(state, declared, own, jwt, nowMillis).name();
         AccessPlan plan = new AccessPlan(state, declared, caller, nowMillis);
         DeclarationCheck check = new DeclarationCheck(state, declared, plan::deletes, nowMillis);
         check.roles();
