@@ -3,19 +3,14 @@ package io.canvass.kv.tools.auth;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 
 import io.canvass.kv.files.TextFile;
 import io.canvass.kv.security.Issuer;
 import io.canvass.kv.security.ProviderClient;
-import io.canvass.kv.security.Tokens;
-import io.canvass.kv.tools.cli.ApiJson;
 import io.canvass.kv.tools.cli.ClusterClient;
 import io.canvass.kv.tools.cli.Context;
 import io.canvass.kv.tools.cli.Contexts;
@@ -39,8 +34,6 @@ import tools.jackson.databind.JsonNode;
                 + " file. Without a context, one is saved for --url.")
 public final class LoginCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final int POLL_SECONDS = 5;
-    private static final int MAX_WAIT_SECONDS = 1800;
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -67,7 +60,8 @@ public final class LoginCommand implements Callable<Integer> {
         String clientId = issuer.path("clientId").asString("");
         String ca = issuerCa.map(file -> file.toAbsolutePath().toString()).orElse("");
         try (ProviderClient provider = new ProviderClient(url, ca)) {
-            JsonNode tokens = Login.requiring("id_token", authorize(provider, clientId, issuer.path("scope")));
+            JsonNode tokens = Login.requiring("id_token", new DeviceFlow(provider, this::say, TimeUnit.SECONDS::sleep)
+                    .authorize(clientId, issuer.path("scope").asString("openid")));
             String token = tokens.path("id_token").asString();
             var _ = Issuer.claims(token);
             String caller = ask("whoami", Optional.of(token)).path("principal").asString("");
@@ -75,6 +69,9 @@ public final class LoginCommand implements Callable<Integer> {
             String context = nodes.context().orElseGet(() -> saveContext(contexts));
             new Login(contexts.login(context)).begin(url, clientId, ca, tokens);
             Output.of(spec).println(Printable.text("Signed in as " + caller + ", in the context " + context + "."));
+            if (tokens.path("refresh_token").stringValue("").isEmpty()) {
+                say("Warning: The provider will not renew this login: " + Login.NO_REFRESH_TOKEN + ".");
+            }
             if (nodes.hasOwnToken()) {
                 say("Warning: --token-file, KVCTL_TOKEN_FILE or KVCTL_TOKEN is set, and overrides the login.");
             }
@@ -102,36 +99,6 @@ public final class LoginCommand implements Callable<Integer> {
             throw new ToolException(ExitStatus.USAGE, "--issuer must be one of " + String.join(", ", names) + ".");
         }
         return offered.path(index);
-    }
-
-    private JsonNode authorize(ProviderClient provider, String clientId, JsonNode scope)
-            throws IOException, InterruptedException {
-        // A provider that requires PKCE of the console also requires it here, because both are one client.
-        String verifier = UUID.randomUUID() + "." + UUID.randomUUID();
-        String challenge = Base64.getUrlEncoder().withoutPadding().encodeToString(Tokens.sha256(verifier).array());
-        String endpoint = provider.endpoint("token_endpoint");
-        JsonNode device = Login.requiring("device_code", provider.post(
-                provider.endpoint("device_authorization_endpoint"),
-                Map.of("client_id", clientId, "scope", scope.asString("openid"),
-                        "code_challenge", challenge, "code_challenge_method", "S256")));
-        String page = device.path("verification_uri_complete").stringValue(ApiJson.cell(device, "verification_uri"));
-        say("To sign in to '" + clientId + "', open " + page + " and use the code "
-                + ApiJson.cell(device, "user_code"));
-        Map<String, String> poll = Map.of("grant_type", "urn:ietf:params:oauth:grant-type:device_code",
-                "device_code", device.path("device_code").asString(), "client_id", clientId, "code_verifier", verifier);
-        int pauseSeconds = Math.clamp(device.path("interval").asInt(POLL_SECONDS), 1, 60);
-        int leftSeconds = Math.min(device.path("expires_in").asInt(MAX_WAIT_SECONDS), MAX_WAIT_SECONDS);
-        for (; leftSeconds > 0; leftSeconds -= pauseSeconds) {
-            TimeUnit.SECONDS.sleep(pauseSeconds);
-            JsonNode answer = provider.post(endpoint, poll);
-            String error = answer.path("error").asString("");
-            if (error.equals("slow_down")) {
-                pauseSeconds += POLL_SECONDS;
-            } else if (!error.equals("authorization_pending")) {
-                return answer;
-            }
-        }
-        throw new IOException("the code was not confirmed in time");
     }
 
     /** Names it after the first node, and never replaces another context. */

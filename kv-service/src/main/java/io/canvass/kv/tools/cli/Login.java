@@ -11,12 +11,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 import com.nimbusds.jwt.JWTClaimsSet;
 import io.canvass.kv.files.PrivateFiles;
 import io.canvass.kv.files.TextFile;
 import io.canvass.kv.security.Issuer;
+import io.canvass.kv.security.Jwt;
 import io.canvass.kv.security.ProviderClient;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -24,11 +26,16 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** The result of {@code kvctl login}, in a file that only its owner can read. It renews its token. Thread-safe. */
 public final class Login implements Supplier<String> {
+    public static final String NO_REFRESH_TOKEN = "it gave no refresh token. Many need the scope offline_access in the"
+            + " nodes' kv.security.issuers.NAME.scope";
+
     private static final long RETRY_MILLIS = 5000;
 
     private final Path file;
     private ObjectNode saved = JsonNodeFactory.instance.objectNode();
     private long failedMillis;
+    private String failure = "";
+    private boolean inUse;
 
     public Login(Path file) {
         this.file = file;
@@ -65,24 +72,33 @@ public final class Login implements Supplier<String> {
         PrivateFiles.replace(file, saved.toString().getBytes(StandardCharsets.UTF_8));
     }
 
-    /** @throws ToolException if the token has expired and cannot be renewed */
+    /** @throws ToolException if the token cannot be renewed, and has expired so long ago that nodes refuse it */
     @Override
     public synchronized String get() {
-        if (isPast("expiresMillis")
-                || (isPast("renewMillis") && System.currentTimeMillis() - failedMillis > RETRY_MILLIS)) {
+        if (isDue() && Math.abs(System.currentTimeMillis() - failedMillis) > RETRY_MILLIS) {
             try {
                 load();
-                if (isPast("renewMillis")) {
+                if (isDue()) {
                     renew();
                 }
+                failure = "";
             } catch (IOException e) {
                 failedMillis = System.currentTimeMillis();
-                if (isPast("expiresMillis")) {
-                    throw new ToolException(ExitStatus.REFUSED, "The login has ended, and the provider did not renew"
-                            + " it: " + TextFile.reason(e).strip() + ". Run 'kvctl login', or 'kvctl logout'.");
-                }
+                failure = TextFile.reason(e).strip();
             }
         }
+        long expiredMillis = System.currentTimeMillis() - saved.path("expiresMillis").asLong(0);
+        if (!failure.isEmpty() && expiredMillis >= TimeUnit.SECONDS.toMillis(Jwt.CLOCK_SKEW_SECONDS)) {
+            String message = "The login has ended, and the provider did not renew it: " + failure
+                    + ". Run 'kvctl login', or 'kvctl logout'.";
+            if (inUse) {
+                // A running watch waits for the next token, and the Java client does not show a supplier's message.
+                System.getLogger(Login.class.getName()).log(System.Logger.Level.WARNING, Printable.text(message));
+                inUse = false;
+            }
+            throw new ToolException(ExitStatus.REFUSED, message);
+        }
+        inUse = true;
         return text("token");
     }
 
@@ -92,8 +108,11 @@ public final class Login implements Supplier<String> {
         try (FileChannel channel = FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
                 FileLock _ = channel.lock()) {
             load();
-            if (!isPast("renewMillis")) {
+            if (!isDue()) {
                 return;
+            }
+            if (text("refreshToken").isEmpty()) {
+                throw new IOException(NO_REFRESH_TOKEN);
             }
             try (ProviderClient provider = new ProviderClient(text("issuer"), text("ca"))) {
                 save(provider.post(provider.endpoint("token_endpoint"), Map.of(
@@ -112,8 +131,8 @@ public final class Login implements Supplier<String> {
         saved = read;
     }
 
-    private boolean isPast(String time) {
-        return System.currentTimeMillis() >= saved.path(time).asLong(0);
+    private boolean isDue() {
+        return System.currentTimeMillis() >= saved.path("renewMillis").asLong(0);
     }
 
     private String text(String member) {

@@ -1,0 +1,85 @@
+package io.canvass.kv.tools.auth;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+
+import io.canvass.kv.security.ProviderClient;
+import io.canvass.kv.security.TestIssuer;
+import io.canvass.kv.tools.cli.Login;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.node.JsonNodeFactory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+/** How kvctl gets a token from a provider, and what it does if the token is not renewed. */
+@Tag("gate")
+class LoginTest {
+    private static final String PAGE = "'verification_uri':'page','interval':1";
+    private static final String TOKENS = "200 {'id_token':'t'}";
+
+    @AutoClose
+    private final TestIssuer issuer = new TestIssuer();
+    private final List<String> said = new ArrayList<>();
+    private final List<Long> pauses = new ArrayList<>();
+
+    @TempDir
+    Path folder;
+
+    /** @param polls each is a status and a body */
+    private String authorize(String device, String... polls) throws IOException, InterruptedException {
+        Iterator<String> answers = List.of(polls).iterator();
+        issuer.routes.put("/device", _ -> ("{'device_code':'d','user_code':'U'," + device + "}").replace('\'', '"'));
+        issuer.routes.put("/token", call -> {
+            String answer = answers.next();
+            call.getResponseHeaders().set("Status", answer.substring(0, 3));
+            return answer.substring(3).replace('\'', '"');
+        });
+        try (ProviderClient provider = new ProviderClient(issuer.url(), issuer.ca().toString())) {
+            return new DeviceFlow(provider, said::add, pauses::add).authorize("canvass", "openid").toString();
+        }
+    }
+
+    @Test
+    void theDialectsOfTheDeviceFlowWork() throws Exception {
+        String pending = " {'error':'authorization_pending'}";
+        assertThat(authorize("'verification_url':'page','interval':'2'", "400" + pending, "403" + pending,
+                "428" + pending, "429 {'error':'slow_down'}", "200" + pending, TOKENS)).contains("id_token");
+        assertThat(said).containsExactly("To sign in to 'canvass', open page and use the code U");
+        assertThat(pauses).containsExactly(2L, 2L, 2L, 2L, 7L, 7L);
+    }
+
+    @Test
+    void pollingOutlastsThreeFailuresButNoRefusalOrExpiry() throws Exception {
+        assertThat(authorize(PAGE, "503", "429 <html>", "502", TOKENS)).contains("id_token");
+        assertThat(pauses).containsExactly(1L, 2L, 4L, 8L);
+        assertThatThrownBy(() -> authorize(PAGE, "503", "503", "503", "404", TOKENS)).hasMessageContaining("404");
+        assertThat(authorize(PAGE, "403 {'error':'access_denied'}", TOKENS)).contains("access_denied");
+        assertThatThrownBy(() -> authorize(PAGE + ",'expires_in':1", "503", TOKENS)).hasMessageContaining("in time");
+        assertThatThrownBy(() -> authorize("'interval':1", TOKENS)).hasMessageContaining("no verification_uri");
+    }
+
+    private Login expired(long seconds, String refreshToken) throws IOException {
+        String token = issuer.sign(issuer.claims("ann").claim("iat", 1000 + seconds).claim("exp", 1000));
+        new Login(folder.resolve("login")).begin(issuer.url(), "canvass", issuer.ca().toString(),
+                JsonNodeFactory.instance.objectNode().put("id_token", token).put("refresh_token", refreshToken));
+        return new Login(folder.resolve("login"));
+    }
+
+    @Test
+    void aLoginThatIsNotRenewedLastsAsLongAsNodesAcceptIt() throws IOException {
+        assertThat(expired(0, "r").get()).startsWith("eyJ");
+        assertThatThrownBy(expired(60, "r")::get).hasMessageContainingAll("The login has ended", "status 404");
+        assertThatThrownBy(expired(60, "")::get).hasMessageContaining("offline_access");
+
+        String next = issuer.token("ann");
+        issuer.routes.put("/token", _ -> "{\"id_token\":\"" + next + "\"}");
+        assertThat(expired(3600, "r").get()).isEqualTo(next);
+    }
+}
