@@ -796,3 +796,23 @@ tests:
       - expr: count(ALERTS{alertname="CanvassCertificateExpires", alertstate="firing"})
         eval_time: 100m
         exp_samples: []
+  - name: CanvassIssuerKeysStale fires
+    interval: 1m
+    input_series:
+      - series: "kv_auth_issuer_keys_age_seconds{job=\"canvass\", instance=\"a:8080\", issuer=\"company\"}"
+        values: 0+60x120
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="CanvassIssuerKeysStale", alertstate="firing"})
+        eval_time: 100m
+        exp_samples:
+          - labels: "{}"
+            value: 1
+  - name: CanvassIssuerKeysStale does not fire
+    interval: 1m
+    input_series:
+      - series: "kv_auth_issuer_keys_age_seconds{job=\"canvass\", instance=\"a:8080\", issuer=\"company\"}"
+        values: 30+0x88 60+60x11 30+0x20
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="CanvassIssuerKeysStale", alertstate="firing"})
+        eval_time: 100m
+        exp_samples: []

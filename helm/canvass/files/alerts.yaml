@@ -338,3 +338,13 @@ groups:
           summary: "The certificate {{ $labels.bundle }} of {{ $labels.instance }} of {{ $labels.job }} expires in {{ $value | humanize }} days"
           description: "Peers and clients will reject the node after the certificate expires."
           runbook: docs/runbooks/alerts.md#canvasscertificateexpires
+      - alert: CanvassIssuerKeysStale
+        expr: >-
+          kv_auth_issuer_keys_age_seconds > 600
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} of {{ $labels.job }} cannot read the keys of {{ $labels.issuer }}"
+          description: "The node still trusts keys that the issuer withdraws, and refuses tokens of new keys."
+          runbook: docs/runbooks/alerts.md#canvassissuerkeysstale

@@ -36,6 +36,8 @@ final class MetricsPage {
 
                 More metrics appear only when needed:
 
+                - `kv_auth_issuer_keys_age_seconds{issuer}` is the time since the node last read an issuer's \
+                keys, or else since its start.
                 - `kv_auth_token_expiry_days{token}` is the time until a token expires, and negative afterwards. It covers the 100 tokens nearest to their expiry.
                 - `kv_limit_refusals_total{limit}` counts requests that exceeded a [limit](limits.md).
                 - `kv_tls_certificate_expiry_days{bundle}` is the time until the certificate or one of its CAs expires.

@@ -36,8 +36,9 @@ class MonitoringTest {
     private static final Path ROOT = root();
     /** Labels that Prometheus adds. */
     private static final Set<String> OF_PROMETHEUS = Set.of("job", "instance", "namespace", "pod", "le");
-    /** Documented metrics that exist only with TLS. */
-    private static final Set<String> ONLY_WITH_TLS = Set.of("kv_tls_certificate_expiry_days");
+    /** Documented metrics that exist only with TLS, or with an issuer. */
+    private static final Set<String> CONDITIONAL =
+            Set.of("kv_auth_issuer_keys_age_seconds", "kv_tls_certificate_expiry_days");
 
     private static final Pattern SELECTOR = Pattern.compile("\\b((?:kv|http|jvm|process)_[a-z0-9_]+)(?:\\{([^}]*)})?");
     private static final Pattern MATCHER = Pattern.compile("([a-z_]+)\\s*(=~|!~|!=|=)\\s*\"([^\"]*)\"");
@@ -181,7 +182,7 @@ class MonitoringTest {
         Matcher selector = SELECTOR.matcher(expression);
         while (selector.find()) {
             String name = selector.group(1);
-            if (ONLY_WITH_TLS.contains(name)) {
+            if (CONDITIONAL.contains(name)) {
                 names.add(name);
                 continue;
             }
