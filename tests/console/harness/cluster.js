@@ -213,8 +213,9 @@ export class Cluster {
             KV_BACKUP_DESTINATION: this.backupFolder,
             KV_SECURITY_AUTHENTICATION: 'true',
             KV_SECURITY_ADMINTOKENFILE: this.#file('admin-token'),
-            ...Object.fromEntries([...recipe('properties').matchAll(/(.+)=(.+)/g)]
-                .map(([, name, value]) => [name.replace(/\W/g, '_').toUpperCase(), value])),
+            ...Object.fromEntries([...recipe('yaml').matchAll(/(\S+): (.+)/g)]
+                .map(([, name, value]) =>
+                    [`KV_SECURITY_ISSUERS_COMPANY_${name.replace('-', '_').toUpperCase()}`, value])),
             KV_SECURITY_ISSUERS_COMPANY_URL: this.issuerUrl(),
             KVCTL_TOKEN_FILE: this.#file('admin-token'),
         };

@@ -93,6 +93,8 @@ test('a sign-in that fails says why, as text, and a token still works', async ({
     const policy = (await cluster.fetch('HEAD', '/ui/')).headers.get('Content-Security-Policy');
     assert.deepEqual(policy?.match(/[\w-]+ [^;]*http[^;]*/g), [`connect-src 'self' ${errors.provider}`]);
     const page = await open('#/locks', { token: null });
+    await page.locator('button:focus', { hasText: BUTTON }).waitFor();
+    await page.getByRole('dialog').getByText('or', { exact: true }).waitFor();
     errors.expect(/CONNECTION_REFUSED/, /openid-configuration/);
     await press(page, BUTTON);
     await page.getByText('The provider does not answer').waitFor();

@@ -12,12 +12,17 @@ import org.junit.jupiter.api.Assumptions;
 import static org.awaitility.Awaitility.await;
 
 /** Tinyproxy on loopback. It needs a password, and lets requests pass only to this machine. */
-final class ForwardProxy implements AutoCloseable {
-    private final int port = Ports.next();
+public final class ForwardProxy implements AutoCloseable {
+    private final int port;
     private final Path folder;
     private final Process process;
 
     ForwardProxy(Path folder) throws IOException {
+        this(folder, Ports.next());
+    }
+
+    public ForwardProxy(Path folder, int port) throws IOException {
+        this.port = port;
         Assumptions.assumeTrue(ReverseProxy.isInstalled("tinyproxy"), "Tinyproxy is not installed");
         this.folder = Files.createDirectories(folder);
         Files.writeString(credentials(), "canvass:tulip\n");
@@ -42,11 +47,11 @@ final class ForwardProxy implements AutoCloseable {
         return "http://127.0.0.1:" + port;
     }
 
-    Path credentials() {
+    public Path credentials() {
         return folder.resolve("credentials");
     }
 
-    String log() throws IOException {
+    public String log() throws IOException {
         return Files.readString(folder.resolve("log"));
     }
 

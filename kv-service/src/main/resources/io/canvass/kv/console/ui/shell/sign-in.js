@@ -83,13 +83,15 @@ function form(problem, submit, close, signInAt) {
                 <h2 id="sign-in-title">Sign in to Canvass</h2>
                 <p class="muted">The console shows what your token may see. It keeps the token in this tab only.</p>
             </div>
-            ${issuers.value.map((issuer) => html`
-                <button class="button primary" type="button" @click=${() => signInAt(issuer)}>
+            ${issuers.value.map((issuer, index) => html`
+                <button class="button primary" type="button" ?autofocus=${index === 0} @click=${() => signInAt(issuer)}>
                     Sign in with ${issuer.name}
                 </button>`)}
+            ${issuers.value.length > 0 ? html`<p id="sign-in-or" class="muted">or</p>` : nothing}
             <label class="field">
                 <span>Token</span>
-                <input class="input mono" type="password" autocomplete="off" required autofocus
+                <input class="input mono" type="password" autocomplete="off" required
+                    ?autofocus=${issuers.value.length === 0}
                     aria-invalid=${problem ? 'true' : 'false'} aria-describedby="sign-in-problem">
             </label>
             <p id="sign-in-problem" class="danger toned" role="alert">${problem ? html`${icon('danger')} ${problem}` : nothing}</p>
