@@ -18,7 +18,6 @@ import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.jwk.JWKMatcher;
 import io.canvass.kv.disk.DurableFile;
 import io.canvass.kv.files.TextFile;
-import io.canvass.kv.security.PublishedKeys.Key;
 import io.canvass.kv.tasks.GuardedScheduler;
 import io.canvass.raft.transport.GrowingLimit;
 import org.jspecify.annotations.Nullable;
@@ -82,7 +81,7 @@ final class IssuerKeys implements AutoCloseable {
     }
 
     /** The keys that fit the header's algorithm and key ID. Keys and addresses in the header are never used. */
-    List<Key> candidates(JWSHeader header) {
+    List<PublishedKeys.Key> candidates(JWSHeader header) {
         JWSHeader wanted = new JWSHeader.Builder(header.getAlgorithm()).keyID(header.getKeyID()).build();
         JWKMatcher matcher = JWKMatcher.forJWSHeader(wanted);
         return published.keys().stream().filter(key -> matcher.matches(key.jwk())).toList();
@@ -116,7 +115,7 @@ final class IssuerKeys implements AutoCloseable {
      * Completes when there are other candidates, or else after a fetch that begins later than this call. The result is
      * whether the fetch has succeeded.
      */
-    CompletableFuture<Boolean> lookAgain(JWSHeader header, List<Key> tried) {
+    CompletableFuture<Boolean> lookAgain(JWSHeader header, List<PublishedKeys.Key> tried) {
         CompletableFuture<Boolean> begun = latest;
         return begun.thenCompose(_ -> candidates(header).equals(tried) ? refresh() : begun);
     }
@@ -182,7 +181,7 @@ final class IssuerKeys implements AutoCloseable {
         } catch (IOException e) {
             LOG.warn("Cannot save {}, so the next start needs the issuer: {}", saved, TextFile.reason(e));
             // A full disk must not bring a withdrawn key back at the next start.
-            if (!published.keys().stream().map(Key::thumbprint).allMatch(fetched::has) && saved.toFile().delete()) {
+            if (!published.keys().stream().allMatch(key -> fetched.has(key.thumbprint())) && saved.toFile().delete()) {
                 savedText = "";
             }
         }

@@ -308,7 +308,8 @@ class JwtVerifierTest {
         IssuerKeys keys = started.getLast().sources().getFirst();
         issuer.routes.remove("/keys");
         readKeys(Why.ISSUER_DOWN);
-        now += 900;
+        long later = now + 900;
+        now = later;
         readKeys(Why.ISSUER_DOWN);
         assertThat(keys.ageSeconds()).isEqualTo(900);
         issuer.routes.put("/keys", _ -> issuer.keys());
