@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -37,6 +38,7 @@ final class NodeCluster implements Application, AutoCloseable {
     final Path folder = Folders.create();
     /** The version with which each server starts next. */
     final int[] versions;
+    final BitSet withoutDetours = new BitSet();
     private final Map<String, String> settings = new TreeMap<>();
     private final Map<Integer, NodeProcess> processes = new TreeMap<>();
     private final long[] soundSinceNanos;
@@ -69,6 +71,11 @@ final class NodeCluster implements Application, AutoCloseable {
     @Override
     public int versionOf(int server, boolean hasNewDisk) {
         return hasNewDisk ? NEWEST : versions[server];
+    }
+
+    @Override
+    public boolean takesDetours(int server) {
+        return versions[server] == NEWEST && !withoutDetours.get(server);
     }
 
     @Override

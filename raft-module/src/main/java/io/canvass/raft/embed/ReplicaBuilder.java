@@ -48,6 +48,7 @@ public final class ReplicaBuilder {
     private RaftListener listener = RaftListener.NONE;
     private Duration electionTimeout = Duration.ofSeconds(1);
     private boolean crashDetection = true;
+    private boolean detours = true;
     private HandoverSettings handovers = HandoverSettings.DEFAULT;
     private Duration requestTimeout = Duration.ofSeconds(10);
     private Duration firstStartTimeout = Duration.ofMinutes(5);
@@ -114,6 +115,12 @@ public final class ReplicaBuilder {
      */
     public ReplicaBuilder crashDetection(boolean enabled) {
         crashDetection = enabled;
+        return this;
+    }
+
+    /** Sets whether this replica takes and relays detours around broken links. Default: true. */
+    public ReplicaBuilder detours(boolean enabled) {
+        detours = enabled;
         return this;
     }
 
@@ -216,6 +223,7 @@ public final class ReplicaBuilder {
         GrpcTransport transport = GrpcTransport.open(
                 TransportConfig.of(clusterId, self, local.host(), local.port()), List.of(forwarding, reports), security);
         transport.crashDetection(crashDetection);
+        transport.detours(detours);
         RaftNodeConfig config = RaftNodeConfig.of(RaftConfig.of(clusterId, self, electionTimeout.toNanos())).with(log);
         LeaderChanges changes = new LeaderChanges();
         RaftNode<Bytes> node = RaftNode.start(config, store, transport, machine, RaftListener.ofAll(List.of(listener, changes)));

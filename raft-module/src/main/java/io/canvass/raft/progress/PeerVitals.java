@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 import io.canvass.raft.core.ReplicaKey;
@@ -19,6 +20,7 @@ public final class PeerVitals {
 
     private final Timing timing;
     private final Map<String, Peer> peers = new LinkedHashMap<>();
+    private Set<String> detoured = Set.of();
 
     private final class Peer {
         final ReplicaKey key;
@@ -125,10 +127,20 @@ public final class PeerVitals {
         return Optional.ofNullable(peers.get(nodeId)).filter(peer -> isRecent(peer.announcedNanos, now)).map(peer -> peer.announcement);
     }
 
+    /** Sets the node IDs of the peers that answer through a relay. Their links do not count as working. */
+    public synchronized void detoured(Set<String> nodeIds) {
+        detoured = nodeIds;
+    }
+
+    synchronized boolean answers(ReplicaKey voter, long now) {
+        return find(voter).filter(peer -> isRecent(peer.answeredNanos, now)).isPresent();
+    }
+
     synchronized Map<String, Latency> roundTrips(long now) {
         Map<String, Latency> answering = new LinkedHashMap<>();
         peers.forEach((id, peer) -> {
-            if (isRecent(peer.answeredNanos, now) && onlySmallNanos(peer, now) < timing.onlySmallNanos()) {
+            if (isRecent(peer.answeredNanos, now) && onlySmallNanos(peer, now) < timing.onlySmallNanos()
+                    && !detoured.contains(id)) {
                 answering.put(id, peer.roundTrips.latency(now));
             }
         });

@@ -52,6 +52,21 @@ public record Timing(long timeoutNanos, long diskStallNanos) {
         return 2 * timeoutNanos;
     }
 
+    /** The direct way to a peer counts as failed if its trials get no answer for this time. */
+    long trialNanos() {
+        return seconds(1);
+    }
+
+    /** A detour ends when the direct way has worked for this time, or when the detour itself has not. */
+    long returnNanos() {
+        return seconds(3);
+    }
+
+    /** A link that fails again within this time must work twice as long before the next return. */
+    long relapseNanos() {
+        return seconds(30);
+    }
+
     /** A replica is behind if it has not applied what another had applied this long ago. */
     long behindNanos() {
         return 10 * timeoutNanos;

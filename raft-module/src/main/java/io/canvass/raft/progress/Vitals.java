@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param log the writing of its log; the index is the last durable one
  * @param state the applying of entries; the index is the last applied one
  * @param roundTrips by node ID, for each voter that has answered a probe within the election timeout, unless its link
- *     loses large packets
+ *     loses large packets or it answers through a relay
  * @param unansweredNanos how long its calls to the leader of {@code epoch} have been unanswered
  * @param cpuPermille the CPU time that its process uses, in thousandths of a core, or {@link #UNKNOWN_CPU}
  * @param handover why it is giving up the leadership of {@code epoch}

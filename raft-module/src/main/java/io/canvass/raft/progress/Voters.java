@@ -34,10 +34,11 @@ public record Voters(Map<String, Vitals> reports, int size) {
         return waiting > 0 && size - 1 - waiting < majority();
     }
 
-    /** If a voter is impaired, returns the one with the longest log among those that are not. */
+    /** If a voter is impaired or has no direct majority, returns the one with the longest log among the others. */
     public Optional<String> bestUnlessAllAreWell() {
-        return count(report -> report.impairment().isPresent()) == 0 ? Optional.empty() : reports.entrySet().stream()
-                .filter(voter -> voter.getValue().impairment().isEmpty())
+        Predicate<Vitals> well = voter -> voter.impairment().isEmpty() && voter.roundTrips().size() + 1 >= majority();
+        return count(well.negate()) == 0 ? Optional.empty() : reports.entrySet().stream()
+                .filter(voter -> well.test(voter.getValue()))
                 .max(Comparator.comparingLong(voter -> voter.getValue().log().index()))
                 .map(Map.Entry::getKey);
     }

@@ -435,6 +435,11 @@ public final class RaftNode<R> implements AutoCloseable {
         return progress.reachedVoters();
     }
 
+    /** Returns the relay for each member that this replica dials through a detour, by node ID. Does no I/O. */
+    public Map<String, String> relays() {
+        return progress.relays();
+    }
+
     /** Returns the age of the oldest entry that is not applied. It may be a quarter of an election timeout too low. */
     public Duration stalledFor() {
         return Duration.ofNanos(progress.stalledNanos(applier.appliedIndex()));

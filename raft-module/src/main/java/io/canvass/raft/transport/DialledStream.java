@@ -49,6 +49,7 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
     private volatile boolean portClosed;
 
     private volatile boolean acceptsProbes;
+    private volatile boolean offersToRelay;
     private volatile int peerVersion;
     private volatile long heardNanos;
 
@@ -105,6 +106,7 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
 
     private void acknowledge(Frame frame) {
         acceptsProbes = frame.getHelloAck().getAcceptsProbes();
+        offersToRelay = frame.getHelloAck().getRelays();
         switch (context.handshake().judge(frame, to, session)) {
             case AckVerdict.Accepted(Transport.Seen seen, Incarnation incarnation) -> open(seen, incarnation);
             case AckVerdict.Disputed(long rival) -> {
@@ -259,6 +261,10 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
         } else if (trySend(ProbeCodec.encodeLarge(vitals)).isPresent()) {
             awaitsLargeProbe.set(false);
         }
+    }
+
+    boolean offersToRelay() {
+        return offersToRelay;
     }
 
     boolean acceptsProbes() {

@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentMap;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.Configuration.Member;
 import io.canvass.raft.core.Lane;
+import io.canvass.raft.core.ReplicaKey;
 import io.grpc.Channel;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -87,6 +88,11 @@ final class Dialler {
     boolean prepare(String nodeId, Lane lane) {
         PeerLink link = links.get(nodeId);
         return link != null && link.prepare(lane);
+    }
+
+    /** Empty unless this replica is another member. May be called from any thread. */
+    Optional<PeerLink> linkTo(ReplicaKey replica) {
+        return Optional.ofNullable(links.get(replica.nodeId())).filter(link -> link.leadsTo(replica));
     }
 
     /** @throws TransportException if there is no link to this member */

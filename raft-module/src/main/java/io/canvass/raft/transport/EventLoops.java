@@ -1,6 +1,7 @@
 package io.canvass.raft.transport;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
@@ -19,10 +20,12 @@ import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
+import io.grpc.netty.shaded.io.netty.channel.local.LocalIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,10 +42,13 @@ final class EventLoops {
     private final boolean epoll = Epoll.isAvailable();
     private final EventLoopGroup acceptor;
     private final EventLoopGroup workers;
+    private final String name;
+    private @Nullable EventLoopGroup detours;
     private final ListeningClock clock;
 
     /** @param name the prefix of the thread names */
     EventLoops(String name) {
+        this.name = name;
         int count = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, MIN_WORKERS, MAX_WORKERS);
         acceptor = group(1, name + "-accept");
         workers = group(count, name + "-io");
@@ -66,6 +72,19 @@ final class EventLoops {
 
     EventLoopGroup workers() {
         return workers;
+    }
+
+    /** Runs the connections inside tunnels. The first detour creates it. */
+    synchronized EventLoopGroup detours() {
+        if (detours == null) {
+            detours = new MultiThreadIoEventLoopGroup(
+                    1, new DefaultThreadFactory(name + "-detour", true), LocalIoHandler.newFactory());
+        }
+        return detours;
+    }
+
+    private synchronized Optional<EventLoopGroup> usedForDetours() {
+        return Optional.ofNullable(detours);
     }
 
     /** One of the workers, always the same. */
@@ -127,6 +146,8 @@ final class EventLoops {
 
     /** Closes all channels and waits at most the timeout for each thread group to stop. */
     void close(long timeoutNanos) {
+        usedForDetours().ifPresent(group -> group.shutdownGracefully(0, timeoutNanos, TimeUnit.NANOSECONDS)
+                .awaitUninterruptibly(timeoutNanos, TimeUnit.NANOSECONDS));
         var acceptorEnd = acceptor.shutdownGracefully(0, timeoutNanos, TimeUnit.NANOSECONDS);
         var workersEnd = workers.shutdownGracefully(0, timeoutNanos, TimeUnit.NANOSECONDS);
         acceptorEnd.awaitUninterruptibly(timeoutNanos, TimeUnit.NANOSECONDS);

@@ -19,6 +19,7 @@ import io.canvass.raft.core.Lane;
 import io.canvass.raft.core.Message;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.progress.Vitals;
+import io.canvass.raft.progress.Ways;
 import io.canvass.raft.system.ListeningClock;
 import io.grpc.BindableService;
 import io.grpc.Channel;
@@ -60,6 +61,7 @@ public final class GrpcTransport implements Transport {
     private volatile @Nullable ListeningClock clock;
 
     private volatile boolean crashDetection = true;
+    private volatile boolean detours = true;
     private volatile IntSupplier requiredToSend = () -> TransportConfig.OLDEST_PROTOCOL_VERSION;
     private volatile IntSupplier requiredToReceive = requiredToSend;
 
@@ -71,7 +73,8 @@ public final class GrpcTransport implements Transport {
             EventLoops eventLoops,
             PeerServer server,
             StreamTable<PeerStream> table,
-            Dialler dialler) {}
+            Dialler dialler,
+            RelayService relay) {}
 
     private GrpcTransport(
             TransportConfig config, List<BindableService> services, HostResolver hostResolver, PeerSecurity security) {
@@ -110,6 +113,14 @@ public final class GrpcTransport implements Transport {
      */
     public void crashDetection(boolean enabled) {
         crashDetection = enabled;
+    }
+
+    /**
+     * Sets whether this replica takes detours around broken links, and relays those of other members; by default it
+     * does. Call this before the replica is started.
+     */
+    public void detours(boolean enabled) {
+        detours = enabled;
     }
 
     /**
@@ -168,7 +179,7 @@ public final class GrpcTransport implements Transport {
         StreamTable<PeerStream> table = new StreamTable<>(
                 config.clusterId(), config.self(), incarnation, config.protocolVersion(), random,
                 (peer, again) -> peerStarted(listener, peer, again));
-        Handshake handshake = new Handshake(config, table, requiredToSend, requiredToReceive);
+        Handshake handshake = new Handshake(config, table, requiredToSend, requiredToReceive, detours);
         InboundTls tls = new InboundTls(security, refusals);
         InboundStreams inbound = new InboundStreams(
                 table, handshake, listener, tls, refusals, drops, duplicates, loop, eventLoops, config.connectTimeout());
@@ -185,8 +196,10 @@ public final class GrpcTransport implements Transport {
                 resolver,
                 new PeerChannels(config, eventLoops, security),
                 new AtomicLong());
-        PeerServer server = new PeerServer(config.listening(), eventLoops, refusals, tls, served(inbound, tls));
-        return new Running(listener, loop, resolver, eventLoops, server, table, new Dialler(context));
+        Dialler dialler = new Dialler(context);
+        RelayService relay = new RelayService(context, dialler);
+        PeerServer server = new PeerServer(config.listening(), eventLoops, refusals, tls, served(inbound, relay, tls));
+        return new Running(listener, loop, resolver, eventLoops, server, table, dialler, relay);
     }
 
     private void peerStarted(Listener listener, ReplicaKey peer, boolean again) {
@@ -199,13 +212,16 @@ public final class GrpcTransport implements Transport {
         }
     }
 
-    private List<ServerServiceDefinition> served(InboundStreams inbound, InboundTls tls) {
+    private List<ServerServiceDefinition> served(InboundStreams inbound, RelayService relay, InboundTls tls) {
         CallerCheck anyNode = new CallerCheck(tls, refusals, Optional.empty());
         CallerCheck onlyMembers = new CallerCheck(tls, refusals, Optional.of(members::get));
         List<ServerServiceDefinition> served = new ArrayList<>(List.of(inbound.service()));
         for (BindableService service : services) {
             CallerCheck callers = service instanceof ServedToStrangers ? anyNode : onlyMembers;
             served.add(PeerServer.guarded(service, callers, refusals));
+        }
+        if (detours) {
+            served.add(PeerServer.guarded(relay, onlyMembers, refusals));
         }
         return served;
     }
@@ -230,6 +246,7 @@ public final class GrpcTransport implements Transport {
             members.set(nodeIds);
             parts().table().dials(nodeIds);
             parts().dialler().connect(configuration);
+            parts().relay().closeTunnelsOfFormerMembers();
         }
     }
 
@@ -280,7 +297,8 @@ public final class GrpcTransport implements Transport {
 
     /**
      * Returns a lazily connected channel to a member's additional services. Do not cache it: it is closed when the
-     * member leaves or changes its address. Callbacks run on the transport's threads and must not block.
+     * member leaves, changes its address or is dialled by another way. Callbacks run on the transport's threads and
+     * must not block.
      *
      * @throws TransportException if there is no link to this member, or the transport is closed
      */
@@ -290,6 +308,15 @@ public final class GrpcTransport implements Transport {
             throw new TransportException(config.self().nodeId() + " has closed its transport; nothing was sent to " + nodeId);
         }
         return parts.dialler().channelTo(nodeId);
+    }
+
+    @Override
+    public Optional<Ways> ways() {
+        return detours ? Optional.of(new PeerWays(this::linkTo)) : Optional.empty();
+    }
+
+    private Optional<PeerLink> linkTo(String nodeId) {
+        return Optional.ofNullable(running.get()).flatMap(parts -> parts.dialler().linkTo(ReplicaKey.ofNode(nodeId)));
     }
 
     @Override

@@ -15,8 +15,12 @@ final class Handshake {
     private final StreamTable<?> table;
     private final IntSupplier requiredToSend;
     private final IntSupplier requiredToReceive;
+    private final boolean relays;
 
-    Handshake(TransportConfig config, StreamTable<?> table, IntSupplier requiredToSend, IntSupplier requiredToReceive) {
+    Handshake(
+            TransportConfig config, StreamTable<?> table, IntSupplier requiredToSend, IntSupplier requiredToReceive,
+            boolean relays) {
+        this.relays = relays;
         this.requiredToSend = requiredToSend;
         this.requiredToReceive = requiredToReceive;
         this.config = config;
@@ -78,6 +82,7 @@ final class Handshake {
         return Frame.newBuilder()
                 .setHelloAck(HelloAck.newBuilder()
                         .setAcceptsProbes(true)
+                        .setRelays(relays)
                         .setRefusal(refusal)
                         .setFrom(WireValues.key(config.self()))
                         .setSession(session)

@@ -1,13 +1,16 @@
 package io.canvass.raft.transport;
 
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 import io.canvass.raft.core.Lane;
 import io.canvass.raft.core.ReplicaKey;
 import io.grpc.Channel;
+import io.grpc.ManagedChannel;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +32,7 @@ final class PeerLink implements LaneLink.Watcher {
     private final LaneLink control;
     private final LaneLink data;
     private final LaneLink snapshot;
+    private final DirectTrial trial;
     private final LogLimiter changes = new LogLimiter(CHANGE_LOG_INTERVAL);
     private final LogLimiter failures = new LogLimiter(UNREACHABLE_LOG_INTERVAL);
 
@@ -44,6 +48,7 @@ final class PeerLink implements LaneLink.Watcher {
     // Guarded by this.
     private boolean closed;
     private @Nullable ServiceChannel services;
+    private @Nullable Detour detour;
 
     /** @param peer the expected peer, whose directory ID may be unassigned */
     PeerLink(PeerContext context, ReplicaKey peer, PeerAddress address) {
@@ -54,6 +59,8 @@ final class PeerLink implements LaneLink.Watcher {
         control = new LaneLink(context, address, lookup, Lane.CONTROL, peer, this);
         data = new LaneLink(context, address, lookup, Lane.DATA, peer, this);
         snapshot = new LaneLink(context, address, lookup, Lane.SNAPSHOT, peer, this);
+        trial = new DirectTrial(context, () -> context.channels().forServices(
+                peer.nodeId(), address, then -> context.resolver().resolve(address.host(), then)));
     }
 
     /** Connects the control and data lanes. */
@@ -67,6 +74,9 @@ final class PeerLink implements LaneLink.Watcher {
     private void checkServices() {
         ServiceChannel made;
         synchronized (this) {
+            if (closed || (detour == null && connected)) {
+                context.loop().execute(trial::rest);
+            }
             if (closed) {
                 return;
             }
@@ -89,6 +99,53 @@ final class PeerLink implements LaneLink.Watcher {
         control.connectedAddress().ifPresentOrElse(
                 found -> then.accept(new Resolution.Found(List.of(found))),
                 () -> context.resolver().resolve(address.host(), then));
+    }
+
+    boolean leadsTo(ReplicaKey replica) {
+        return peer.matches(replica);
+    }
+
+    /** The address at which the peer has answered, while that connection lasts. */
+    Optional<InetSocketAddress> directAddress() {
+        return control.connectedAddress().map(found -> new InetSocketAddress(found, address.port()));
+    }
+
+    /** A channel for one tunnel through this peer. */
+    Optional<ManagedChannel> newDirectChannel() {
+        long pingNanos = context.eventLoops().fixedPingNanos(context.config().keepAliveTimeout());
+        return directAddress().map(found -> context.channels().forStream(peer.nodeId(), address, found, pingNanos));
+    }
+
+    /** See {@link DirectTrial#poll}. */
+    boolean tryDirect() {
+        return trial.poll();
+    }
+
+    /** Moves the lanes and the services together: through the relay, or without one to the direct link. */
+    void route(Optional<String> relay, Supplier<Optional<ManagedChannel>> toRelay) {
+        context.loop().execute(() -> {
+            relay.ifPresentOrElse(
+                    id -> LOG.warn("The direct link to {} has failed. Dialling it through {}", peer.nodeId(), id),
+                    () -> LOG.info("Dialling {} directly again", peer.nodeId()));
+            Detour next = relay.map(id -> new Detour(context, peer.nodeId(), id, toRelay)).orElse(null);
+            // A detour that is no longer needed still works, so its calls may finish.
+            long lingerNanos = next == null ? context.config().connectTimeout().toNanos() : 0;
+            var _ = context.loop().schedule(replaceWay(next), lingerNanos);
+            List.of(control, data, snapshot).forEach(lane -> lane.route(next));
+        });
+    }
+
+    /** Returns the task that closes the former way. */
+    private synchronized Runnable replaceWay(@Nullable Detour next) {
+        Optional<ServiceChannel> calls = Optional.ofNullable(services);
+        Optional<Detour> unused = Optional.ofNullable(closed ? next : detour);
+        calls.ifPresent(ServiceChannel::drain);
+        services = null;
+        detour = next;
+        return () -> {
+            calls.ifPresent(ServiceChannel::close);
+            unused.ifPresent(Detour::close);
+        };
     }
 
     LaneLink lane(Lane lane) {
@@ -133,7 +190,9 @@ final class PeerLink implements LaneLink.Watcher {
         }
         if (made == null) {
             made = new ServiceChannel(
-                    context.channels().forServices(peer.nodeId(), address, this::locateServices),
+                    detour == null
+                            ? context.channels().forServices(peer.nodeId(), address, this::locateServices)
+                            : context.channels().through(detour, peer.nodeId(), address),
                     context.growing(context.config().connectTimeout()));
             services = made;
         }
@@ -236,19 +295,18 @@ final class PeerLink implements LaneLink.Watcher {
     /** Must be called on the dial loop. */
     void closeNow(String why) {
         shutServices();
+        trial.rest();
         control.closeNow(why);
         data.closeNow(why);
         snapshot.closeNow(why);
     }
 
     private void shutServices() {
-        ServiceChannel made;
+        Runnable closing;
         synchronized (this) {
+            closing = replaceWay(null);
             closed = true;
-            made = services;
         }
-        if (made != null) {
-            made.close();
-        }
+        closing.run();
     }
 }

@@ -75,6 +75,11 @@ final class ServiceChannel implements ClientInterceptor {
         unconnected = 0;
     }
 
+    /** Refuses new calls, and lets the others finish. */
+    void drain() {
+        ManagedChannel _ = channel.shutdown();
+    }
+
     void close() {
         ManagedChannel _ = channel.shutdownNow();
     }

@@ -9,6 +9,7 @@ import io.canvass.raft.core.Lane;
 import io.canvass.raft.core.Message;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.progress.Vitals;
+import io.canvass.raft.progress.Ways;
 
 /**
  * Carries messages between replicas. It may lose, delay or duplicate them, but never alters a message or its sender.
@@ -81,6 +82,11 @@ public interface Transport extends AutoCloseable {
      */
     default long listeningNanos(long nowNanos) {
         return nowNanos;
+    }
+
+    /** Empty if this transport takes no detours. Called once, before the start. */
+    default Optional<Ways> ways() {
+        return Optional.empty();
     }
 
     /** The connection status of each peer, by node ID. */

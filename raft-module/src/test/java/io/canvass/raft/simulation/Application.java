@@ -14,6 +14,9 @@ public interface Application {
     /** Starts the service in a new process. It must call {@link Server#startReplica}. */
     void start(Server server);
 
+    /** Whether this server takes and relays detours. Runs without an application have none. */
+    boolean takesDetours(int server);
+
     /** The connections that one server has opened to another were reset. */
     void reset(int from, int to);
 

@@ -2,6 +2,7 @@ package io.canvass.raft.simulation;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -210,6 +211,17 @@ public final class ClusterRun implements AutoCloseable {
         simulation.links().silence(link -> fromTo.test(link.dialler().number(), link.acceptor().number()));
     }
 
+    /** Drops all packets between two servers, until any {@link #repair}. */
+    public void cut(int one, int other) {
+        simulation.network().cutBoth(one, other);
+    }
+
+    /** Rejects the connections that one server dials to another, until any {@link #repair}. */
+    public void reject(int from, int to) {
+        SimulatedReplica acceptor = simulation.replica(to);
+        simulation.ports().reject(simulation.replica(from), acceptor, PeerPorts.addressesOf(acceptor), 1000 * T);
+    }
+
     /** Delays each message to or from this server, until any server is repaired. */
     public void delayLinks(int server, LongSupplier nanos) {
         simulation.links().delay(simulation.replica(server), nanos);
@@ -240,10 +252,12 @@ public final class ClusterRun implements AutoCloseable {
     public Way way(int dialler, int acceptor, long bytes) {
         SimulatedReplica from = simulation.replica(dialler);
         SimulatedReplica to = simulation.replica(acceptor);
-        if (simulation.ports().rejectsAll(from, to)) {
+        Optional<Boolean> tunnel = simulation.network().isTunnelOpen(from, to);
+        if (tunnel.isEmpty() && simulation.ports().rejectsAll(from, to)) {
             return Way.REFUSED;
         }
-        if (!simulation.network().isLinked(from, to) || from.application().isCutOff() || to.application().isCutOff()
+        if (!tunnel.orElse(simulation.network().isLinked(from, to))
+                || from.application().isCutOff() || to.application().isCutOff()
                 || simulation.links().isSilent(new Links.Connection(from, to, Lane.CONTROL))
                 || simulation.links().isTooLarge(from, to, bytes)) {
             return Way.SILENT;

@@ -179,6 +179,13 @@ final class Links {
     }
 
     boolean isSilent(Connection connection) {
+        return !silenced.isEmpty() && SimulatedWays.relay(connection.dialler(), connection.acceptor())
+                .map(relay -> isSilentDirectly(new Connection(connection.dialler(), relay, connection.lane()))
+                        || isSilentDirectly(new Connection(relay, connection.acceptor(), connection.lane())))
+                .orElseGet(() -> isSilentDirectly(connection));
+    }
+
+    boolean isSilentDirectly(Connection connection) {
         return !silenced.isEmpty() && silenced.stream().anyMatch(which -> which.test(connection));
     }
 }

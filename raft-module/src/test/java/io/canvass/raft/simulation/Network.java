@@ -121,7 +121,7 @@ final class Network {
             trace(envelope, "has no stream");
             return;
         }
-        boolean cutOff = cut[envelope.from().number()][envelope.to().number()];
+        boolean cutOff = isTunnelCut(envelope).orElse(cut[envelope.from().number()][envelope.to().number()]);
         if (cutOff || random.nextDouble() < weather.lost()) {
             simulation.tally().count(cutOff ? Tally.Count.LOST_ON_A_CUT_LINK : Tally.Count.LOST);
             trace(envelope, "is lost, and its stream breaks");
@@ -161,7 +161,8 @@ final class Network {
             detained.add(envelope);
             return;
         }
-        boolean cutOff = cut[from.number()][envelope.to().number()] || isRejected(envelope);
+        boolean cutOff =
+                isTunnelCut(envelope).orElse(cut[from.number()][envelope.to().number()] || isRejected(envelope));
         if (cutOff || random.nextDouble() < weather.lost()) {
             simulation.tally().count(cutOff ? Tally.Count.LOST_ON_A_CUT_LINK : Tally.Count.LOST);
             trace(envelope, "is lost");
@@ -300,6 +301,22 @@ final class Network {
 
     /** Whether a stream in this direction would work now. */
     boolean isOpen(SimulatedReplica from, SimulatedReplica to) {
+        return isTunnelOpen(from, to).orElseGet(() -> isOpenDirectly(from, to));
+    }
+
+    /** Empty unless the dialler takes a detour. */
+    Optional<Boolean> isTunnelOpen(SimulatedReplica dialler, SimulatedReplica acceptor) {
+        return SimulatedWays.relay(dialler, acceptor)
+                .map(relay -> relay.isRunning() && isOpenDirectly(dialler, relay) && isOpenDirectly(relay, acceptor));
+    }
+
+    private Optional<Boolean> isTunnelCut(Envelope envelope) {
+        return (envelope.message() instanceof Message.Request
+                ? isTunnelOpen(envelope.from(), envelope.to())
+                : isTunnelOpen(envelope.to(), envelope.from())).map(open -> !open);
+    }
+
+    boolean isOpenDirectly(SimulatedReplica from, SimulatedReplica to) {
         return to.isUp() && isLinked(from, to) && !simulation.ports().rejectsAll(from, to);
     }
 

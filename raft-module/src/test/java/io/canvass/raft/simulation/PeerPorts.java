@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
@@ -36,6 +37,10 @@ final class PeerPorts {
     }
 
     Answer dial(SimulatedReplica from, SimulatedReplica to, int address) {
+        Optional<Boolean> tunnel = simulation.network().isTunnelOpen(from, to);
+        if (tunnel.isPresent()) {
+            return tunnel.get() && !to.isPaused() ? Answer.ACCEPTED : Answer.SILENCE;
+        }
         if (rejects(from, to, address)) {
             return Answer.REFUSED;
         }

@@ -11,6 +11,7 @@ import io.canvass.raft.core.Lane;
 import io.canvass.raft.core.Message;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.progress.Vitals;
+import io.canvass.raft.progress.Ways;
 
 /** Connects one process to the {@link Network}. */
 final class SimulatedTransport extends TransportModel {
@@ -18,6 +19,7 @@ final class SimulatedTransport extends TransportModel {
     private final SimulatedReplica replica;
     private final Streams streams;
     private final Redials redials;
+    private final SimulatedWays detours;
     private final Map<SimulatedReplica, PeerConnection> last = new HashMap<>();
 
     SimulatedTransport(
@@ -25,12 +27,23 @@ final class SimulatedTransport extends TransportModel {
         super(configuration);
         this.streams = new Streams(simulation, replica, random);
         this.redials = new Redials(simulation, replica);
+        this.detours = new SimulatedWays(simulation, replica);
         this.simulation = simulation;
         this.replica = replica;
     }
 
     Streams streams() {
         return streams;
+    }
+
+    SimulatedWays detours() {
+        return detours;
+    }
+
+    @Override
+    public Optional<Ways> ways() {
+        boolean on = simulation.hasApplication() && simulation.application().takesDetours(replica.number());
+        return on ? Optional.of(detours) : Optional.empty();
     }
 
     Redials redials() {

@@ -21,7 +21,7 @@ public final class SilentProxy implements AutoCloseable {
     private static final int BUFFER_BYTES = 64 << 10;
 
     private final ServerSocket listening;
-    private final int targetPort;
+    private volatile int targetPort;
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
     private final Queue<Consumer<Socket>> nextConnections = new ConcurrentLinkedQueue<>();
     private final AtomicInteger abandoned = new AtomicInteger();
@@ -66,6 +66,11 @@ public final class SilentProxy implements AutoCloseable {
 
     public synchronized void plug() {
         plugged = true;
+    }
+
+    /** Open connections keep their target. */
+    void retarget(int port) {
+        targetPort = port;
     }
 
     void goSilent() {

@@ -113,7 +113,7 @@ class SlowNodesTest {
                 new StreamTable<>(config.clusterId(), config.self(), Incarnation.UNKNOWN, config.protocolVersion(), new Random(1));
         try (TestNode two = TestNode.start("n2")) {
             PeerContext context = new PeerContext(
-                    config, table, new Handshake(config, table, () -> 0, () -> 0), two, new Refusals(),
+                    config, table, new Handshake(config, table, () -> 0, () -> 0, false), two, new Refusals(),
                     new EnumCounters<>(DropReason.class), new DuplicateReplicas(), loop, loops, resolver,
                     new PeerChannels(config, loops, PeerSecurity.plain()), new AtomicLong());
             PeerLink link = new PeerLink(context, two.key, PeerAddress.parse(two.member().address()));

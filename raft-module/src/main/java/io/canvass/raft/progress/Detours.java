@@ -1,0 +1,148 @@
+package io.canvass.raft.progress;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+import io.canvass.raft.core.Configuration;
+
+/**
+ * Chooses the way to each member: direct, or through one other. A detour needs a relay that keeps reporting a working
+ * link while this replica's own has failed. A peer that is dead, paused or slow fails for all members alike, and so
+ * causes none. Not thread-safe.
+ */
+public final class Detours {
+    private static final long NEVER = Long.MIN_VALUE / 2;
+    /** Longer than the report of a link can outlast the peer's death. */
+    private static final int SUSPICIOUS_CHECKS = 4;
+    private static final int MAX_DOUBLINGS = 3;
+
+    private final Timing timing;
+    private final PeerVitals peers;
+    private final Ways ways;
+    private final Map<String, Way> byPeer = new TreeMap<>();
+
+    private static final class Way {
+        final Configuration.Member member;
+        Optional<String> relay = Optional.empty();
+        long changedNanos = NEVER;
+        long workedNanos = NEVER;
+        /** The checks in a row at which the direct way failed, although a relay reached the peer. */
+        int suspicions;
+        /** Whether those checks began as a working link broke. */
+        boolean broke;
+        /** When a trial of the direct way was last answered, and when such an answer was last overdue. */
+        long answeredNanos = NEVER;
+        long overdueNanos;
+        /** How often the link has failed again soon after a return. */
+        int relapses;
+
+        Way(Configuration.Member member) {
+            this.member = member;
+        }
+
+        boolean leadsTo(Configuration.Member other) {
+            return other.key().matches(member.key()) && other.address().equals(member.address());
+        }
+    }
+
+    public Detours(Timing timing, PeerVitals peers, Ways ways) {
+        this.timing = timing;
+        this.peers = peers;
+        this.ways = ways;
+    }
+
+    /**
+     * Call this once per {@link Timing#intervalNanos}.
+     *
+     * @param connected judges the observers, which get no probes
+     * @return the relay of each peer that has one, by node ID
+     */
+    public Map<String, String> review(String self, Configuration members, Predicate<String> connected, long now) {
+        List<Configuration.Member> all = members.members();
+        byPeer.forEach((id, way) -> {
+            if (all.stream().noneMatch(way::leadsTo) && way.relay.isPresent()) {
+                ways.route(id, Optional.empty());
+            }
+        });
+        byPeer.values().removeIf(way -> all.stream().noneMatch(way::leadsTo));
+        Map<String, String> relays = new TreeMap<>();
+        for (Configuration.Member member : all) {
+            String id = member.key().nodeId();
+            if (id.equals(self)) {
+                continue;
+            }
+            Way way = byPeer.computeIfAbsent(id, _ -> new Way(member));
+            boolean voter = members.isVoter(member.key());
+            boolean works = voter ? peers.answers(member.key(), now) : connected.test(id);
+            way.workedNanos = works ? now : way.workedNanos;
+            List<String> offers = works ? List.of() : offers(id, voter, now);
+            if (way.relay.isEmpty()) {
+                way.broke = voter && (works || (way.broke && !offers.isEmpty()));
+                reviewDirect(id, way, offers, now);
+            } else {
+                reviewDetour(id, way, works, offers, now);
+            }
+            way.relay.ifPresent(relay -> relays.put(id, relay));
+        }
+        return relays;
+    }
+
+    /** The members with direct links to both ends. Only an observer itself reports its links. */
+    private List<String> offers(String peer, boolean voter, long now) {
+        Map<String, Vitals> reports = peers.recent(now);
+        return byPeer.keySet().stream().filter(id -> {
+            Way way = Objects.requireNonNull(byPeer.get(id));
+            Vitals report = reports.get(voter ? id : peer);
+            return way.relay.isEmpty() && now - way.workedNanos < 2 * timing.intervalNanos() && ways.isRelay(id)
+                    && report != null && report.roundTrips().containsKey(voter ? peer : id);
+        }).toList();
+    }
+
+    /** A link that has not worked lately gets a trial first. An end may be starting, or may refuse the other. */
+    private void reviewDirect(String peer, Way way, List<String> offers, long now) {
+        way.suspicions = offers.isEmpty() ? 0 : way.suspicions + 1;
+        if (way.suspicions < SUSPICIOUS_CHECKS) {
+            return;
+        }
+        long triedNanos = (way.suspicions - SUSPICIOUS_CHECKS) * timing.intervalNanos();
+        if (way.broke || (!answersDirectly(peer, way, now) && triedNanos >= timing.trialNanos())) {
+            boolean relapse = now - way.changedNanos < timing.relapseNanos();
+            way.relapses = relapse ? Math.min(way.relapses + 1, MAX_DOUBLINGS) : 0;
+            way.overdueNanos = now;
+            move(peer, way, Optional.of(offers.getFirst()), now);
+        }
+    }
+
+    private void reviewDetour(String peer, Way way, boolean works, List<String> offers, long now) {
+        boolean answers = answersDirectly(peer, way, now);
+        way.overdueNanos = answers ? way.overdueNanos : now;
+        if (works ? now - way.overdueNanos >= timing.returnNanos() << way.relapses : answers || offers.isEmpty()) {
+            move(peer, way, Optional.empty(), now);
+        } else if (!works) {
+            // A relay may refuse, for example at its limit.
+            int place = offers.indexOf(way.relay.orElseThrow());
+            if (place < 0 || now - Math.max(way.changedNanos, way.workedNanos) >= timing.returnNanos()) {
+                move(peer, way, Optional.of(offers.get((place + 1) % offers.size())), now);
+            }
+        }
+    }
+
+    private boolean answersDirectly(String peer, Way way, long now) {
+        way.answeredNanos = ways.tryDirect(peer) ? now : way.answeredNanos;
+        return now - way.answeredNanos < timing.trialNanos();
+    }
+
+    private void move(String peer, Way way, Optional<String> relay, long now) {
+        if (!relay.equals(way.relay)) {
+            way.relay = relay;
+            way.changedNanos = now;
+            way.suspicions = 0;
+            way.broke = false;
+            ways.route(peer, relay);
+        }
+    }
+}

@@ -1,0 +1,76 @@
+package io.canvass.raft.transport;
+
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+
+import io.canvass.proto.raft.v1.Frame;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tries the direct way to a peer on a connection of its own. It opens a stream and ends it before the handshake, which
+ * every release answers. A handshake would replace the stream that is in use. Only {@link #poll} is thread-safe; the
+ * rest runs on the dial loop.
+ */
+final class DirectTrial {
+    private final PeerContext context;
+    private final Supplier<ManagedChannel> dial;
+    private final AtomicBoolean hasAnswer = new AtomicBoolean();
+    private @Nullable ManagedChannel channel;
+    private boolean waiting;
+
+    DirectTrial(PeerContext context, Supplier<ManagedChannel> dial) {
+        this.context = context;
+        this.dial = dial;
+    }
+
+    /** Asks again, and returns whether an answer has arrived since the last call. */
+    boolean poll() {
+        boolean answered = hasAnswer.getAndSet(false);
+        context.loop().execute(this::ask);
+        return answered;
+    }
+
+    /** Closes the connection until the next {@link #poll}. */
+    void rest() {
+        hasAnswer.set(false);
+        if (channel != null) {
+            channel.shutdownNow();
+            channel = null;
+        }
+    }
+
+    private void ask() {
+        if (waiting) {
+            return;
+        }
+        waiting = true;
+        channel = channel == null ? dial.get() : channel;
+        long limitNanos = GrowingLimit.longestNanos(context.config().connectTimeout());
+        ClientCall<Frame, Frame> call = channel.newCall(
+                FrameMarshaller.EXCHANGE, CallOptions.DEFAULT.withDeadlineAfter(limitNanos, TimeUnit.NANOSECONDS));
+        call.start(new ClientCall.Listener<>() {
+            @Override
+            public void onClose(Status status, Metadata trailers) {
+                context.loop().execute(() -> ended(status.isOk()));
+            }
+        }, new Metadata());
+        call.halfClose();
+    }
+
+    private void ended(boolean answered) {
+        if (answered && channel != null) {
+            hasAnswer.set(true);
+            waiting = false;
+        } else {
+            // gRPC's own backoff can reach minutes.
+            rest();
+            var _ = context.loop().schedule(() -> waiting = false, DialBackoff.MAX_NANOS / 2);
+        }
+    }
+}
