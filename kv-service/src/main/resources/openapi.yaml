@@ -2137,7 +2137,7 @@ components:
         epoch: {type: integer, format: int64}
         version: {type: string}
         disk: {type: object, description: 'freeBytes, totalBytes, reserveBytes, usedBytes and low'}
-        links: {type: array, items: {type: object}, description: 'For each peer: to, state (up, silent or down) and sinceMs'}
+        links: {type: array, items: {type: object}, description: 'For each peer: to, state (up, silent or down), sinceMs, and relay if it is reached through a detour'}
         requests: {type: object, description: 'Counters since the member started: atMs, total, failed and latency'}
     ClusterElections:
       type: object

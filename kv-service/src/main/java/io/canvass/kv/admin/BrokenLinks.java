@@ -42,6 +42,8 @@ public final class BrokenLinks implements Alarms {
 
     /** How long each link was seen missing since it last worked. A restart of one end does not reset it. */
     private final Map<Link, Long> missingNanos = new HashMap<>();
+    /** The part of that time in which this node reached both ends. Otherwise an end was at fault. */
+    private final Map<Link, Long> witnessedNanos = new HashMap<>();
     private long observedNanos;
 
     private volatile Set<Link> lasting = Set.of();
@@ -65,9 +67,17 @@ public final class BrokenLinks implements Alarms {
             return !voters.containsAll(ends) || (reports.keySet().containsAll(ends) && !missing.contains(link));
         });
         missing.forEach(link -> missingNanos.merge(link, 0L, (nanos, _) -> nanos + elapsedNanos));
-        lasting = missing.stream().filter(link -> hasLasted(link, GRACE_TIMEOUTS)).collect(toUnmodifiableSet());
-        List<Alarm> raised = missing.stream()
-                .filter(link -> hasLasted(link, ALARM_TIMEOUTS) && isFirstWitness(link, reports))
+        witnessedNanos.keySet().retainAll(missingNanos.keySet());
+        Set<String> reached = reports.getOrDefault(raft.status().self().nodeId(), Set.of());
+        List<Link> witnessed =
+                missing.stream().filter(link -> reached.containsAll(List.of(link.one(), link.other()))).toList();
+        witnessed.forEach(link -> witnessedNanos.merge(link, 0L, (nanos, _) -> nanos + elapsedNanos));
+        lasting = missing.stream()
+                .filter(link -> missingNanos.getOrDefault(link, 0L) >= GRACE_TIMEOUTS * timeoutNanos)
+                .collect(toUnmodifiableSet());
+        List<Alarm> raised = witnessed.stream()
+                .filter(link -> witnessedNanos.getOrDefault(link, 0L) >= ALARM_TIMEOUTS * timeoutNanos)
+                .filter(link -> isFirstWitness(link, reports))
                 .map(link -> Alarms.of("LINK_BROKEN", link.describe() + ", although both reach this node")
                         .toBuilder().setAboutOthers(true).build())
                 .toList();
@@ -77,18 +87,12 @@ public final class BrokenLinks implements Alarms {
         alarms = raised;
     }
 
-    private boolean hasLasted(Link link, int timeouts) {
-        return missingNanos.getOrDefault(link, 0L) >= timeouts * timeoutNanos;
-    }
-
     /** Of the voters that both ends reach, one raises the alarm. Without any, an end is at fault, and not the link. */
     private boolean isFirstWitness(Link link, Map<String, Set<String>> reports) {
-        String self = raft.status().self().nodeId();
-        return reports.getOrDefault(self, Set.of()).containsAll(List.of(link.one(), link.other()))
-                && reports.getOrDefault(link.one(), Set.of()).stream()
-                        .filter(reports.getOrDefault(link.other(), Set.of())::contains)
-                        .min(Comparator.naturalOrder())
-                        .equals(Optional.of(self));
+        return reports.getOrDefault(link.one(), Set.of()).stream()
+                .filter(reports.getOrDefault(link.other(), Set.of())::contains)
+                .min(Comparator.naturalOrder())
+                .equals(Optional.of(raft.status().self().nodeId()));
     }
 
     private List<String> voters() {
@@ -121,6 +125,10 @@ public final class BrokenLinks implements Alarms {
     /** The links that have been missing for the {@link #grace}. */
     public Set<Link> lasting() {
         return lasting;
+    }
+
+    long lastingAt(String voter) {
+        return lasting.stream().filter(link -> link.one().equals(voter) || link.other().equals(voter)).count();
     }
 
     Duration grace() {

@@ -280,11 +280,12 @@ final class LeaderAdmin {
         return all;
     }
 
-    /** The most up-to-date of the other healthy voters. */
+    /** The most up-to-date of the other healthy voters that have the fewest broken links. */
     private Optional<ReplicaKey> successor(Tolerance voters) {
         return raft.status().peers().stream()
                 .filter(peer -> voters.healthy().contains(peer.key().nodeId()))
-                .max(Comparator.comparingLong(RaftStatus.Peer::matchIndex))
+                .max(Comparator.<RaftStatus.Peer>comparingLong(peer -> -links.lastingAt(peer.key().nodeId()))
+                        .thenComparingLong(RaftStatus.Peer::matchIndex))
                 .map(RaftStatus.Peer::key);
     }
 

@@ -262,6 +262,8 @@ public record KvProperties(
      * @param electionTimeout How long the leader may be silent before the followers ask, in turn, to replace it
      * @param crashDetection Whether followers replace a leader at once if its port refuses connections or its node has
      *     restarted. Otherwise they wait for the election timeout
+     * @param detours Whether this node dials a peer through a third member while their link is broken, and relays such
+     *     connections for others
      * @param heartbeatInterval Time between the heartbeats of an idle leader. At most half the election timeout
      * @param commitDelay How long the leader waits for another message to carry a new commit index before it sends the
      *     index separately. A follower on which watches or requests wait gets it at once
@@ -288,6 +290,7 @@ public record KvProperties(
                     @DefaultValue("1s")
                     Duration electionTimeout,
             @DefaultValue("true") boolean crashDetection,
+            @DefaultValue("true") boolean detours,
             @DurationMin(millis = 1, message = "must be at least 1ms") @DefaultValue("100ms") Duration heartbeatInterval,
             @DurationMin(millis = 0, message = "must be at least 0ms") @DefaultValue("2ms") Duration commitDelay,
             @DurationMin(millis = 50, message = "must be at least 50ms") @DefaultValue("5s") Duration diskStallLimit,

@@ -36,6 +36,7 @@ public final class RaftSettings {
         return new KvProperties.Raft(
                 raft.electionTimeout(),
                 raft.crashDetection(),
+                raft.detours(),
                 raft.heartbeatInterval(),
                 raft.commitDelay(),
                 raft.diskStallLimit(),

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -166,6 +167,10 @@ public final class NodeHealth implements NodeAlarms, Outages, AutoCloseable {
         long compactRevision = store.compactRevision();
         List<String> alarms = alarms(nodeStatus).stream().map(AlarmList::text).toList();
         Map<String, Object> report = RaftReport.of(nodeStatus, urls, store.revision(), compactRevision, alarms, tolerance(nodeStatus.status()));
+        Map<String, String> relays = raft.relays();
+        if (!relays.isEmpty()) {
+            report.put("relays", new TreeMap<>(relays));
+        }
         List<Election> elections = elections();
         if (!elections.isEmpty()) {
             report.put("lastElection", ElectionReport.summary(elections.getLast()));

@@ -69,7 +69,12 @@ final class NodeReporter implements Reporter {
             StatusReport.Link link = link(node, peer);
             // A link that loses only large packets stays connected.
             boolean broken = tolerance.broken().contains(new Tolerance.Link(status.self().nodeId(), link.getTo()));
-            report.addLinks(broken && peer.connected() ? link.toBuilder().setState("silent").build() : link);
+            String relay = raft.relays().get(link.getTo());
+            if (relay != null && link.getState().equals("up")) {
+                report.addLinks(link.toBuilder().setState("down").setRelay(relay));
+            } else {
+                report.addLinks(broken && peer.connected() ? link.toBuilder().setState("silent").build() : link);
+            }
         }
         return report.build();
     }

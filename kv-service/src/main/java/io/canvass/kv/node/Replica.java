@@ -196,6 +196,7 @@ public final class Replica implements RaftAccess, PeerAccess {
         GrpcTransport transport = GrpcTransport.open(
                 transportConfig(plan, maxMessageBytes, raft, properties.raft().protocolVersion()), services, security);
         transport.crashDetection(properties.raft().crashDetection());
+        transport.detours(properties.raft().detours());
         RequiredVersion required = new RequiredVersion(properties.raft().protocolVersion(), store::versionInUse);
         transport.requireVersion(required::toSend, required::toReceive);
         try {
@@ -355,6 +356,11 @@ public final class Replica implements RaftAccess, PeerAccess {
     @Override
     public Map<String, Set<String>> reachedVoters() {
         return node.reachedVoters();
+    }
+
+    @Override
+    public Map<String, String> relays() {
+        return node.relays();
     }
 
     @Override

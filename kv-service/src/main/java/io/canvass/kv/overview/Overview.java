@@ -108,7 +108,7 @@ public record Overview(Survey survey) {
         return leadersReport().stream()
                 .flatMap(report -> report.getLinksList().stream())
                 .filter(link -> link.getTo().equals(voter.id()))
-                .map(link -> link.getState().equals("up"))
+                .map(link -> link.getState().equals("up") || !link.getRelay().isEmpty())
                 .findFirst()
                 .orElseGet(voter.answer()::isReachable);
     }

@@ -89,6 +89,11 @@ public interface RaftAccess extends AutoCloseable {
         return Map.of();
     }
 
+    /** The relay for each member that this node dials through a detour, by node ID. Does no I/O. */
+    default Map<String, String> relays() {
+        return Map.of();
+    }
+
     /** The number of voting rounds since startup, by outcome. */
     Map<RoundOutcome, Long> rounds();
 

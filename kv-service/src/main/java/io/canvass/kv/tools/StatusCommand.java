@@ -93,6 +93,7 @@ final class StatusCommand implements Callable<Integer> {
             if (!answer.json().path("members").isEmpty()) {
                 printUpgrade(out, answer.json().path("members"));
                 printAlarms(out, client);
+                printDetours(out, client);
             }
         }
         if (answer.json().path("leader").isNull()) {
@@ -120,6 +121,18 @@ final class StatusCommand implements Callable<Integer> {
                 ? "Protocol " + agreed + " is final: only releases that support it can run in this cluster."
                 : "The upgrade to protocol " + newest + " is not final: an earlier release or kv.raft.protocol-version"
                         + " keeps " + String.join(", ", ids.firstEntry().getValue()) + " at " + agreed + ".");
+    }
+
+    private static void printDetours(PrintWriter out, ClusterClient client) {
+        try {
+            for (JsonNode member : client.get("/v1/cluster/status").json().path("members")) {
+                member.path("links").valueStream().filter(link -> link.has("relay")).forEach(link -> out.println(
+                        "Detour: " + MemberTable.text(member, "id") + " reaches " + MemberTable.text(link, "to")
+                                + " only through " + MemberTable.text(link, "relay") + "."));
+            }
+        } catch (ToolException _) {
+            // Early releases lack this route. The request for the alarms reports any other failure.
+        }
     }
 
     /** Alarms do not change the exit status, on which scripts rely. */

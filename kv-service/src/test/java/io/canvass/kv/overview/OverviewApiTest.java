@@ -99,6 +99,19 @@ class OverviewApiTest extends ApiTest {
     }
 
     @Test
+    void aDetourNamesItsRelayAndCountsAsABrokenLink() {
+        var link = StatusReport.Link.newBuilder().setTo("kv-2").setState("down").setRelay("kv-3");
+        JsonNode status = status(
+                reporting(1, report("LEADER", 8, "kv-1").setReachable(3).addLinks(link)),
+                reporting(2, report("FOLLOWER", 8, "kv-1")),
+                reporting(3, report("FOLLOWER", 8, "kv-1")));
+
+        assertThat(status.at("/members/0/links/0/relay").asString()).isEqualTo("kv-3");
+        assertThat(status.findValues("fault")).isEmpty();
+        assertThat(status.path("failureTolerance").asInt()).isZero();
+    }
+
+    @Test
     void aFullDiskLowersTheToleranceAndOnTheLeaderRejectsWrites() {
         Alarm low = Alarm.newBuilder().setCode("DISK_LOW").setDetail("it is full").build();
         StatusReport.Builder leads = report("LEADER", 7, "kv-1").setReachable(3);

@@ -2,15 +2,19 @@ package io.canvass.kv.simulation;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 
+import io.canvass.kv.replica.RaftAccess;
 import io.canvass.proto.kv.v1.AdminReply;
 import io.canvass.proto.kv.v1.AdminReply.Refusal;
 import io.canvass.proto.kv.v1.AdminRequest;
 import io.canvass.proto.kv.v1.Alarm;
+import io.canvass.proto.kv.v1.DemoteMember;
 import io.canvass.proto.kv.v1.DescribeCluster;
 import io.canvass.proto.kv.v1.RemoveMember;
 import io.canvass.proto.kv.v1.SafeToStop;
+import io.canvass.proto.kv.v1.TransferLeadership;
 import io.canvass.raft.simulation.ClusterRun;
 import io.canvass.raft.simulation.ServerFault;
 import org.junit.jupiter.api.AfterEach;
@@ -33,9 +37,10 @@ class BrokenLinksTest {
     private int one;
     private int other;
 
-    private void start(int voters) {
+    private void start(int voters, int... withoutDetours) {
         cluster = new NodeCluster(application -> ClusterRun.calm(1, voters, 0, application, false));
         run = cluster.run;
+        IntStream.of(withoutDetours).forEach(cluster.withoutDetours::set);
         IntStream.range(0, voters).forEach(run::start);
         runWithoutAlarm(8);
         leader = run.leader().orElseThrow();
@@ -66,13 +71,13 @@ class BrokenLinksTest {
         assertThat(alarms()).singleElement().asString().startsWith(broken(one, other));
 
         run.repair(one);
-        runFor(2);
+        runFor(4);
         assertThat(alarms()).isEmpty();
         assertThat(tolerance()).isOne();
     }
 
     @ParameterizedTest
-    @CsvSource({"3,0,0", "5,0,1", "5,2,2"})
+    @CsvSource({"3,0,0", "5,0,2", "5,2,2"})
     void oneNodeRaisesTheAlarm(int voters, int placesAfterLeader, int tolerance) {
         start(voters);
         int end = (leader + placesAfterLeader) % voters;
@@ -85,7 +90,7 @@ class BrokenLinksTest {
 
     @Test
     void safeToStopWaitsForALinkThatConnects() {
-        start(3);
+        start(3, 0, 1, 2);
         run.silence((from, to) -> from == one && to == other);
         runFor(2);
         run.repair(one);
@@ -99,9 +104,89 @@ class BrokenLinksTest {
         start(3);
         for (int timeouts : List.of(1, 2, 4, 20)) {
             run.strike(one, fault);
-            runWithoutAlarm(timeouts);
+            runWithoutAlarmOrDetour(timeouts);
             run.repair(one);
-            runWithoutAlarm(2);
+            runWithoutAlarmOrDetour(2);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aFollowerWithoutALinkToTheLeaderServesOnlyWithDetours(boolean detours) {
+        start(3, detours ? new int[0] : new int[] {0, 1, 2});
+        long epoch = replica(leader).leadership().epoch();
+        run.cut(leader, one);
+        runFor(20);
+
+        assertThat(cluster.isReady(one)).isEqualTo(detours);
+        assertThat(replica(one).relays()).isEqualTo(detours ? Map.of("n" + leader, "n" + other) : Map.of());
+        assertThat(replica(one).status().preVote().roundsTotal()).isPositive();
+        assertThat(replica(one).leadership().epoch()).isEqualTo(epoch);
+        assertThat(alarms()).singleElement().asString().startsWith(broken(leader, one));
+        assertThat(stop(other).getRefusal()).isEqualTo(Refusal.NOT_SAFE);
+    }
+
+    @Test
+    void aLinkThatFailsAgainMustWorkLongerBeforeEachReturn() {
+        start(3);
+        for (int seconds : List.of(3, 6, 12, 24, 24)) {
+            run.cut(leader, one);
+            runFor(3);
+            run.repair(one);
+            runFor(seconds - 1);
+            assertThat(replica(one).relays()).isNotEmpty();
+            runFor(2);
+            assertThat(replica(one).relays()).isEmpty();
+        }
+    }
+
+    @Test
+    void anObserverIsReachedThroughAVoter() {
+        start(3);
+        ask(AdminRequest.newBuilder().setForce(true).setDemote(DemoteMember.newBuilder().setId("n" + one)));
+        runFor(2);
+        run.cut(leader, one);
+        runFor(20);
+
+        assertThat(replica(one).status().voter()).isFalse();
+        assertThat(cluster.isReady(one)).isTrue();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"KILLED", "PAUSED"})
+    void anotherRelayTakesOver(ServerFault fault) {
+        start(5);
+        run.cut(leader, one);
+        runFor(3);
+        String first = replica(one).relays().values().iterator().next();
+        run.strike(Integer.parseInt(first.substring(1)), fault);
+        runFor(3);
+
+        assertThat(replica(one).relays()).containsOnlyKeys("n" + leader).doesNotContainValue(first);
+        assertThat(replica(one).status().leaderContactAgeMillis()).isLessThan(500);
+    }
+
+    @Test
+    void aVoterWithoutADirectMajorityIsNotChosenAsSuccessor() {
+        start(5);
+        int first = leader == 0 ? 1 : 0;
+        IntStream.range(0, 5).filter(voter -> voter != leader && voter != first).forEach(to -> run.cut(first, to));
+        runFor(6);
+        ask(AdminRequest.newBuilder().setTransfer(TransferLeadership.getDefaultInstance()));
+        runFor(1);
+
+        assertThat(run.leader().orElseThrow()).isNotIn(leader, first);
+    }
+
+    private RaftAccess replica(int server) {
+        return cluster.process(server).orElseThrow().node.replica;
+    }
+
+    private void runWithoutAlarmOrDetour(int timeouts) {
+        for (int tenth = 0; tenth < 10 * timeouts; tenth++) {
+            run.runUntil(() -> false, ClusterRun.ELECTION_TIMEOUT_NANOS / 10);
+            assertThat(cluster.processes()).allMatch(process -> process.node.replica.relays().isEmpty());
+            assertThat(alarms()).isEmpty();
         }
     }
 

@@ -67,6 +67,7 @@ final class NodeRun {
             case STORM -> one::storm;
             case PAUSES -> one::pauses;
             case SLOW -> one::slow;
+            case LINKS -> one::links;
             case MINORITY, YEAR -> one::minority;
         });
     }
@@ -143,6 +144,13 @@ final class NodeRun {
         pass(2 * SECOND + random.nextLong(2 * SECOND), () -> false);
         Slowness.Part part = (Slowness.Part) plan.actions().getFirst();
         new Slowness(cluster, part, random.split(), () -> clients.forEach(SimulatedClient::checkTimes)).play();
+    }
+
+    private void links() {
+        form(false);
+        startClients(TTLS);
+        pass(2 * SECOND + random.nextLong(2 * SECOND), () -> false);
+        new LinkFaults(cluster, random.split(), () -> clients.forEach(SimulatedClient::checkTimes)).play();
     }
 
     private void year(int days) {

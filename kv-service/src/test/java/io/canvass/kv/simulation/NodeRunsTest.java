@@ -52,6 +52,13 @@ class NodeRunsTest {
         assertThat(NodeRuns.requirePassing(seed, 0).counts()).containsKey("SLOW run");
     }
 
+    @Tag("gate")
+    @ParameterizedTest
+    @ValueSource(longs = {29, 31})
+    void nodesServeAroundBrokenLinks(long seed) {
+        assertThat(NodeRuns.requirePassing(seed, 0).counts()).containsKey("settled with a detour");
+    }
+
     /** The node allows fewer pending reads than it has waiters for a lock, and they all retry together. */
     @Test
     @Tag("gate")

@@ -26,6 +26,8 @@ record Plan(Kind kind, int voters, Mix mix, List<Enum<?>> actions, boolean isLon
         PAUSES,
         /** The links, the disk or the CPU of one node are slow, by any degree. */
         SLOW,
+        /** Random sets of links between the voters are broken. */
+        LINKS,
         YEAR
     }
 
@@ -63,6 +65,9 @@ record Plan(Kind kind, int voters, Mix mix, List<Enum<?>> actions, boolean isLon
             List<Slowness.Part> parts = List.of(Slowness.Part.values());
             Slowness.Part part = parts.get(random.nextInt(parts.size()));
             return new Plan(Kind.SLOW, random.nextInt(4) == 0 ? 5 : 3, mix, List.of(part), false, false);
+        }
+        if (seed % 32 >= 29) {
+            return new Plan(Kind.LINKS, random.nextInt(3) == 0 ? 3 : 5, mix, List.of(), false, false);
         }
         List<Enum<?>> actions = new ArrayList<>();
         for (int kinds = 1 + random.nextInt(3); kinds > 0; kinds--) {

@@ -83,6 +83,15 @@ class ClusterCommandsTest {
     }
 
     @Test
+    void statusNamesEachRelay() {
+        node.answersInTurn(CLUSTER, "{}", """
+                {"members":[{"id":"kv-1","links":[{"to":"kv-2","relay":"kv-4"},{"to":"kv-4"}]}]}""");
+        assertThat(run("status")).isEqualTo(ExitStatus.DONE);
+        assertThat(out.toString().lines().filter(line -> line.startsWith("Detour")))
+                .containsExactly("Detour: kv-1 reaches kv-2 only through kv-4.");
+    }
+
+    @Test
     void statusWithoutALeaderNamesItsSourceAndFails() {
         node.answers(200, CLUSTER.replace("{\"id\":\"kv-2\",\"leads\":true}", "{\"id\":\"kv-1\",\"leads\":false}")
                 .replace("\"leader\":{\"id\":\"kv-2\"}", "\"leader\":null").replace("\"committed\":true", "\"committed\":false"));

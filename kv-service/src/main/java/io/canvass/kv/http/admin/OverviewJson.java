@@ -126,6 +126,7 @@ final class OverviewJson {
             json.writeNumberProperty("lastContactMs", link.getContactMillis());
         }
         ReportFields.known(json, "detail", link.getDetail());
+        ReportFields.known(json, "relay", link.getRelay());
         json.writeEndObject();
     }
 

@@ -90,8 +90,8 @@ function links({ links: all = [] }) {
     const broken = all.filter(({ state }) => state !== 'up');
     return all.length === 0 ? UNKNOWN : html`
         ${all.length - broken.length} of ${all.length} up
-        ${broken.map(({ to, state, detail }) => html`
+        ${broken.map(({ to, state, detail, relay }) => html`
             <div class="small toned ${state === 'down' ? 'danger' : 'warn'}" title=${detail ? plainText(detail) : nothing}>
-                ${text(`${to} ${state}`)}
+                ${text(relay ? `${to} ${state}, via ${relay}` : `${to} ${state}`)}
             </div>`)}`;
 }

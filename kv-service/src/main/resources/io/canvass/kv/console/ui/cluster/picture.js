@@ -3,7 +3,7 @@ import { number } from '../core/format.js';
 import { html, nothing, svg } from '../core/html.js';
 import { iconPath } from '../parts/icons.js';
 import { plainText } from '../parts/text.js';
-import { linkBetween, pairs, roleOf } from './roles.js';
+import { linkBetween, pairs, relaysBetween, roleOf } from './roles.js';
 
 /** @typedef {import('../core/cluster.js').Status} Status */
 /** @typedef {{x: number, y: number}} Point x in percent, y in pixels */
@@ -77,7 +77,9 @@ function links(places, { leader }, centre) {
             return nothing;
         }
         const [from, to] = bundled && leads ? [centre, one === head ? other : one] : [one, other];
-        return line(from, to, leads && state === 'up' ? 'leading' : state, `${one.member.id} and ${other.member.id}: ${state}`);
+        const title = `${one.member.id} and ${other.member.id}: ${state}`;
+        const relays = relaysBetween(one.member, other.member).map((id) => shortened(plainText(id)));
+        return line(from, to, leads && state === 'up' ? 'leading' : state, title, relays.join(', '));
     });
     return [lines, bundled && head ? line(head, centre, 'leading trunk', head.member.id) : nothing];
 }
@@ -87,8 +89,9 @@ function links(places, { leader }, centre) {
  * @param {Point} to
  * @param {string} kind
  * @param {string} title
+ * @param {string} [relays]
  */
-function line(from, to, kind, title) {
+function line(from, to, kind, title, relays) {
     return svg`
         <g class="link ${kind}">
             <title>${plainText(title)}</title>
@@ -96,6 +99,7 @@ function line(from, to, kind, title) {
             ${kind === 'down' || kind === 'silent' ? svg`
                 <svg x="${(from.x + to.x) / 2}%" y=${(from.y + to.y) / 2}>
                     <circle r="9"></circle>
+                    ${relays ? svg`<text y="24">via ${relays}</text>` : nothing}
                     <path class="icon" transform="scale(.75) translate(-8 -8)" d=${iconPath(kind === 'down' ? 'cross' : 'minus')}></path>
                 </svg>` : nothing}
         </g>`;

@@ -44,8 +44,26 @@ export function roleOf(member, status) {
  * @returns {'up' | 'silent' | 'down' | undefined} undefined if neither reports it
  */
 export function linkBetween(one, other) {
-    const views = [one.links?.find(({ to }) => to === other.id), other.links?.find(({ to }) => to === one.id)];
+    const views = viewsOf(one, other);
     return /** @type {const} */ (['down', 'silent', 'up']).find((state) => views.some((link) => link?.state === state));
+}
+
+/**
+ * The members through which these two reach each other. Each direction has its own.
+ *
+ * @param {Member} one
+ * @param {Member} other
+ */
+export function relaysBetween(one, other) {
+    return [...new Set(viewsOf(one, other).flatMap((link) => link?.relay ?? []))];
+}
+
+/**
+ * @param {Member} one
+ * @param {Member} other
+ */
+function viewsOf(one, other) {
+    return [one.links?.find(({ to }) => to === other.id), other.links?.find(({ to }) => to === one.id)];
 }
 
 /**

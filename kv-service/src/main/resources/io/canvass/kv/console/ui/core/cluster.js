@@ -50,7 +50,7 @@ import { State } from './state.js';
  * @property {Counters} [requests]
  */
 
-/** @typedef {{to: string, state: 'up' | 'silent' | 'down', detail?: string}} Link */
+/** @typedef {{to: string, state: 'up' | 'silent' | 'down', detail?: string, relay?: string}} Link */
 /** @typedef {{node: string, code: string, detail: string, remedy: string, runbook?: string}} Alarm */
 /** @typedef {{count: number, sumMs: number, buckets: {leMs: number, count: number}[]}} Latency buckets are cumulative */
 /** @typedef {{atMs: number, total: number, failed: number, latency: Latency}} Counters */

@@ -22,6 +22,8 @@ final class Fault {
         SILENCE(1500),
         DISK(6000),
         NETWORK(6000),
+        /** Between two nodes. The leader must stay, and all three nodes must serve. */
+        LINK(4000),
         SLOWNESS(15_000),
         OUTPUT(0),
         MEMBERSHIP(1500);
@@ -119,6 +121,11 @@ final class Fault {
                     "dst " + victim.node().address() + " dport = :" + NamespacedNode.PEER_PORT);
         };
         return List.of(
+                // The leader loses the follower on which it relies, and a follower loses the other follower.
+                new Fault("broken-link", Kind.LINK, victim -> victim.breakLinkTo(victim.witness()),
+                                Victim::takesADetour)
+                        .repairedBy(victim -> until("the direct link", () -> !victim.takesADetour()
+                                && !new Victim(victim.cluster(), victim.witness()).takesADetour())),
                 new Fault("cannot-send", Kind.NETWORK, victim -> victim.dropOutgoing(""), Victim::hasLostPackets)
                         .isolating(),
                 new Fault("cannot-receive", Kind.NETWORK, victim -> victim.dropIncoming(""), Victim::hasLostPackets)

@@ -45,7 +45,7 @@ final class FaultTable {
         }
 
         boolean needsNewLeader() {
-            return onLeader() && fault.kind != Fault.Kind.OUTPUT;
+            return onLeader() && fault.kind != Fault.Kind.OUTPUT && fault.kind != Fault.Kind.LINK;
         }
 
         @Override
@@ -122,8 +122,10 @@ final class FaultTable {
     }
 
     private String measure(Victim victim) throws InterruptedException {
-        List<NamespacedNode> healthy = cluster.others(victim.node());
-        LeaderChanges changes = new LeaderChanges(healthy);
+        boolean onLink = row.fault().kind == Fault.Kind.LINK;
+        List<NamespacedNode> healthy = onLink ? cluster.nodes() : cluster.others(victim.node());
+        // The link's other end may lose the leader until the detour works.
+        LeaderChanges changes = new LeaderChanges(onLink ? cluster.others(victim.witness()) : healthy);
         try (SteadyLoad load = new SteadyLoad(cluster, healthy);
                 NodeWatchers watchers = load.watch(row.fault().isolates)) {
             Duration usual = settle(load);

@@ -21,7 +21,7 @@ class FaultTableIT {
     @Test
     void aFailingNodeFailsNoRequestToTheOthers() throws IOException, InterruptedException {
         run(System.getProperty("canvass.rows",
-                "leader:killed,leader:host-lost,leader:state-hangs,leader:congested-links"));
+                "leader:broken-link,leader:killed,leader:host-lost,leader:state-hangs,leader:congested-links"));
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import io.canvass.kv.e2e.harness.FaultyDisk;
+import io.canvass.kv.e2e.harness.Health;
 import io.canvass.kv.e2e.harness.Http;
 import io.canvass.kv.e2e.harness.LocalNode;
 import io.canvass.kv.e2e.harness.NamespacedNode;
@@ -83,6 +84,16 @@ record Victim(ZonedCluster cluster, NamespacedNode node) {
 
     void dropOutgoing(String match) {
         cluster.others(node).parallelStream().forEach(other -> other.filter("ip saddr " + node.address() + " " + match + " counter drop"));
+    }
+
+    /** Drops all packets between this node and that one. */
+    void breakLinkTo(NamespacedNode other) {
+        node.filter("ip saddr " + other.address() + " counter drop");
+        other.filter("ip saddr " + node.address() + " counter drop");
+    }
+
+    boolean takesADetour() {
+        return node.get(Health.PATH).path("details").has("relays");
     }
 
     boolean hasLostPackets() {

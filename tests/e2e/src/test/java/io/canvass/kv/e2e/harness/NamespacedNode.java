@@ -58,10 +58,11 @@ public final class NamespacedNode {
         return IntStream.rangeClosed(SIZE + 1, 2 * SIZE).mapToObj(number -> new NamespacedNode(number, admin)).toList();
     }
 
-    /** Creates the network and starts three nodes without TLS and tokens. */
+    /** Creates the network and starts three nodes without TLS and tokens. Detours would end their pre-votes. */
     public static List<NamespacedNode> startCluster(List<String> application, Duration timeout) {
         List<NamespacedNode> nodes = create(Access.OPEN);
-        List<String> settings = List.of("--kv.security.insecure=true", "--kv.raft.election-timeout=" + timeout.toMillis() + "ms");
+        List<String> settings = List.of("--kv.security.insecure=true", "--kv.raft.detours=false",
+                "--kv.raft.election-timeout=" + timeout.toMillis() + "ms");
         nodes.forEach(node -> node.start(List.of(), application, settings, Map.of()));
         return nodes;
     }

@@ -133,11 +133,17 @@ public final class SteadyLoad implements AutoCloseable {
 
     /** Stops the clients. Returns the first failed requests and lost leases, and the violations of safety. */
     public List<String> finish() {
+        List<String> problems = violations();
+        failures.stream().limit(SHOWN_ERRORS).forEach(problems::add);
+        lostLeases.stream().limit(SHOWN_ERRORS).forEach(problems::add);
+        return problems;
+    }
+
+    /** Stops the clients, and returns the violations of safety. */
+    public List<String> violations() {
         stop();
         threads.assertEndedNormally();
         List<String> problems = new ArrayList<>();
-        failures.stream().limit(SHOWN_ERRORS).forEach(problems::add);
-        lostLeases.stream().limit(SHOWN_ERRORS).forEach(problems::add);
         // A final read detects writes that were lost after their key was last used.
         IntStream.range(0, KEYS).forEach(key -> read(healthyApi(), prefix + key));
         history.violation().ifPresent(violation -> problems.add("Not linearizable: " + violation));

@@ -1,0 +1,83 @@
+package io.canvass.kv.e2e.faults;
+
+import java.util.Base64;
+import java.util.List;
+import java.util.SplittableRandom;
+
+import io.canvass.kv.e2e.harness.NamespacedNode;
+import io.canvass.kv.e2e.harness.Tempo;
+import io.canvass.kv.e2e.harness.ZonedCluster;
+import io.canvass.kv.e2e.load.SteadyLoad;
+
+import static io.canvass.kv.e2e.harness.ZonedCluster.until;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The scenario of {@link DetourFaultsIT}. */
+final class DetourFaults {
+    private static final int VALUE_BYTES = 500_000;
+    private static final int SNAPSHOT_BYTES = 200_000_000;
+
+    private final ZonedCluster cluster;
+    private final SplittableRandom random = new SplittableRandom(1);
+
+    private DetourFaults(ZonedCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    /** @param args the {@link Tempo}, and a node's JVM arguments */
+    public static void main(String[] args) {
+        ZonedCluster.runAndExit(Tempo.valueOf(args[0]), List.of(args).subList(1, args.length), List.of(), cluster -> {
+            DetourFaults faults = new DetourFaults(cluster);
+            faults.flapAndKillTheRelay();
+            faults.catchUpThroughADetour();
+        });
+    }
+
+    /** Without its relay the leader has no majority, so requests may fail. */
+    private void flapAndKillTheRelay() throws InterruptedException {
+        try (SteadyLoad load = new SteadyLoad(cluster, cluster.nodes())) {
+            for (int round = 0; round < 4; round++) {
+                NamespacedNode leader = cluster.awaitWhole();
+                Victim victim = new Victim(cluster, cluster.others(leader).get(round % 2));
+                NamespacedNode relay = cluster.others(leader).get(1 - round % 2);
+                victim.breakLinkTo(leader);
+                until("a detour", () -> victim.takesADetour() && victim.node().acceptsAWrite());
+                if (round == 2) {
+                    load.slowDown();
+                    relay.kill();
+                    cluster.start(relay);
+                    until("service through the new relay", () -> cluster.nodes().stream()
+                            .allMatch(NamespacedNode::acceptsAWrite));
+                }
+                cluster.endFaults(victim.node());
+                Thread.sleep(cluster.tempo().seconds(random.nextInt(3)));
+            }
+            cluster.awaitWhole();
+            assertThat(load.violations()).isEmpty();
+            System.out.println("Linearizable: " + load.requests() + " requests, " + load.failedRequests() + " failed");
+        }
+    }
+
+    private void catchUpThroughADetour() {
+        until("direct links", () -> cluster.nodes().stream().noneMatch(one -> new Victim(cluster, one).takesADetour()));
+        NamespacedNode leader = cluster.awaitWhole();
+        long epoch = leader.health().epoch();
+        Victim victim = new Victim(cluster, cluster.after(leader));
+        victim.node().kill();
+        byte[] value = new byte[VALUE_BYTES];
+        for (int key = 0; key < SNAPSHOT_BYTES / VALUE_BYTES; key++) {
+            random.nextBytes(value);
+            assertThat(leader.send("PUT", "/v1/kv/bulk/" + key, Base64.getEncoder().encodeToString(value)).isSuccess())
+                    .isTrue();
+        }
+        victim.leaveBehind();
+        victim.breakLinkTo(leader);
+        victim.start();
+
+        assertThat(cluster.awaitWhole()).isSameAs(leader);
+        assertThat(victim.hasReceivedASnapshot()).isTrue();
+        assertThat(victim.takesADetour()).isTrue();
+        assertThat(cluster.nodes()).extracting(node -> node.health().epoch()).containsOnly(epoch);
+        System.out.println(victim.node() + " has caught up through a detour, and the epoch is still " + epoch);
+    }
+}
