@@ -5,7 +5,7 @@
 . .ci/report.sh
 
 # Tests that need what this script cannot install: a container engine, or the right to mount or to create namespaces.
-readonly MAY_SKIP='DockerIT|FullDiskIT|AgedClusterIT|TimedAgedCluster|ReadOnlyDiskIT|PowerCutIT|NetworkFaultsIT|FaultTableIT|PreferredLeaderIT|TimedFaultTable|TimedStability'
+readonly MAY_SKIP='DockerIT|FullDiskIT|AgedClusterIT|TimedAgedCluster|ReadOnlyDiskIT|PowerCutIT|NetworkFaultsIT|FaultTableIT|DetourFaultsIT|PreferredLeaderIT|TimedFaultTable|TimedStability'
 readonly TIER_BEGUN=target/tier-begun STEP_LOG=target/ci-step.log
 MAVEN=(mvn -B -ntp) RAM_DISK="" STRICT="" RESULTS="" PASSED="" FAILED="" PROVIDED=" "
 
@@ -125,15 +125,25 @@ long_tier() {
 releases() { grep -v '^#' tests/releases.txt; }
 
 # The tests would do the next steps themselves, but several at once and within their time limits.
-build_last_release() { bin/lib/released-jar "$(releases | tail -n 1)"; }
+build_last_release() {
+    local jar
+    jar=$(bin/lib/released-jar "$(releases | tail -n 1)")
+    train_aot_cache "$jar"
+}
 
 build_releases() {
     local commit
     for commit in $(releases); do
         bin/lib/released-jar "$commit"
     done
+    # The full tier upgrades from these.
+    for commit in $(releases | tail -n 3); do
+        train_aot_cache "$(bin/lib/released-jar "$commit")"
+    done
 }
 
+# train_aot_cache [JAR]
 train_aot_cache() {
-    CANVASS_JAR=$PWD/kv-service/target/canvass-kv-service.jar CANVASS_TRAIN_SECONDS=0 bin/cluster command >/dev/null
+    CANVASS_JAR=${1:-$PWD/kv-service/target/canvass-kv-service.jar} CANVASS_TRAIN_SECONDS=0 \
+        bin/cluster command >/dev/null
 }
