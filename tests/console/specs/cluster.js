@@ -73,6 +73,18 @@ test('without a majority, the page says what to do and still offers a backup', a
     await verdict(page, 'Healthy').waitFor();
 });
 
+// Breaking a link needs root, so this test alters the real responses.
+test('the picture and the table name the relay of a detour', async ({ cluster, open }) => {
+    const page = await open('#/cluster');
+    await verdict(page, 'Healthy').waitFor();
+    const real = await cluster.call('GET', '/v1/cluster/status');
+    real.members[0].links = [{ to: 'kv-2', state: 'down', relay: 'kv-3' }, { to: 'kv-3', state: 'up' }];
+    await page.route(/\/v1\/cluster\/status/, (route) => route.fulfill({ json: real }));
+
+    await page.locator('.topology .link.down').getByText('via kv-3').waitFor();
+    await member(page, 1).getByText('kv-2 down, via kv-3').waitFor();
+});
+
 // Filling a disk needs root, so this test alters the real responses. OverviewApiTest checks that the node sends these fields.
 test('the first line counts only healthy voters, and turns red when writes are rejected', async ({ cluster, open }) => {
     const [full] = await cluster.followers();
