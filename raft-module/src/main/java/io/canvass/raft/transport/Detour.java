@@ -26,7 +26,6 @@ import io.grpc.netty.shaded.io.netty.channel.local.LocalServerChannel;
  * snapshot. Thread-safe.
  */
 final class Detour {
-    private final PeerContext context;
     private final String relay;
     private final Supplier<Optional<ManagedChannel>> toRelay;
     private final TunnelFrame opening;
@@ -36,7 +35,6 @@ final class Detour {
 
     /** @param toRelay creates a channel, unless the direct link to the relay is down */
     Detour(PeerContext context, String peer, String relay, Supplier<Optional<ManagedChannel>> toRelay) {
-        this.context = context;
         this.relay = relay;
         this.toRelay = toRelay;
         opening = TunnelFrame.newBuilder()
