@@ -24,6 +24,43 @@ scenario_upgrade() {
     stop_writer planned
 }
 
+# check_management_port PORT: asks each pod at the port that a ServiceMonitor would find.
+check_management_port() {
+    local pod
+    same "the headless Service's port" "$1" "$(k get endpointslices -l kubernetes.io/service-name=kv-canvass-headless \
+        -o json | jq '[.items[].ports[]? | select(.name == "management").port] | unique[]')"
+    for pod in kv-canvass-{0,1,2}; do
+        k exec client -- java -cp /app/canvass.jar io.canvass.kv.tools.Probe \
+            "http://$pod.$POD_DOMAIN:$1/actuator/health/readiness"
+    done
+    say "Each pod answers Spring Boot's readiness probe on port $1, without a token."
+}
+
+scenario_management() {
+    local before
+    INSTALL_OPTIONS="$SHORT_PAUSES --set config.management.server.port=8081" install_release .
+    retire_release
+    check_management_port 8081
+    before=$(pod_ids)
+    start_writer
+    cat >management.yaml <<END
+config: {management: {server: {port: 8082}}}
+memory: {heapPercent: 35}
+extraEnv: [{name: JAVA_TOOL_OPTIONS, value: -Duser.timezone=UTC}]
+extraInitContainers:
+  - {name: agent, image: "$IMAGE", command: [touch, /tmp/agent], volumeMounts: [{name: tmp, mountPath: /tmp}]}
+END
+    upgrade -f management.yaml
+    await_voters 3
+    same "replaced pods" "kv-canvass-0 kv-canvass-1 kv-canvass-2" "$(restarted_since "$before")"
+    say "The preflight passed, and the upgrade replaced all pods."
+    check_management_port 8082
+    k exec kv-canvass-0 -- test -e /tmp/agent
+    same "the JVM's options" "-XX:MaxRAMPercentage=35 -Duser.timezone=UTC" \
+        "$(k exec kv-canvass-0 -- printenv JAVA_TOOL_OPTIONS)"
+    stop_writer planned
+}
+
 # bind_role ROLE: Helm runs with these rights in the namespace, and no others.
 bind_role() {
     k create rolebinding "operator-$1" --clusterrole="$1" --user=operator
