@@ -115,12 +115,13 @@ class BrokenLinksTest {
     void aFollowerWithoutALinkToTheLeaderServesOnlyWithDetours(boolean detours) {
         start(3, detours ? new int[0] : new int[] {0, 1, 2});
         long epoch = replica(leader).leadership().epoch();
+        long rounds = replica(one).status().preVote().roundsTotal();
         run.cut(leader, one);
         runFor(20);
 
         assertThat(cluster.isReady(one)).isEqualTo(detours);
         assertThat(replica(one).relays()).isEqualTo(detours ? Map.of("n" + leader, "n" + other) : Map.of());
-        assertThat(replica(one).status().preVote().roundsTotal()).isPositive();
+        assertThat(replica(one).status().preVote().roundsTotal()).isGreaterThan(rounds);
         assertThat(replica(one).leadership().epoch()).isEqualTo(epoch);
         assertThat(alarms()).singleElement().asString().startsWith(broken(leader, one));
         assertThat(stop(other).getRefusal()).isEqualTo(Refusal.NOT_SAFE);
