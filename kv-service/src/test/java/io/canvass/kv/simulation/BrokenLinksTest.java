@@ -179,6 +179,44 @@ class BrokenLinksTest {
         assertThat(run.leader().orElseThrow()).isNotIn(leader, first);
     }
 
+    /** The links break in turn, so that detours can keep the leader n0. Without any, the hub n1 is elected. */
+    @ParameterizedTest
+    @CsvSource({"4,false", "3 4,false", "2 3 4,false", "2 3,true", "3,true", "0,false", "1,false", "'',false"})
+    void allNodesAroundAHubServeAlthoughSomeTakeNoDetours(String withoutDetours, boolean lastIsDead) {
+        start(5, withoutDetours.chars().filter(Character::isDigit).map(Character::getNumericValue).toArray());
+        ask(AdminRequest.newBuilder().setTransfer(TransferLeadership.newBuilder().setTo("n0")));
+        runFor(2);
+        assertThat(run.leader()).hasValue(0);
+        if (lastIsDead) {
+            run.strike(4, ServerFault.KILLED);
+        }
+        for (int spoke = 2; spoke < 5; spoke++) {
+            int end = spoke;
+            IntStream.range(0, end).filter(to -> to != 1).forEach(to -> run.cut(end, to));
+            runFor(4);
+        }
+        runFor(20);
+
+        assertThat(IntStream.range(0, lastIsDead ? 4 : 5)).allMatch(cluster::isReady);
+        assertThat(run.leader()).hasValue(withoutDetours.isEmpty() ? 0 : 1);
+    }
+
+    @Test
+    void aLeaderWithADirectMajorityStaysAlthoughVotersWithoutDetoursCannotCallIt() {
+        start(5, 3, 4);
+        ask(AdminRequest.newBuilder().setTransfer(TransferLeadership.newBuilder().setTo("n0")));
+        runFor(2);
+        long epoch = replica(0).leadership().epoch();
+        run.cut(0, 3);
+        run.cut(0, 4);
+        runFor(20);
+
+        assertThat(replica(0).relays()).containsOnlyKeys("n3", "n4");
+        assertThat(run.leader()).hasValue(0);
+        assertThat(replica(0).leadership().epoch()).isEqualTo(epoch);
+        assertThat(IntStream.range(0, 5).filter(cluster::isReady)).containsExactly(0, 1, 2);
+    }
+
     private RaftAccess replica(int server) {
         return cluster.process(server).orElseThrow().node.replica;
     }

@@ -8,7 +8,7 @@ public enum Impairment {
     APPLY_STALLED,
     /** It leads and commits nothing, although a majority could store the entries. */
     COMMIT_STALLED,
-    /** It leads, and so many voters cannot call it that the rest is no majority. */
+    /** It leads, and so many voters cannot call it that the rest is no majority, or is one only through detours. */
     UNREACHABLE,
     /** It follows a leader that does not answer its calls, or its large packets reach no majority. */
     CUT_OFF,

@@ -132,6 +132,10 @@ public final class PeerVitals {
         detoured = nodeIds;
     }
 
+    synchronized boolean isDetoured(String nodeId) {
+        return detoured.contains(nodeId);
+    }
+
     synchronized boolean answers(ReplicaKey voter, long now) {
         return find(voter).filter(peer -> isRecent(peer.answeredNanos, now)).isPresent();
     }

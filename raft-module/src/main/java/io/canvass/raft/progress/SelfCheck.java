@@ -110,7 +110,7 @@ public final class SelfCheck {
             return Optional.of(Impairment.APPLY_STALLED);
         } else if (uncommitted >= timing.stuckNanos()) {
             return Optional.of(Impairment.COMMIT_STALLED);
-        } else if (leads && voters.size() - complaints < voters.majority()) {
+        } else if (leads && (voters.size() - complaints < voters.majority() || leavesOutAVoter(voters, now))) {
             return Optional.of(Impairment.UNREACHABLE);
         } else if (unanswered >= timing.cutOffNanos()) {
             return Optional.of(Impairment.CUT_OFF);
@@ -121,6 +121,17 @@ public final class SelfCheck {
             return Optional.of(Impairment.BEHIND);
         }
         return Optional.empty();
+    }
+
+    /**
+     * Whether this replica has a majority only through detours, while a voter at the end of one cannot call it. That
+     * voter takes no detours itself, and without any, a leader with a direct majority would be elected.
+     */
+    private boolean leavesOutAVoter(Voters voters, long now) {
+        return voters.reports().entrySet().stream()
+                        .filter(voter -> peers.isDetoured(voter.getKey()))
+                        .anyMatch(voter -> voter.getValue().unansweredNanos() >= timing.stuckNanos())
+                && peers.roundTrips(now).size() + 1 < voters.majority();
     }
 
     /**
