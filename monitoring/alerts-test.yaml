@@ -554,6 +554,10 @@ tests:
     input_series:
       - series: "http_server_requests_seconds_count{job=\"canvass\", instance=\"a:8080\", outcome=\"SERVER_ERROR\", uri=\"/readyz\"}"
         values: 0+60x120
+      - series: "http_server_requests_seconds_count{job=\"canvass\", instance=\"a:8080\", outcome=\"SERVER_ERROR\", uri=\"/manage/health/**\"}"
+        values: 0+60x120
+      - series: "http_server_requests_seconds_count{job=\"canvass\", instance=\"a:8080\", outcome=\"SERVER_ERROR\", uri=\"/health\"}"
+        values: 0+60x120
       - series: "http_server_requests_seconds_count{job=\"canvass\", instance=\"a:8080\", outcome=\"SUCCESS\", uri=\"/v1/kv/{key}\"}"
         values: 0+60x120
     promql_expr_test:

@@ -1679,7 +1679,7 @@ spec:
       rules:
         - alert: CanvassRequestsFail
           expr: >-
-            sum by (namespace, job, instance) (rate(http_server_requests_seconds_count{outcome="SERVER_ERROR", uri!~"/livez|/readyz|/actuator.*"}[5m])) / sum by (namespace, job, instance) (rate(http_server_requests_seconds_count{uri!~"/livez|/readyz|/actuator.*"}[5m])) > 0.05
+            sum by (namespace, job, instance) (rate(http_server_requests_seconds_count{outcome="SERVER_ERROR", uri!~"/livez|/readyz|/actuator.*|.*/(health|prometheus)(/.*)?"}[5m])) / sum by (namespace, job, instance) (rate(http_server_requests_seconds_count{uri!~"/livez|/readyz|/actuator.*|.*/(health|prometheus)(/.*)?"}[5m])) > 0.05
           for: 5m
           labels:
             severity: warning

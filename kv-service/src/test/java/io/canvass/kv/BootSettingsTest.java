@@ -116,6 +116,11 @@ class BootSettingsTest {
     }
 
     @Test
+    void theDescriptionOfTheApiIncludesTheContextPath() {
+        assertThat(http.get("/kv/v3/api-docs").json().requiredAt("/servers/0/url").asString()).isEqualTo("/kv");
+    }
+
+    @Test
     void aWaitEndsUnderTheContextPath() {
         String tag = http.put("/kv/v1/kv/waited", "1", ADMIN).header("ETag").orElseThrow();
         assertThat(http.get("/kv/v1/kv/waited?wait=100ms", ADMIN, "If-None-Match: " + tag).status()).isEqualTo(304);

@@ -6,11 +6,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Supplier;
 
+import io.canvass.kv.config.WebSettings;
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.request.Access;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.core.env.Environment;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.stereotype.Component;
 import org.springframework.util.function.SingletonSupplier;
@@ -29,11 +31,17 @@ final class ApiDescription implements Endpoints {
     static final String JSON_PATH = "/v3/api-docs";
     static final String YAML_PATH = JSON_PATH + ".yaml";
 
+    private final String contextPath;
+
+    ApiDescription(Environment environment) {
+        contextPath = new WebSettings(environment).contextPath();
+    }
+
     @Override
     public List<Endpoint> endpoints() {
         return List.of(
-                serve(JSON_PATH, "application/json", ApiDescription::json),
-                serve(YAML_PATH, "application/vnd.oai.openapi", ApiDescription::yaml));
+                serve(JSON_PATH, "application/json", this::json),
+                serve(YAML_PATH, "application/vnd.oai.openapi", this::yaml));
     }
 
     /** The content is made at the first request, so that it does not slow down the start. */
@@ -45,14 +53,18 @@ final class ApiDescription implements Endpoints {
         });
     }
 
-    private static byte[] json() {
+    private byte[] json() {
         Object document = new Yaml().load(new String(yaml(), StandardCharsets.UTF_8));
         return JsonMapper.shared().writeValueAsBytes(document);
     }
 
-    private static byte[] yaml() {
+    private byte[] yaml() {
         try {
-            return new ClassPathResource("/openapi.yaml", ApiDescription.class).getContentAsByteArray();
+            String server = contextPath.isEmpty() ? "/" : JsonMapper.shared().writeValueAsString(contextPath);
+            return new ClassPathResource("/openapi.yaml", ApiDescription.class)
+                    .getContentAsString(StandardCharsets.UTF_8)
+                    .replace("\n  - url: /\n", "\n  - url: " + server + "\n")
+                    .getBytes(StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -4,32 +4,31 @@ import java.io.IOException;
 
 import jakarta.servlet.ServletException;
 import org.apache.catalina.Context;
-import org.apache.catalina.LifecycleException;
 import org.apache.catalina.connector.Request;
 import org.apache.catalina.connector.Response;
 import org.apache.catalina.valves.rewrite.RewriteValve;
 
 /** Keeps the probes at the root under a context path, because the image and load balancers ask for them there. */
 final class RootProbes extends RewriteValve {
-    private final String contextPath;
-
-    private RootProbes(String contextPath) {
-        this.contextPath = contextPath;
-    }
+    private RootProbes() {}
 
     static void addTo(Context context) {
         if (!context.getPath().isEmpty()) {
-            context.getParent().getPipeline().addValve(new RootProbes(context.getPath()));
+            RootProbes valve = new RootProbes();
+            valve.addLifecycleListener(event -> {
+                if (AFTER_START_EVENT.equals(event.getType())) {
+                    valve.rewriteTo(context.getPath());
+                }
+            });
+            context.getParent().getPipeline().addValve(valve);
         }
     }
 
-    @Override
-    protected void startInternal() throws LifecycleException {
-        super.startInternal();
+    private void rewriteTo(String contextPath) {
         try {
             setConfiguration("RewriteRule ^(.*)$ \"" + contextPath + "$1\"");
         } catch (Exception e) {
-            throw new LifecycleException(e);
+            throw new IllegalStateException("Cannot keep the probes outside the context path " + contextPath, e);
         }
     }
 

@@ -17,7 +17,7 @@ final class ProbeThreads {
     private static final int MAX_START_BYTES = 128;
     /** Settings can put a prefix before each path. The path of a key can end like that of a probe. */
     private static final Pattern START =
-            Pattern.compile("(?:GET|HEAD) (?![^ ?]*?/v1/)[^ ?]*/(?:livez|readyz|liveness|readiness)[ ?]|OPTIONS / ");
+            Pattern.compile("(?:GET|HEAD) (?![^ ?]*?/v1/)[^ ?]*/(?:livez|readyz|liveness|readiness)[ ?/]|OPTIONS / ");
 
     private static final ScopedValue<Boolean> SERVING = ScopedValue.newInstance();
     /** A thread ends when it has had no work for a minute. */
