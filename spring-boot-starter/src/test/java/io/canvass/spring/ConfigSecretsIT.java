@@ -10,21 +10,28 @@ import java.util.stream.Stream;
 import io.canvass.spring.config.LiveProperties;
 import io.canvass.test.CanvassServer;
 import io.canvass.test.CanvassTest;
+import org.apache.commons.logging.LogFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.BeansException;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.boot.autoconfigure.context.PropertyPlaceholderAutoConfiguration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.context.encrypt.EncryptorFactory;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -34,6 +41,7 @@ import static io.canvass.spring.StoredFolder.awaitStale;
 import static io.canvass.spring.StoredFolder.health;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 /** Encrypted values, with Spring Cloud on the class path. */
 @CanvassTest
@@ -43,6 +51,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 class ConfigSecretsIT {
     private static final String KEY = "encrypt.key=right";
     private static final String NOT_BY_CLOUD = "spring.cloud.decrypt-environment-post-processor.enabled=false";
+    private static final String BY_STARTER = "canvass.config.decrypt=true";
 
     private final StoredFolder folder;
 
@@ -116,7 +125,11 @@ class ConfigSecretsIT {
                 assertThat(shop(app).password()).isEqualTo("one");
                 assertThat(app.getEnvironment().getProperty("color")).isNull();
             }
-            assertThatThrownBy(() -> folder.start(App.class, KEY, NOT_BY_CLOUD, "canvass.config.decrypt=true").close())
+            String strict = "encrypt.fail-on-error=true";
+            assertThatThrownBy(() -> folder.start(App.class, KEY, NOT_BY_CLOUD, BY_STARTER, strict).close())
+                    .hasMessageContaining("cannot be decrypted: tenants[1]");
+            folder.put("application.yml", "fits: " + cipher("right", "one"));
+            assertThatThrownBy(() -> folder.start(App.class, KEY, NOT_BY_CLOUD, BY_STARTER).close())
                     .hasMessageContaining("cannot be decrypted: tenants[1]");
             try (var lenient = folder.start(App.class, KEY, "encrypt.fail-on-error=false")) {
                 awaitStale(lenient, "cannot be decrypted: tenants[1]");
@@ -133,13 +146,88 @@ class ConfigSecretsIT {
             assertThat(shop(app).password()).isEqualTo("{cipher}abcd");
             assertThat(health(app)).startsWith("UP");
         }
-        try (var app = folder.start(App.class, NOT_BY_CLOUD, "canvass.config.decrypt=true")) {
+        try (var app = folder.start(App.class, NOT_BY_CLOUD, BY_STARTER)) {
             folder.change(app, "application.yml", "color: blue");
             awaitStale(app, "shop.password", "encrypt.key");
             assertThat(log).containsOnlyOnce("cannot be decrypted: shop.password");
             folder.change(app, "shop.yml", "shop.password: plain");
             assertThat(health(app)).startsWith("UP");
         }
+    }
+
+    /** The second form is that of a shared key, as with another salt. */
+    @ParameterizedTest
+    @CsvSource({KEY + ",own:", KEY + ",0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcde", "a=b,own:"})
+    void anApplicationThatDecryptsAtEachUseStartsAndGetsChanges(String key, String form) {
+        folder.put("shop.yml", "shop.password: '{cipher}" + form + "1'");
+        try (var app = folder.start(App.class, key, NOT_BY_CLOUD, BY_STARTER)) {
+            assertThat(shop(app).password()).isEqualTo("{cipher}" + form + "1");
+            awaitStale(app, "shop.password", "canvass.config.decrypt=false");
+            folder.change(app, "shop.yml", "shop.password: '{cipher}" + form + "2'");
+            assertThat(shop(app).password()).isEqualTo("{cipher}" + form + "2");
+        }
+    }
+
+    @Test
+    void anApplicationWithoutSecretsRefusesAFirstOneThatItCannotDecrypt() {
+        folder.put("shop.yml", "shop.password: plain");
+        try (var app = folder.start(App.class, KEY, NOT_BY_CLOUD, BY_STARTER)) {
+            folder.put("shop.yml", "shop.password: " + cipher("wrong", "two"));
+            awaitStale(app, "cannot be decrypted: shop.password");
+            assertThat(shop(app).password()).isEqualTo("plain");
+        }
+    }
+
+    static class NumberField {
+        @Value("${secret}")
+        int pin;
+    }
+
+    record NumberList(@Value("${secret}") List<Integer> pins) {}
+
+    @Import(PropertyPlaceholderAutoConfiguration.class)
+    record Text(@Value("${secret}") String text) {}
+
+    static class AsksForANumber {
+        AsksForANumber(ConfigurableEnvironment environment) {
+            environment.getRequiredProperty("secret", Integer.class);
+        }
+    }
+
+    record Library(@Value("${secret}") String password) {
+        Library {
+            throw new IllegalArgumentException("No driver accepts db://shop:" + password + "@host");
+        }
+    }
+
+    static Stream<Arguments> failures() {
+        return Stream.of(
+                arguments(NumberField.class, "hunter1", "field 'pin'"),
+                arguments(NumberList.class, "1, hunter2", "NumberList, at its constructor parameter 0"),
+                arguments(AsksForANumber.class, "hun ter3", "AsksForANumber"),
+                arguments(Text.class, "a${hunter4}b", "Could not resolve placeholder '******'"),
+                arguments(Text.class, "#{hunter5}", "Property or field '******' cannot be found"),
+                arguments(Library.class, "hunter6.*", "No driver accepts db://shop:******@host"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("failures")
+    void aFailedStartNamesItsCauseButNoSecret(Class<?> bean, String secret, String cause, CapturedOutput log) {
+        folder.put("shop.yml", "secret: " + cipher("right", secret));
+        assertThatThrownBy(() -> folder.start(bean, KEY, "debug=true").close()).isInstanceOf(BeansException.class);
+        assertThat(log).contains("APPLICATION FAILED TO START", cause).doesNotContain("hunter");
+        assertThat(LogFactory.getLog(AnnotationConfigApplicationContext.class).isWarnEnabled()).isTrue();
+    }
+
+    record NeedsABean(Partner partner) {}
+
+    @Test
+    void aFailureWithoutASecretKeepsSpringBootsReport(CapturedOutput log) {
+        folder.put("shop.yml", "url: " + cipher("right", "db://canvass/spring") + "\nuser: " + cipher("right", "io"));
+        folder.start(App.class, KEY).close();
+        assertThat(LogFactory.getLog(AnnotationConfigApplicationContext.class).isWarnEnabled()).isTrue();
+        assertThatThrownBy(() -> folder.start(NeedsABean.class, KEY).close()).isInstanceOf(BeansException.class);
+        assertThat(log).contains("Consider defining a bean of type 'io.canvass.spring.ConfigSecretsIT$Partner'");
     }
 
     @Import(App.class)
@@ -157,7 +245,7 @@ class ConfigSecretsIT {
     @CsvSource({"encrypt.key=,shop.yml", KEY + ",shop-prod.yml"})
     void anApplicationsOwnDecryptorWorksAndItsCopyHidesNoChange(String key, String file) {
         folder.put("shop.yml", "shop.partners: [{url: old, password: '{cipher}own'}]");
-        try (var app = folder.start(OwnDecryptor.class, key, NOT_BY_CLOUD, "canvass.config.decrypt=true")) {
+        try (var app = folder.start(OwnDecryptor.class, key, NOT_BY_CLOUD, BY_STARTER)) {
             assertThat(shop(app).partners()).containsExactly(new Partner("old", "own"));
             folder.change(app, "application.yml", "color: blue");
             assertThat(health(app)).startsWith("UP");

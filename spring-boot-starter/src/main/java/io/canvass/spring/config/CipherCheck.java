@@ -18,15 +18,18 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 /**
  * Judges the values that {@link Secrets} has left encrypted. Such a value does no harm if another source outranks it,
  * or if the application's own decryptor has replaced it. Only the complete environment shows that.
+ *
+ * <p>An application may also decrypt a value only when it uses it, and may call its own key {@code encrypt.key}. That
+ * looks like a wrong key. So an application whose key has fitted no value starts, and is only warned.
  */
 record CipherCheck(Imports imports, ConfigurableEnvironment environment) {
     private record Value(Location file, String name, String text) {}
 
     /** @throws InvalidConfigException if the configured key does not fit a value that is in use */
     void atStartup() {
-        if (imports.secrets().hasKey()) {
+        if (imports.secrets().hasKey() && setting("encrypt.fail-on-error", imports.secrets().hasDecrypted())) {
             List<Value> unread = unread(imports.visible());
-            if (!unread.isEmpty() && isOn("encrypt.fail-on-error")) {
+            if (!unread.isEmpty()) {
                 throw refusal(unread);
             }
         }
@@ -34,19 +37,22 @@ record CipherCheck(Imports imports, ConfigurableEnvironment environment) {
 
     /** Names the values that the application has, and that nothing has decrypted. */
     Optional<String> problem() {
-        return Optional.of(unread(imports.visible())).filter(unread -> !unread.isEmpty() && isOn(Secrets.SETTING))
-                .map(unread -> refusal(unread).getMessage());
+        return Optional.of(unread(imports.visible()))
+                .filter(unread -> !unread.isEmpty() && setting(Secrets.SETTING, true))
+                .map(unread -> refusal(unread).getMessage() + ". If the application decrypts such values itself, set "
+                        + Secrets.SETTING + "=false");
     }
 
-    private boolean isOn(String setting) {
-        return Binder.get(environment).bind(setting, Boolean.class).orElseGet(() -> true);
+    private boolean setting(String name, boolean otherwise) {
+        return Binder.get(environment).bind(name, Boolean.class).orElseGet(() -> otherwise);
     }
 
     /** @throws InvalidConfigException if the change brings a value into use that nothing decrypts */
     void requireDecrypted(Map<Location, Content> applied, Map<Location, Content> next) {
+        Set<Value> before = Set.copyOf(unread(applied));
         List<Value> added = new ArrayList<>(unread(next));
-        added.removeAll(Set.copyOf(unread(applied)));
-        if (!added.isEmpty()) {
+        added.removeAll(before);
+        if (!added.isEmpty() && (before.isEmpty() || imports.secrets().hasDecrypted())) {
             throw refusal(added);
         }
     }

@@ -1,5 +1,6 @@
 package io.canvass.spring.config;
 
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -14,6 +15,9 @@ import java.util.stream.Stream;
 
 import org.apache.commons.logging.Log;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanCreationException;
+import org.springframework.beans.factory.InjectionPoint;
+import org.springframework.beans.factory.UnsatisfiedDependencyException;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
@@ -26,15 +30,19 @@ import org.springframework.util.StringUtils;
  */
 final class Secrets {
     static final String SETTING = "canvass.config.decrypt";
+    static final String MASK = "******";
     private static final String PREFIX = "{cipher}";
     private static final String LIBRARY = "org.springframework.security.crypto.encrypt.Encryptors";
     private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{N}]{4,}");
+    /** Spring resolves a placeholder or an expression also inside a secret, and quotes it if that fails. */
+    private static final Pattern EXPRESSION = Pattern.compile("(?<=[$#]\\{)[^}]+");
 
     private final Optional<Decryptor> decryptor;
     private final String withoutDecryptor;
     /** The results for the published and the latest documents, by encrypted text. */
     private final Map<String, String> plain = new HashMap<>();
     private final Map<String, String> failures = new HashMap<>();
+    private boolean decryptedAny;
 
     Secrets(Binder binder) {
         // An application that has turned off Spring Cloud's decryption has its own.
@@ -53,6 +61,11 @@ final class Secrets {
 
     boolean hasKey() {
         return decryptor.isPresent();
+    }
+
+    /** Whether the key has fitted any value. Until then, it may be the key of the application's own decryptor. */
+    synchronized boolean hasDecrypted() {
+        return decryptedAny;
     }
 
     /** Why this value is still encrypted. */
@@ -95,8 +108,10 @@ final class Secrets {
 
     private Optional<String> decrypt(String text) {
         try {
-            return decryptor.map(
+            Optional<String> result = decryptor.map(
                     keys -> plain.computeIfAbsent(text, absent -> keys.decrypt(text.substring(PREFIX.length()))));
+            decryptedAny |= result.isPresent();
+            return result;
         } catch (IllegalArgumentException e) {
             failures.put(text, String.valueOf(e.getMessage()));
             return Optional.empty();
@@ -116,6 +131,19 @@ final class Secrets {
         return StringUtils.trimAllWhitespace(text).toLowerCase(Locale.ROOT);
     }
 
+    /** Replaces each secret that the text has as a whole. A shorter one than four characters would match by chance. */
+    synchronized String mask(String text) {
+        List<String> longestFirst = plain.values().stream().map(String::strip)
+                .flatMap(secret -> Stream.concat(
+                        Stream.of(secret), EXPRESSION.matcher(secret).results().map(MatchResult::group)))
+                .filter(part -> part.length() >= 4).sorted(Comparator.comparing(String::length).reversed()).toList();
+        String masked = text;
+        for (String part : longestFirst) {
+            masked = masked.replaceAll("(?<![\\p{L}\\p{N}])" + Pattern.quote(part) + "(?![\\p{L}\\p{N}])", MASK);
+        }
+        return masked;
+    }
+
     boolean areQuotedBy(Throwable failure) {
         return Messages.causes(failure).anyMatch(cause -> isIn(cause instanceof BindException binding
                 ? Optional.ofNullable(binding.getProperty()).map(ConfigurationProperty::getValue).orElse("")
@@ -130,8 +158,15 @@ final class Secrets {
 
     private String message(Throwable cause) {
         String text = Objects.requireNonNullElse(cause.getMessage(), cause.toString());
-        return cause instanceof InvalidConfigException || cause instanceof BindException || !isIn(text)
-                ? text : cause.getClass().getName() + " (its message may quote an encrypted value)";
+        if (cause instanceof InvalidConfigException || cause instanceof BindException || !isIn(text)) {
+            return text;
+        }
+        if (cause instanceof BeanCreationException creation) {
+            InjectionPoint point =
+                    cause instanceof UnsatisfiedDependencyException injection ? injection.getInjectionPoint() : null;
+            return "Cannot create the bean " + creation.getBeanName() + (point == null ? "" : ", at its " + point);
+        }
+        return cause.getClass().getName() + " (its message may quote an encrypted value)";
     }
 
     void logError(Log log, String text, Throwable failure) {
