@@ -19,6 +19,8 @@ import static org.assertj.core.api.Assertions.assertThat;
  * fail with the fault and pass without it.
  */
 class PlantedFaultFilesTest {
+    private static final Variant UNCHANGED = Variant.unchanged();
+
     static List<Fault> faults() {
         return Fault.all();
     }
@@ -60,14 +62,10 @@ class PlantedFaultFilesTest {
         }
     }
 
-    @Test
+    @ParameterizedTest
+    @MethodSource("quickChecks")
     @Tag("long")
-    void allChecksPassOnTheUnchangedSource() {
-        Variant unchanged = Variant.unchanged();
-        for (QuickCheck check : quickChecks()) {
-            assertThat(check.run(unchanged))
-                    .as(check.toString())
-                    .matches(finding -> !finding.caught(), "finds nothing");
-        }
+    void eachCheckPassesOnTheUnchangedSource(QuickCheck check) {
+        assertThat(check.run(UNCHANGED)).as(check.toString()).matches(finding -> !finding.caught(), "finds nothing");
     }
 }
