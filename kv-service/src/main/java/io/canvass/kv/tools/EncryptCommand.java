@@ -95,6 +95,11 @@ final class EncryptCommand implements Callable<Integer> {
         require(!value.contains("\ufffd"), "The value has an unreadable character. Give it as a file in UTF-8.");
         require(!value.isEmpty(), "The standard input is empty. Give the value there.");
         require(!value.startsWith("{cipher}"), "The value is encrypted already.");
+        // Nobody can see such a mistake afterwards. The line break that ends several lines is usual.
+        if (!value.strip().equals(value.replaceFirst("\\r?\\n\\z", ""))) {
+            spec.commandLine().getErr()
+                    .println("Warning: The value begins or ends with white space, which is part of the secret.");
+        }
         Output.of(spec).println("{cipher}" + alias.map(name -> "{key:" + name + "}").orElse("") + key.encrypt(value));
         return ExitStatus.DONE;
     }
@@ -165,7 +170,7 @@ final class EncryptCommand implements Callable<Integer> {
             byte[] bytes = System.in.readNBytes(MAX_VALUE_BYTES + 1);
             require(bytes.length <= MAX_VALUE_BYTES, "The value is longer than " + MAX_VALUE_BYTES + " bytes.");
             String text = TextFile.reader(new ByteArrayInputStream(bytes)).readAllAsString();
-            return text.lines().count() == 1 ? text.lines().findFirst().orElseThrow() : text;
+            return text.lines().skip(1).allMatch(String::isBlank) ? text.lines().findFirst().orElse("") : text;
         } catch (IOException e) {
             throw new ToolException(ExitStatus.USAGE, "The standard input cannot be read: " + TextFile.reason(e) + ".");
         }

@@ -41,6 +41,7 @@ class EncryptCommandTest {
 
     @TempDir
     private Path folder;
+    private String warning = "";
 
     private String run(int status, byte[] value, byte[] key, String options) throws IOException {
         Path file = Files.write(folder.resolve("key"), key);
@@ -55,7 +56,7 @@ class EncryptCommandTest {
         } finally {
             System.setIn(original);
         }
-        assertThat((status == DONE ? err : out).toString()).isEmpty();
+        assertThat((status == DONE ? err : out).toString().strip()).isEqualTo(warning);
         return (status == DONE ? out : err).toString().strip();
     }
 
@@ -68,11 +69,20 @@ class EncryptCommandTest {
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
     void onlyASingleLineLosesItsLineBreak(Charset charset) throws IOException {
-        for (var value : Map.of(" \u00e4", " \u00e4", "a\n", "a", "\ufeffa\r\n", "a", "a\nb\n", "a\nb\n").entrySet()) {
+        for (var value : Map.of("\u00e4 b", "\u00e4 b", "a\n", "a", "\ufeffa\r\n", "a", "a\nb\n", "a\nb\n",
+                "a\r\n\r\n \t\r\n", "a", "a\r\n\r\nb\r\n", "a\r\n\r\nb\r\n").entrySet()) {
             String text = encrypt(
                     value.getKey().getBytes(charset), "\ufeffkey\r\n".getBytes(charset), "--shared-key @ --salt cafe");
             assertThat(Encryptors.text("key", "cafe").decrypt(text)).isEqualTo(value.getValue());
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {" a", "a ", "a\t", "\na", "a\nb\n\n"})
+    void whiteSpaceAroundAValueStaysAndIsNamed(String value) throws IOException {
+        warning = "Warning: The value begins or ends with white space, which is part of the secret.";
+        String text = encrypt(value.getBytes(UTF_8), SECRET, "--shared-key @");
+        assertThat(Encryptors.text("hunter2", "deadbeef").decrypt(text)).isEqualTo(value);
     }
 
     @Test
@@ -83,6 +93,7 @@ class EncryptCommandTest {
         assertThat(run(USAGE, (longest + "x").getBytes(UTF_8), SECRET, "--shared-key @")).contains("65536");
         assertThat(run(USAGE, new byte[] {'a', 'b', -1}, SECRET, "--shared-key @")).contains("UTF-8");
         assertThat(run(USAGE, new byte[] {'\n'}, SECRET, "--shared-key @")).contains("empty");
+        assertThat(run(USAGE, new byte[0], SECRET, "--shared-key @")).contains("empty");
         assertThat(run(USAGE, "{cipher}00".getBytes(UTF_8), SECRET, "--shared-key @")).contains("already");
     }
 
