@@ -136,7 +136,8 @@ final class Secrets {
         List<String> longestFirst = plain.values().stream().map(String::strip)
                 .flatMap(secret -> Stream.concat(
                         Stream.of(secret), EXPRESSION.matcher(secret).results().map(MatchResult::group)))
-                .filter(part -> part.length() >= 4).sorted(Comparator.comparing(String::length).reversed()).toList();
+                .filter(part -> part.length() >= 4)
+                .sorted(Comparator.comparingInt(String::length).reversed()).toList();
         String masked = text;
         for (String part : longestFirst) {
             masked = masked.replaceAll("(?<![\\p{L}\\p{N}])" + Pattern.quote(part) + "(?![\\p{L}\\p{N}])", MASK);
