@@ -54,7 +54,7 @@ class NodeRunsTest {
 
     @Tag("gate")
     @ParameterizedTest
-    @ValueSource(longs = {29, 31})
+    @ValueSource(longs = {29, 31, 733})
     void nodesServeAroundBrokenLinks(long seed) {
         assertThat(NodeRuns.requirePassing(seed, 0).counts()).containsKey("settled with a detour");
     }

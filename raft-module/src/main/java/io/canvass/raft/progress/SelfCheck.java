@@ -125,13 +125,15 @@ public final class SelfCheck {
 
     /**
      * Whether this replica has a majority only through detours, while a voter at the end of one cannot call it. That
-     * voter takes no detours itself, and without any, a leader with a direct majority would be elected.
+     * voter may take no detours itself, and without any, a leader with a direct majority would be elected. If the
+     * others have no such successor, this replica must keep serving.
      */
     private boolean leavesOutAVoter(Voters voters, long now) {
         return voters.reports().entrySet().stream()
                         .filter(voter -> peers.isDetoured(voter.getKey()))
                         .anyMatch(voter -> voter.getValue().unansweredNanos() >= timing.stuckNanos())
-                && peers.roundTrips(now).size() + 1 < voters.majority();
+                && peers.roundTrips(now).size() + 1 < voters.majority()
+                && voters.haveADirectMajority();
     }
 
     /**

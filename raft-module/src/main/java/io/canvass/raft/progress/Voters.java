@@ -52,6 +52,14 @@ public record Voters(Map<String, Vitals> reports, int size) {
                 .orElse(0);
     }
 
+    /** Whether one of the others has direct links, in both directions, to a majority without this replica. */
+    boolean haveADirectMajority() {
+        return reports.entrySet().stream().anyMatch(hub -> reports.entrySet().stream()
+                .filter(peer -> hub.getValue().roundTrips().containsKey(peer.getKey())
+                        && peer.getValue().roundTrips().containsKey(hub.getKey()))
+                .count() + 1 >= majority());
+    }
+
     int majority() {
         return size / 2 + 1;
     }
