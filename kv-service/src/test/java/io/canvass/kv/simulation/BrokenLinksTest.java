@@ -190,15 +190,31 @@ class BrokenLinksTest {
         if (lastIsDead) {
             run.strike(4, ServerFault.KILLED);
         }
+        cutAllButTheHub();
+
+        assertThat(IntStream.range(0, lastIsDead ? 4 : 5)).allMatch(cluster::isReady);
+        assertThat(run.leader()).hasValue(withoutDetours.isEmpty() ? 0 : 1);
+    }
+
+    @Test
+    void aLeaderOnDetoursKeepsServingIfTheHubCannotLead() {
+        start(5, 4);
+        ask(AdminRequest.newBuilder().setTransfer(TransferLeadership.newBuilder().setTo("n0")));
+        runFor(2);
+        run.strike(1, ServerFault.NO_SPACE);
+        cutAllButTheHub();
+
+        assertThat(run.leader()).hasValue(0);
+        assertThat(IntStream.range(0, 5).filter(cluster::isReady)).containsExactly(0, 1, 2, 3);
+    }
+
+    private void cutAllButTheHub() {
         for (int spoke = 2; spoke < 5; spoke++) {
             int end = spoke;
             IntStream.range(0, end).filter(to -> to != 1).forEach(to -> run.cut(end, to));
             runFor(4);
         }
         runFor(20);
-
-        assertThat(IntStream.range(0, lastIsDead ? 4 : 5)).allMatch(cluster::isReady);
-        assertThat(run.leader()).hasValue(withoutDetours.isEmpty() ? 0 : 1);
     }
 
     @Test
