@@ -9,8 +9,12 @@ import java.util.function.ToLongFunction;
  *
  * @param voters by node ID, the leader and the other voters that can store entries
  * @param mostCpuPermille the most CPU that any voter was seen to use
+ * @param turnNanos how long the leader's busiest I/O thread usually needs to serve its sockets once
  */
-record Speeds(String leader, Map<String, Vitals> voters, int majority, long mostCpuPermille) {
+record Speeds(String leader, Map<String, Vitals> voters, int majority, long mostCpuPermille, long turnNanos) {
+    /** A probe can wait for one turn of the I/O thread to be written, one to be flushed, and one for its answer. */
+    private static final int TURNS_PER_ROUND_TRIP = 3;
+
     /** A process that uses less than this is not slow because of its own work, unless it has a limit. */
     private static final long IDLE_CPU_PERMILLE = 250;
 
@@ -36,12 +40,17 @@ record Speeds(String leader, Map<String, Vitals> voters, int majority, long most
 
     /** Load raises the medians, and would follow the leadership. They therefore count only for a starved voter. */
     boolean isSlower(String one, String other, Margin margin) {
-        return margin.separates(writeNanos(one, Latency::floorNanos), writeNanos(other, Latency::floorNanos))
+        return margin.separates(unloadedNanos(one), unloadedNanos(other))
                 || (isStarved(of(one), of(other)) && margin.separates(medianNanos(one), medianNanos(other)));
     }
 
     long medianNanos(String voter) {
-        return writeNanos(voter, Latency::medianNanos);
+        return writeNanos(voter, Latency::medianNanos, 0);
+    }
+
+    /** Overload raises even the shortest round trip, if the leader's I/O thread is never idle. */
+    private long unloadedNanos(String voter) {
+        return writeNanos(voter, Latency::floorNanos, TURNS_PER_ROUND_TRIP * turnNanos);
     }
 
     /** The shortest recent round trip in which this voter reaches a majority. */
@@ -60,11 +69,16 @@ record Speeds(String leader, Map<String, Vitals> voters, int majority, long most
         return one.cpuPermille() != Vitals.UNKNOWN_CPU && one.cpuPermille() <= Math.max(idle, other.cpuPermille() / 2);
     }
 
-    /** A write waits for the leader's own sync, and for the fastest followers that complete a majority. It is then applied. */
-    private long writeNanos(String voter, ToLongFunction<Latency> statistic) {
+    /**
+     * A write waits for the leader's own sync, and for the fastest followers that complete a majority. It is then
+     * applied.
+     *
+     * @param loadNanos the part of each round trip with the current leader that does not count
+     */
+    private long writeNanos(String voter, ToLongFunction<Latency> statistic, long loadNanos) {
         long followers = voters.keySet().stream()
                 .filter(peer -> of(voter).roundTrips().containsKey(peer))
-                .mapToLong(peer -> roundTripNanos(voter, peer, statistic) + syncNanos(peer, statistic))
+                .mapToLong(peer -> roundTripNanos(voter, peer, statistic, loadNanos) + syncNanos(peer, statistic))
                 .sorted()
                 .limit(majority - 1L)
                 .max()
@@ -74,10 +88,11 @@ record Speeds(String leader, Map<String, Vitals> voters, int majority, long most
     }
 
     /** A throttled process sends its own probes only while it runs, so the other end sees more of its delay. */
-    private long roundTripNanos(String one, String other, ToLongFunction<Latency> statistic) {
-        return Math.max(
+    private long roundTripNanos(String one, String other, ToLongFunction<Latency> statistic, long loadNanos) {
+        long nanos = Math.max(
                 statistic.applyAsLong(of(one).roundTrips().getOrDefault(other, Latency.UNKNOWN)),
                 statistic.applyAsLong(of(other).roundTrips().getOrDefault(one, Latency.UNKNOWN)));
+        return one.equals(leader) || other.equals(leader) ? Math.max(0, nanos - loadNanos) : nanos;
     }
 
     /** A disk that has finished no write recently is taken to be like the leader's. */

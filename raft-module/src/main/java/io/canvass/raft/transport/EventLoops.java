@@ -8,6 +8,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import java.util.stream.StreamSupport;
 
 import io.canvass.raft.system.ListeningClock;
@@ -99,6 +100,18 @@ final class EventLoops {
 
     long listeningNanos() {
         return clock.at(System.nanoTime());
+    }
+
+    /** See {@link Transport#measureTurns}. */
+    void measureTurns(LongConsumer result) {
+        long begunNanos = System.nanoTime();
+        try {
+            for (ScheduledExecutorService loop : workers) {
+                var _ = loop.schedule(() -> result.accept(System.nanoTime() - begunNanos), 0, TimeUnit.NANOSECONDS);
+            }
+        } catch (RejectedExecutionException _) {
+            // The transport is closing.
+        }
     }
 
     /** Runs the task on that thread once {@link #clock} has advanced by this much, unless the result is cancelled first. */

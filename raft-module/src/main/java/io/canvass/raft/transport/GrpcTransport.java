@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntSupplier;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 
 import io.canvass.raft.core.Configuration;
@@ -328,6 +329,11 @@ public final class GrpcTransport implements Transport {
     public long listeningNanos(long nowNanos) {
         ListeningClock current = clock;
         return current == null ? nowNanos : current.at(nowNanos);
+    }
+
+    @Override
+    public void measureTurns(LongConsumer result) {
+        Optional.ofNullable(running.get()).ifPresent(parts -> parts.eventLoops().measureTurns(result));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.canvass.raft.transport;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.LongConsumer;
 
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.Lane;
@@ -83,6 +84,12 @@ public interface Transport extends AutoCloseable {
     default long listeningNanos(long nowNanos) {
         return nowNanos;
     }
+
+    /**
+     * Measures how long each of this transport's threads needs to serve its sockets once. Each thread reports its time
+     * itself, in nanoseconds. May be called from any thread.
+     */
+    default void measureTurns(LongConsumer result) {}
 
     /** Empty if this transport takes no detours. Called once, before the start. */
     default Optional<Ways> ways() {

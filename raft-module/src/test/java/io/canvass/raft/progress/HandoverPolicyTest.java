@@ -26,17 +26,45 @@ class HandoverPolicyTest {
     void aLeaderThatWaitsForTheCpuHandsOverOnlyIfMoreIsToBeHad(
             String situation, long cpuAtStart, long leaderCpu, long followerCpu, boolean handsOver) {
         HandoverPolicy policy = new HandoverPolicy("a", TIMING);
-        policy.observe(vitals("a", leaderCpu), followers(cpuAtStart));
+        policy.observe(vitals("a", leaderCpu), followers(cpuAtStart), 0, 0);
         policy.elected(0);
 
         boolean decided = false;
         for (long now = 0; now < 60_000 * MILLI; now += TIMING.intervalNanos()) {
             Vitals leader = vitals("a", leaderCpu);
-            policy.observe(leader, followers(followerCpu));
+            policy.observe(leader, followers(followerCpu), 0, now);
             decided |= policy.review(leader, followers(followerCpu), 1, HandoverSettings.DEFAULT, now).isPresent();
         }
 
         assertThat(decided).as(situation).isEqualTo(handsOver);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "overload,                               85,  280,  90, 600, NONE",
+        "overload that is steady,               200,  220,  80, 600, NONE",
+        "overload beyond half a timeout,        700,  900, 300, 600, NONE",
+        "a busy leader with a slow link,         40,   45,   2, 600, TRANSFER",
+        "a busy leader with an unsteady link,    85,  280,   2, 600, TRANSFER",
+        "overload and a very slow link,        3000, 3300,  90, 600, RESIGN",
+        "a slow thread that gets little CPU,     85,  280,  90, 100, TRANSFER",
+    })
+    void theLeadersOwnWorkDoesNotPassForASlowLink(
+            String situation, long floorMillis, long medianMillis, long turnMillis, long leaderCpu, String means) {
+        Latency slow = new Latency(floorMillis * MILLI, medianMillis * MILLI);
+        Vitals leader = vitals(Map.of("b", slow, "c", slow), leaderCpu);
+        Voters voters = new Voters(Map.of(
+                "b", vitals(Map.of("a", slow, "c", QUICK), 530), "c", vitals(Map.of("a", slow, "b", QUICK), 530)), 3);
+        HandoverPolicy policy = new HandoverPolicy("a", TIMING);
+        policy.elected(0);
+
+        Optional<HandoverPolicy.Decision> decision = Optional.empty();
+        for (long now = 0; now < 60_000 * MILLI && decision.isEmpty(); now += TIMING.intervalNanos()) {
+            policy.observe(leader, voters, turnMillis * MILLI, now);
+            decision = policy.review(leader, voters, 1, HandoverSettings.DEFAULT, now);
+        }
+
+        assertThat(decision.map(made -> made.means().name()).orElse("NONE")).as(situation).isEqualTo(means);
     }
 
     @ParameterizedTest

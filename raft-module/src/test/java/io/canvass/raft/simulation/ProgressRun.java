@@ -115,11 +115,7 @@ final class ProgressRun {
                 strike(PartialFault.NO_SPACE, leader);
                 cluster.requireCalm(4 * T, List.of());
             }
-            case BUSY_LEADER -> {
-                leader.application().useAWholeCore();
-                strike(PartialFault.STARVED, leader);
-                cluster.requireCalm(16 * T, simulation.replicas());
-            }
+            case BUSY_LEADER -> busyLeader();
             case PAUSES_IN_TURN -> new Pauses(cluster, random).inTurn();
             case ALL_PAUSE_TOGETHER -> new Pauses(cluster, random).together();
             case ALL_PAUSE_ALL_THE_TIME -> new Pauses(cluster, random).allTheTime();
@@ -168,6 +164,19 @@ final class ProgressRun {
         cluster.requireService(cluster.others(follower));
         require(follower.raft().impairment().isEmpty() == (fault.cause == Election.Cause.LEADER_SLOW), "HealthIsTrue",
                 "a follower with " + fault + " reports " + follower.raft().impairment());
+    }
+
+    /** It is busy most of the time, and then all the time. At last it is less busy, but its links are slow. */
+    private void busyLeader() {
+        leader.application().useAWholeCore();
+        strike(PartialFault.STARVED, leader);
+        cluster.requireCalm(16 * T, simulation.replicas());
+        long turnNanos = T / 50 + random.nextLong(T / 10);
+        leader.application().takeTurnsOf(turnNanos);
+        simulation.links().delay(leader, () -> turnNanos);
+        cluster.requireCalm(16 * T, simulation.replicas());
+        leader.application().takeTurnsOf(T / 1000);
+        cluster.requireHandover(15 * T);
     }
 
     private void movingHiccups() {

@@ -15,6 +15,7 @@ final class SimulatedApplication implements ApplicationVitals {
     private long readsHangNanos = NEVER;
     private long cpuPermille = 100;
     private long entryNanos;
+    private long turnNanos;
 
     SimulatedApplication(Simulation simulation) {
         this.simulation = simulation;
@@ -39,6 +40,15 @@ final class SimulatedApplication implements ApplicationVitals {
 
     void useAWholeCore() {
         cpuPermille = 1000;
+    }
+
+    /** Its I/O thread needs this long to serve its sockets once. The caller delays the messages. */
+    void takeTurnsOf(long nanos) {
+        turnNanos = nanos;
+    }
+
+    long turnNanos() {
+        return turnNanos;
     }
 
     void applyOneEntryIn(long nanos) {

@@ -3,6 +3,7 @@ package io.canvass.raft.simulation;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
 
 import io.canvass.raft.core.Configuration;
@@ -70,6 +71,11 @@ final class SimulatedTransport extends TransportModel {
         if (!isClosed()) {
             simulation.links().probe(replica, to, sentAtNanos, vitals);
         }
+    }
+
+    @Override
+    public void measureTurns(LongConsumer result) {
+        result.accept(replica.application().turnNanos());
     }
 
     @Override
