@@ -87,6 +87,14 @@ final class Link {
                 .build();
     }
 
+    /**
+     * A stream's window. On the etcd port it holds a whole response. Otherwise the last bytes would wait until this
+     * thread has worked through the socket's buffers, and a busy one would count as a slow client.
+     */
+    private int window() {
+        return protocol == Protocol.GRPC ? 2 * Attempts.LARGE_BYTES : 1 << 20;
+    }
+
     /** Returns a connection or stream that is ready for a request. */
     Future<Channel> open() {
         if (protocol == Protocol.TCP) {
@@ -187,7 +195,7 @@ final class Link {
                 if ("h2".equals(channel.pipeline().get(SslHandler.class).applicationProtocol())) {
                     channel.pipeline()
                             .addBefore("errors", "frames", Http2FrameCodecBuilder.forClient().gracefulShutdownTimeoutMillis(0)
-                                    .initialSettings(Http2Settings.defaultSettings().initialWindowSize(1 << 20)).build())
+                                    .initialSettings(Http2Settings.defaultSettings().initialWindowSize(window())).build())
                             .addBefore("errors", "streams", new Http2MultiplexHandler(new ChannelInboundHandlerAdapter()))
                             .addBefore("errors", "shared", this)
                             .flush();
