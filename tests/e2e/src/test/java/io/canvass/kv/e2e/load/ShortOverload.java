@@ -10,15 +10,16 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * A short {@link OverloadRun}. Its request timeout is long, so that a slow machine still serves every probe.
- * {@link TimedOverload} has the default. It runs alone, because other clusters would starve its leader.
+ * A short {@link OverloadRun}. The two timeouts that count real time are long, so that a slow machine still serves
+ * every request. {@link TimedOverload} has the defaults. It runs alone, because other clusters would starve its leader.
  */
 @Tag("gate")
 @Tag("alone")
 @Timeout(900)
 class ShortOverload {
     @RegisterExtension
-    private final LocalCluster cluster = OverloadRun.cluster("--kv.request.timeout=40s");
+    private final LocalCluster cluster =
+            OverloadRun.cluster("--kv.request.timeout=40s", "--server.tomcat.connection-timeout=60s");
 
     @Test
     void anOverloadedClusterRefusesTheExcessAndKeepsItsLeader() throws IOException, InterruptedException {
