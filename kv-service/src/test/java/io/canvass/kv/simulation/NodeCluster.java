@@ -38,6 +38,8 @@ final class NodeCluster implements Application, AutoCloseable {
     final Path folder = Folders.create();
     /** The version with which each server starts next. */
     final int[] versions;
+    /** How long each server has waited for a processor, and has used none. */
+    final long[] starvedNanos;
     final BitSet withoutDetours = new BitSet();
     private final Map<String, String> settings = new TreeMap<>();
     private final Map<Integer, NodeProcess> processes = new TreeMap<>();
@@ -51,6 +53,7 @@ final class NodeCluster implements Application, AutoCloseable {
         history = new History(run);
         versions = new int[run.servers()];
         Arrays.fill(versions, NEWEST);
+        starvedNanos = new long[run.servers()];
         soundSinceNanos = new long[run.servers()];
         Arrays.fill(soundSinceNanos, UNSOUND);
         // It reads RocksDB's files at a limited rate, in real time.

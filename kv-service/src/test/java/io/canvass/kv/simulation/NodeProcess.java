@@ -78,7 +78,7 @@ final class NodeProcess {
                 PeerSecurity.plain(),
                 address -> channelTo(address.substring(0, address.indexOf(':'))),
                 _ -> new FreeSpace.Capacity(server.isDiskFull() ? 0 : DISK_BYTES / 2, DISK_BYTES),
-                () -> OptionalLong.of(cluster.run.now() / 10));
+                () -> OptionalLong.of((cluster.run.now() - cluster.starvedNanos[server.number()]) / 10));
         node = new Node(
                 platform,
                 new Node.Settings(settings, plan, capacity, history),

@@ -52,6 +52,13 @@ class NodeRunsTest {
         assertThat(NodeRuns.requirePassing(seed, 0).counts()).containsKey("SLOW run");
     }
 
+    /** Its pauses are too short for an election. */
+    @Test
+    @Tag("gate")
+    void aLeaderThatMostlyWaitsForTheCpuHandsOver() {
+        assertThat(NodeRuns.requirePassing(2_701_030_195L, 0).counts()).containsKey("slow CPU");
+    }
+
     @Tag("gate")
     @ParameterizedTest
     @ValueSource(longs = {29, 31, 733})

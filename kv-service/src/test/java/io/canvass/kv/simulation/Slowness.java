@@ -15,6 +15,8 @@ final class Slowness {
     private static final long T = ClusterRun.ELECTION_TIMEOUT_NANOS;
     private static final long LOOK_NANOS = T / 10;
     private static final long LASTS_NANOS = 20 * T;
+    /** A leader notices its slowness in about 40 checks, and one without CPU makes one each time that it runs. */
+    private static final int CHECKS_UNTIL_HANDOVER = 60;
     private static final int LEAST_BYTES_PER_SECOND = 64_000;
 
     enum Part {
@@ -69,13 +71,15 @@ final class Slowness {
         }
         victims.forEach(this::slowLinks);
         int victim = victims.getFirst();
-        while (run.now() < begunNanos + rampNanos + LASTS_NANOS
+        while (run.now() < begunNanos + rampNanos + lastsNanos()
                 || cluster.beganFailingAfter(victim, run.now() - LASTS_NANOS)) {
             if (part == Part.DISK) {
                 run.everySyncTakes(victim, 1 + degreeNanos());
             } else if (part == Part.CPU) {
                 run.strike(victim, ServerFault.PAUSED);
-                pass(degreeNanos());
+                long waitNanos = degreeNanos();
+                pass(waitNanos);
+                cluster.starvedNanos[victim] += waitNanos;
                 run.repair(victim);
             }
             pass(random.nextLong(LOOK_NANOS / 10, LOOK_NANOS));
@@ -91,6 +95,11 @@ final class Slowness {
             Checks.require(leads(), "LeaderStays", () -> "a slow follower has replaced n" + leader);
         }
         victims.forEach(run::repair);
+    }
+
+    private long lastsNanos() {
+        boolean starvedLeader = part == Part.CPU && victims.contains(leader) && leads();
+        return Math.max(LASTS_NANOS, starvedLeader ? CHECKS_UNTIL_HANDOVER * (worstNanos + LOOK_NANOS) : 0);
     }
 
     private void slowLinks(int server) {
