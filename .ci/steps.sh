@@ -142,6 +142,14 @@ build_releases() {
     done
 }
 
+# The long tier also upgrades from the oldest releases.
+train_all_releases() {
+    local commit
+    for commit in $(releases); do
+        train_aot_cache "$(bin/lib/released-jar "$commit")"
+    done
+}
+
 # train_aot_cache [JAR]
 train_aot_cache() {
     CANVASS_JAR=${1:-$PWD/kv-service/target/canvass-kv-service.jar} CANVASS_TRAIN_SECONDS=0 \
