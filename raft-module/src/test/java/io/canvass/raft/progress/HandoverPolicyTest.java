@@ -26,13 +26,13 @@ class HandoverPolicyTest {
     void aLeaderThatWaitsForTheCpuHandsOverOnlyIfMoreIsToBeHad(
             String situation, long cpuAtStart, long leaderCpu, long followerCpu, boolean handsOver) {
         HandoverPolicy policy = new HandoverPolicy("a", TIMING);
-        policy.observe(vitals("a", leaderCpu), followers(cpuAtStart), 0, 0);
+        policy.observe(vitals("a", leaderCpu), followers(cpuAtStart));
         policy.elected(0);
 
         boolean decided = false;
         for (long now = 0; now < 60_000 * MILLI; now += TIMING.intervalNanos()) {
             Vitals leader = vitals("a", leaderCpu);
-            policy.observe(leader, followers(followerCpu), 0, now);
+            policy.observe(leader, followers(followerCpu));
             decided |= policy.review(leader, followers(followerCpu), 1, HandoverSettings.DEFAULT, now).isPresent();
         }
 
@@ -60,7 +60,8 @@ class HandoverPolicyTest {
 
         Optional<HandoverPolicy.Decision> decision = Optional.empty();
         for (long now = 0; now < 60_000 * MILLI && decision.isEmpty(); now += TIMING.intervalNanos()) {
-            policy.observe(leader, voters, turnMillis * MILLI, now);
+            policy.observe(leader, voters);
+            policy.observeTurn(turnMillis * MILLI, now);
             decision = policy.review(leader, voters, 1, HandoverSettings.DEFAULT, now);
         }
 
