@@ -281,7 +281,7 @@ class ForwardingTest {
             writes.add(write("a"));
         }
         assertFailed(
-                write("b"),
+                ended(write("b")),
                 Reason.OVERLOADED,
                 "3 writes are in flight to kv-0 (kv.forward.max-in-flight); this one was not sent");
         assertThat(writes).noneMatch(CompletableFuture::isDone);
@@ -291,7 +291,7 @@ class ForwardingTest {
     void writesOverTheByteLimitAreRefusedImmediately() {
         CompletableFuture<Applied<Result>> _ = kv0.answersLater();
         CompletableFuture<Result> large = write("a".repeat(MAX_BYTES / 2));
-        assertThat(reasonOf(write("b".repeat(MAX_BYTES / 2)))).isEqualTo(Reason.OVERLOADED);
+        assertThat(reasonOf(ended(write("b".repeat(MAX_BYTES / 2))))).isEqualTo(Reason.OVERLOADED);
         assertThat(large).isNotDone();
     }
 
