@@ -208,6 +208,23 @@ class BrokenLinksTest {
         assertThat(IntStream.range(0, 5).filter(cluster::isReady)).containsExactly(0, 1, 2, 3);
     }
 
+    /** A hub whose round trips exceed the election timeout reports no fault, but is no successor. */
+    @ParameterizedTest
+    @CsvSource({"50,1", "750,1", "1050,0", "1250,0"})
+    void aLeaderOnDetoursHandsOverOrKeepsServingIfTheHubIsSlow(long roundTripMillis, int leaderAfterwards) {
+        start(5, 4);
+        ask(AdminRequest.newBuilder().setTransfer(TransferLeadership.newBuilder().setTo("n0")));
+        runFor(2);
+        long begunNanos = run.now();
+        long oneWayNanos = Duration.ofMillis(roundTripMillis).toNanos() / 2;
+        run.delayLinks(1, () -> Math.min(oneWayNanos, (run.now() - begunNanos) / 20));
+        runFor(20);
+        cutAllButTheHub();
+
+        assertThat(run.leader()).hasValue(leaderAfterwards);
+        assertThat(IntStream.range(0, leaderAfterwards == 1 ? 5 : 4)).allMatch(cluster::isReady);
+    }
+
     private void cutAllButTheHub() {
         for (int spoke = 2; spoke < 5; spoke++) {
             int end = spoke;

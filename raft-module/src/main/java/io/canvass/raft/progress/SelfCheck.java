@@ -3,6 +3,7 @@ package io.canvass.raft.progress;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 import io.canvass.raft.core.CoreStatus;
@@ -37,6 +38,7 @@ public final class SelfCheck {
     private final Timing timing;
     private final long starts;
     private final PeerVitals peers;
+    private final BooleanSupplier replaceable;
     private final Samples syncs;
     private final Samples batches;
     private final Samples cpu;
@@ -52,10 +54,17 @@ public final class SelfCheck {
     private long waitedNanos;
     private boolean behind;
 
+    /** For a replica that takes no detours. */
     public SelfCheck(Timing timing, long starts, PeerVitals peers) {
+        this(timing, starts, peers, () -> false);
+    }
+
+    /** @param replaceable see {@link HandoverPolicy#isReplaceable} */
+    public SelfCheck(Timing timing, long starts, PeerVitals peers, BooleanSupplier replaceable) {
         this.timing = timing;
         this.starts = starts;
         this.peers = peers;
+        this.replaceable = replaceable;
         this.syncs = new Samples(timing.windowNanos());
         this.batches = new Samples(timing.windowNanos());
         this.cpu = new Samples(timing.windowNanos());
@@ -133,7 +142,7 @@ public final class SelfCheck {
                         .filter(voter -> peers.isDetoured(voter.getKey()))
                         .anyMatch(voter -> voter.getValue().unansweredNanos() >= timing.stuckNanos())
                 && peers.roundTrips(now).size() + 1 < voters.majority()
-                && voters.haveADirectMajority();
+                && replaceable.getAsBoolean();
     }
 
     /**

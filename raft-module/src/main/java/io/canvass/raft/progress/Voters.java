@@ -2,7 +2,6 @@ package io.canvass.raft.progress;
 
 import java.util.Comparator;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -51,20 +50,6 @@ public record Voters(Map<String, Vitals> reports, int size) {
                 .filter(nanos -> nanos <= limitNanos)
                 .max()
                 .orElse(0);
-    }
-
-    /**
-     * Whether one of the others has direct links, in both directions, to a majority without this replica. Only voters
-     * that could take over count: those that are well, or merely cut off from the leader.
-     */
-    boolean haveADirectMajority() {
-        List<Map.Entry<String, Vitals>> well = reports.entrySet().stream()
-                .filter(voter -> voter.getValue().impairment().filter(found -> found != Impairment.CUT_OFF).isEmpty())
-                .toList();
-        return well.stream().anyMatch(hub -> well.stream()
-                .filter(peer -> hub.getValue().roundTrips().containsKey(peer.getKey())
-                        && peer.getValue().roundTrips().containsKey(hub.getKey()))
-                .count() + 1 >= majority());
     }
 
     int majority() {
