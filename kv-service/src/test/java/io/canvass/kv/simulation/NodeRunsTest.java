@@ -59,6 +59,13 @@ class NodeRunsTest {
         assertThat(NodeRuns.requirePassing(2_701_030_195L, 0).counts()).containsKey("slow CPU");
     }
 
+    /** The next leader dials it during a pause, and it never runs at the time of a heartbeat. */
+    @Test
+    @Tag("gate")
+    void aFollowerThatMostlyWaitsForTheCpuStillGetsEntries() {
+        assertThat(NodeRuns.requirePassing(2_701_030_483L, 0).counts()).containsKey("slow CPU");
+    }
+
     @Tag("gate")
     @ParameterizedTest
     @ValueSource(longs = {29, 31, 733})

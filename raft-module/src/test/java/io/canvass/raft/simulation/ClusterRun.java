@@ -241,6 +241,9 @@ public final class ClusterRun implements AutoCloseable {
         replica.mend();
         if (replica.isPaused()) {
             replica.resume();
+            if (replica.isUp()) {
+                replica.streams().acceptBacklog();
+            }
         } else if (!replica.isUp()) {
             replica.start();
         }

@@ -1,9 +1,11 @@
 package io.canvass.raft.simulation;
 
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
@@ -38,10 +40,13 @@ final class Streams {
         }
     }
 
+    private record Dial(Streams dialler, ReplicaKey to, Lane lane) {}
+
     private final Simulation simulation;
     private final SimulatedReplica replica;
     private final StreamTable<Stream> table;
     private final List<Stream> open = new ArrayList<>();
+    private final Set<Dial> backlog = new LinkedHashSet<>();
 
     Streams(Simulation simulation, SimulatedReplica replica, RandomGenerator random) {
         this.simulation = simulation;
@@ -80,10 +85,14 @@ final class Streams {
 
     private boolean dial(ReplicaKey to, Lane lane) {
         SimulatedReplica peer = simulation.replica(to.nodeId());
-        if (!simulation.network().isOpen(replica, peer) || peer.isPaused()) {
+        if (!simulation.network().isOpen(replica, peer)) {
             return false;
         }
         Streams other = peer.streams();
+        if (peer.isPaused()) {
+            other.backlog.add(new Dial(this, to, lane));
+            return false;
+        }
         Stream stream = new Stream(this, other, lane);
         Greeting greeting = table.greeting(to, lane);
         boolean admitted = other.admits(stream, other.table.greeted(stream, greeting))
@@ -92,6 +101,18 @@ final class Streams {
             endBothEnds(stream);
         }
         return admitted;
+    }
+
+    /** Opens the streams that were dialled during a pause, because a kernel accepts connections meanwhile. */
+    void acceptBacklog() {
+        List<Dial> waiting = List.copyOf(backlog);
+        backlog.clear();
+        for (Dial dial : waiting) {
+            SimulatedReplica from = dial.dialler().replica;
+            if (from.isUp() && !from.isPaused() && from.streams() == dial.dialler()) {
+                dial.dialler().isReady(dial.to(), dial.lane());
+            }
+        }
     }
 
     /** A process outside the simulation opens a stream on each lane and sends nothing but its greeting. */
