@@ -136,16 +136,8 @@ build_releases() {
     for commit in $(releases); do
         bin/lib/released-jar "$commit"
     done
-    # The full tier upgrades from these.
-    for commit in $(releases | tail -n 3); do
-        train_aot_cache "$(bin/lib/released-jar "$commit")"
-    done
-}
-
-# The long tier also upgrades from the oldest releases.
-train_all_releases() {
-    local commit
-    for commit in $(releases); do
+    # The first release's jar cannot train a cache.
+    for commit in $(releases | sed 1d); do
         train_aot_cache "$(bin/lib/released-jar "$commit")"
     done
 }
