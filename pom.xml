@@ -562,6 +562,19 @@
                   </target>
                 </configuration>
               </execution>
+              <execution>
+                <!-- Failsafe keeps an earlier build's failures in a second execution, and in one that runs no test. -->
+                <id>delete-old-summaries</id>
+                <phase>pre-integration-test</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <delete dir="${project.build.directory}" includes="failsafe-reports/*-summary.xml"/>
+                  </target>
+                </configuration>
+              </execution>
             </executions>
           </plugin>
         </plugins>
