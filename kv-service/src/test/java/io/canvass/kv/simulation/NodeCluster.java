@@ -40,8 +40,6 @@ final class NodeCluster implements Application, AutoCloseable {
     final int[] versions;
     /** How long each server has waited for a processor, and has used none. */
     final long[] starvedNanos;
-    /** When each server last installed a snapshot. */
-    final long[] installedNanos;
     final BitSet withoutDetours = new BitSet();
     private final Map<String, String> settings = new TreeMap<>();
     private final Map<Integer, NodeProcess> processes = new TreeMap<>();
@@ -56,7 +54,6 @@ final class NodeCluster implements Application, AutoCloseable {
         versions = new int[run.servers()];
         Arrays.fill(versions, NEWEST);
         starvedNanos = new long[run.servers()];
-        installedNanos = new long[run.servers()];
         soundSinceNanos = new long[run.servers()];
         Arrays.fill(soundSinceNanos, UNSOUND);
         // It reads RocksDB's files at a limited rate, in real time.

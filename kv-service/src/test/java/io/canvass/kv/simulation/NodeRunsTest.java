@@ -73,14 +73,6 @@ class NodeRunsTest {
         assertThat(NodeRuns.requirePassing(seed, 0).counts()).containsKey("settled with a detour");
     }
 
-    /** The leader keeps less than two seconds of its log. */
-    @Test
-    @Tag("full")
-    void aNodeWhoseDetourBeginsWithASnapshotReportsItsWaitingWritesAsUnknown() {
-        assertThat(NodeRuns.requirePassing(2_701_031_487L, 0).counts())
-                .containsKeys("snapshot installed", "failed with OUTCOME_UNKNOWN", "settled with a detour");
-    }
-
     /** The node allows fewer pending reads than it has waiters for a lock, and they all retry together. */
     @Test
     @Tag("gate")

@@ -90,7 +90,6 @@ final class NodeState implements Application.State<Result> {
     @Override
     public void install(LogPosition position) {
         cluster.count("snapshot installed");
-        cluster.installedNanos[server.number()] = cluster.run.now();
         installs++;
         Path copy = directory.resolveSibling("received");
         server.runBlocking(() -> {

@@ -105,18 +105,11 @@ abstract class SimulatedClient {
             }
             run.trace(name, () -> what + " on n" + server + " fails: " + refusal.kind() + ", " + refusal.detail());
             cluster.count("failed with " + refusal.kind());
-            Checks.require(!cluster.isSoundSince(server, begun) || isHiddenBySnapshot(refusal, begun), "OneFaultIsAPause",
+            Checks.require(!cluster.isSoundSince(server, begun), "OneFaultIsAPause",
                     () -> what + " on n" + server + " failed after " + (run.now() - begun) / 1_000_000 + " ms: " + refusal.detail());
             cluster.failed(server, begun);
             throw refusal;
         }
-    }
-
-    /** A stated limit of detours: the leader has compacted the entries that would tell a forwarded write's outcome. */
-    private boolean isHiddenBySnapshot(Refusal refusal, long begunNanos) {
-        return world.plan.kind() == Plan.Kind.LINKS
-                && refusal.kind() == Refusal.Kind.OUTCOME_UNKNOWN
-                && cluster.installedNanos[server] > begunNanos;
     }
 
     <T> CompletableFuture<T> send(Request<T> request) {
