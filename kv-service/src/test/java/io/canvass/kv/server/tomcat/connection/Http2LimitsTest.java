@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import javax.management.JMException;
@@ -341,22 +342,26 @@ class Http2LimitsTest {
     }
 
     @Test
-    void resetStreamsThatPiledUpDoNotWaitForEachOther() throws IOException {
+    void resetStreamsThatPiledUpDoNotWaitForEachOther() throws IOException, InterruptedException {
+        Semaphore arrived = new Semaphore(0);
         CompletableFuture<Boolean> released = new CompletableFuture<>();
         Filter holding = (request, response, next) -> {
+            arrived.release();
             released.join();
             next.doFilter(request, response);
         };
         TestServer blocked = TestServer.start(SETTINGS, List.of(CAPACITY, holding), "--server.http2.enabled=true");
-        Http2 frames = Http2.begun();
         int resets = CAPACITY.http2Streams();
-        for (int i = 0; i < resets; i++) {
-            request(frames, i, "GET", "/v1/none").frame(Http2.RST_STREAM, 0, 2 * i + 1, new byte[] {0, 0, 0, 8});
-        }
-        // The resets reach the limit on tasks, and these requests exceed it.
-        uploads(frames, resets, resets + 50, "PUT", "/v1/none");
         try (Socket socket = new Wire(blocked.port()).connect()) {
-            socket.getOutputStream().write(frames.bytes());
+            Http2 frames = Http2.begun();
+            for (int i = 0; i < resets; i++) {
+                socket.getOutputStream().write(request(frames, i, "GET", "/v1/none").bytes());
+                // Tomcat drops a request whose reset comes before its thread runs, and then nothing piles up.
+                arrived.acquire();
+                frames = new Http2().frame(Http2.RST_STREAM, 0, 2 * i + 1, new byte[] {0, 0, 0, 8});
+            }
+            // The resets reach the limit on tasks, and these requests exceed it.
+            socket.getOutputStream().write(uploads(frames, resets, resets + 50, "PUT", "/v1/none").bytes());
             await().until(() -> usedStreams(blocked) == 2 * resets + 50);
 
             released.complete(true);
