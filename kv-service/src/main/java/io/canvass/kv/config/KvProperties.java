@@ -321,12 +321,12 @@ public record KvProperties(
     /**
      * @param compactSize Size of new log entries that triggers compaction
      * @param compactEntries Number of new log entries that triggers compaction
-     * @param keepSize Size of recent entries that compaction keeps for lagging peers. A peer that is further behind
-     *     gets a snapshot
+     * @param keepSize Size of recent entries that compaction keeps for lagging peers. A peer that stays further
+     *     behind gets a snapshot
      * @param keepEntries Number of recent entries that compaction keeps for lagging peers
-     * @param holdSize Maximum size of the entries kept for a peer while it receives a snapshot. If more than this is
-     *     written during the transfer, the peer needs another snapshot
-     * @param holdEntries Maximum number of entries kept for a peer while it receives a snapshot
+     * @param holdSize Maximum size of the entries kept for a peer while it catches up or receives a snapshot. If more
+     *     than this is written meanwhile, the peer needs a new snapshot
+     * @param holdEntries Maximum number of entries kept for a peer while it catches up or receives a snapshot
      */
     public record Log(
             @DataSizeBetween(min = "1KB", max = "64GB") @DefaultValue("64MB") DataSize compactSize,

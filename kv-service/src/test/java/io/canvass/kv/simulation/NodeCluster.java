@@ -28,6 +28,9 @@ import org.springframework.boot.context.properties.source.MapConfigurationProper
 /** Whole nodes on a {@link ClusterRun}, and what their clients know about them. */
 final class NodeCluster implements Application, AutoCloseable {
     static final int NEWEST = Commands.NEWEST_VERSION;
+    /** As with the default settings, this is a hundred times the least that a replica keeps. */
+    static final int MANY_HELD_ENTRIES = 10_000;
+
     private static final long UNSOUND = Long.MAX_VALUE;
 
     final ClusterRun run;
@@ -41,6 +44,8 @@ final class NodeCluster implements Application, AutoCloseable {
     /** How long each server has waited for a processor, and has used none. */
     final long[] starvedNanos;
     final BitSet withoutDetours = new BitSet();
+    /** Applies to the nodes that start from now on. So few force a second snapshot now and then. */
+    int heldEntries = 10;
     private final Map<String, String> settings = new TreeMap<>();
     private final Map<Integer, NodeProcess> processes = new TreeMap<>();
     private final long[] soundSinceNanos;
@@ -79,6 +84,11 @@ final class NodeCluster implements Application, AutoCloseable {
     @Override
     public boolean takesDetours(int server) {
         return versions[server] == NEWEST && !withoutDetours.get(server);
+    }
+
+    @Override
+    public int heldEntries() {
+        return heldEntries;
     }
 
     @Override

@@ -147,6 +147,7 @@ final class NodeRun {
     }
 
     private void links() {
+        cluster.heldEntries = NodeCluster.MANY_HELD_ENTRIES;
         form(false);
         startClients(TTLS);
         pass(2 * SECOND + random.nextLong(2 * SECOND), () -> false);

@@ -68,7 +68,7 @@ class NodeRunsTest {
 
     @Tag("gate")
     @ParameterizedTest
-    @ValueSource(longs = {29, 31, 733})
+    @ValueSource(longs = {29, 31, 733, 2_701_031_487L})
     void nodesServeAroundBrokenLinks(long seed) {
         assertThat(NodeRuns.requirePassing(seed, 0).counts()).containsKey("settled with a detour");
     }

@@ -67,6 +67,11 @@ public record Timing(long timeoutNanos, long diskStallNanos) {
         return seconds(30);
     }
 
+    /** A compaction waits at most this long for a member. That covers a detour whose first relay fails. */
+    public long compactionWaitNanos() {
+        return seconds(10);
+    }
+
     /** A replica is behind if it has not applied what another had applied this long ago. */
     long behindNanos() {
         return 10 * timeoutNanos;

@@ -209,7 +209,10 @@ final class CoreLoop {
                 snapshots.installed(installed.base());
                 step(new Input.SnapshotInstalled(now(), installed.base()));
             }
-            case Event.Flushed flushed -> upkeep.flushed(flushed.index(), now()).ifPresent(this::step);
+            case Event.Flushed flushed -> {
+                upkeep.flushed(flushed.index(), clock.listened());
+                compactIfDue();
+            }
             case Event.Proposed proposed -> clients.add(proposed);
             case Event.ReadAsked read -> clients.add(read);
             case Event.CallersWait c -> reportWaiters();
@@ -414,9 +417,15 @@ final class CoreLoop {
 
     // ---- periodic checks
 
+    private void compactIfDue() {
+        upkeep.dueCompaction(index -> progress.awaitsEntry(core.status(), index), now(), clock.listened())
+                .ifPresent(this::step);
+    }
+
     private void watch() {
         if (now() >= progress.dueNanos()) {
             progress.check(core.status(), applier.appliedIndex(), writer.stalledNanos()).ifPresent(this::take);
+            compactIfDue();
             flush();
         }
         long now = now();

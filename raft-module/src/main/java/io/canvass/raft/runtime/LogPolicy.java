@@ -9,10 +9,10 @@ import java.nio.file.Path;
  * @param snapshots a dedicated directory for snapshots in transit, on the same file system as the state
  * @param everyBytes size of new entries that triggers compaction; positive
  * @param everyEntries number of new entries that triggers compaction; positive
- * @param keptBytes size of the entries kept for lagging peers; a peer that lags further is sent a snapshot
+ * @param keptBytes size of the entries kept for lagging peers; a peer that stays further behind is sent a snapshot
  * @param keptEntries like {@code keptBytes}, as a number of entries
- * @param heldBytes maximum size of the entries kept while a peer receives a snapshot. If more than that is written
- *     during the transfer, the peer needs another snapshot and may never catch up
+ * @param heldBytes maximum size of the entries kept while a peer catches up or receives a snapshot. If more than that
+ *     is written meanwhile, the peer needs a new snapshot and may never catch up
  * @param heldEntries like {@code heldBytes}, as a number of entries
  * @param snapshotBytesPerSecond the rate limit per peer; 0 for no limit
  */

@@ -7,11 +7,13 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 
 import io.canvass.raft.core.Effect;
 import io.canvass.raft.core.Entry;
 import io.canvass.raft.core.Input;
 import io.canvass.raft.core.RaftCore;
+import io.canvass.raft.progress.Timing;
 import io.canvass.raft.storage.RaftStore;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,7 @@ final class LogUpkeep {
     private final ExecutorService logReader;
     private final ExecutorService compactor;
     private final @Nullable Compaction compaction;
+    private final WaitingCompactions waiting;
 
     LogUpkeep(RaftCore core, RaftStore store, Applier<?> applier, Inbox inbox, RaftNodeConfig config, Host host) {
         this.store = store;
@@ -35,6 +38,8 @@ final class LogUpkeep {
         this.logReader = singleThread(task -> host.newThread("raft-log-reader-" + name, task));
         this.compactor = singleThread(task -> host.newThread("raft-compactor-" + name, task));
         this.compaction = config.log() == null ? null : new Compaction(config.log(), core.logBase(), core.status().end().index(), store.sizeBytes());
+        Timing timing = new Timing(config.raft().electionTimeoutNanos(), config.diskStallLimit().toNanos());
+        this.waiting = new WaitingCompactions(timing.compactionWaitNanos());
     }
 
     /** Avoids {@code Executors.newSingleThreadExecutor}, whose cleaner would keep an unclosed node from being collected. */
@@ -76,9 +81,15 @@ final class LogUpkeep {
         }
     }
 
-    /** The compaction that the flush allows. */
-    Optional<Input> flushed(long index, long now) {
-        return compaction == null ? Optional.empty() : compaction.flushed(index).map(where -> new Input.Compact(now, where.upTo(), where.must()));
+    void flushed(long index, long listenedNanos) {
+        if (compaction != null) {
+            compaction.flushed(index).ifPresent(where -> waiting.add(where, listenedNanos));
+        }
+    }
+
+    /** The compaction that the flushes allow by now. See {@link WaitingCompactions#due}. */
+    Optional<Input> dueCompaction(LongPredicate isAwaited, long now, long listenedNanos) {
+        return waiting.due(isAwaited, listenedNanos).map(where -> new Input.Compact(now, where.upTo(), where.must()));
     }
 
     /** Waits this long for each thread, and returns whether both have ended. */

@@ -17,6 +17,9 @@ public interface Application {
     /** Whether this server takes and relays detours. Runs without an application have none. */
     boolean takesDetours(int server);
 
+    /** How many entries a leader may hold for its peers, beyond those that every replica keeps. */
+    int heldEntries();
+
     /** The connections that one server has opened to another were reset. */
     void reset(int from, int to);
 

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A production node that runs on a simulated process, store, transport and state machine. */
 final class SimulatedNode implements SimulatedProcess.Steps, RaftListener {
-    private static final int MOST_KEPT_FOR_PEERS = 100;
+    private static final int HELD_ENTRIES = 100;
 
     private final Simulation simulation;
     private final SimulatedReplica replica;
@@ -90,7 +90,7 @@ final class SimulatedNode implements SimulatedProcess.Steps, RaftListener {
                         Long.MAX_VALUE,
                         kept,
                         Long.MAX_VALUE,
-                        kept + (simulation.hasApplication() ? MOST_KEPT_FOR_PEERS / 10 : MOST_KEPT_FOR_PEERS),
+                        kept + (simulation.hasApplication() ? simulation.application().heldEntries() : HELD_ENTRIES),
                         0);
         RaftNodeConfig config = new RaftNodeConfig(
                 replica.config(),

@@ -28,9 +28,30 @@ final class DetourFaults {
     public static void main(String[] args) {
         ZonedCluster.runAndExit(Tempo.valueOf(args[0]), List.of(args).subList(1, args.length), List.of(), cluster -> {
             DetourFaults faults = new DetourFaults(cluster);
+            faults.writeMuchWhileALinkBreaks();
             faults.flapAndKillTheRelay();
             faults.catchUpThroughADetour();
         });
+    }
+
+    /** By default, the first compaction comes after 64 MB of entries, and drops the first half. */
+    private void writeMuchWhileALinkBreaks() {
+        NamespacedNode leader = cluster.awaitWhole();
+        Victim victim = new Victim(cluster, cluster.after(leader));
+        store(leader, 22_000_000);
+        victim.breakLinkTo(leader);
+        long last = leader.logIndex("lastIndex");
+        store(leader, 32_000_000);
+        boolean beforeTheDetour = !victim.takesADetour();
+        until("a compaction", () -> leader.logIndex("firstIndex") > last + 1);
+        // A snapshot would come before these entries.
+        long end = leader.logIndex("lastIndex");
+        until("new entries", () -> victim.node().acceptsAWrite() && victim.node().logIndex("appliedIndex") > end + 2);
+
+        assertThat(victim.hasReceivedASnapshot()).isFalse();
+        System.out.println("No snapshot was needed. All writes came before the detour: " + beforeTheDetour);
+        cluster.endFaults(victim.node());
+        awaitDirectLinks();
     }
 
     /** Without its relay the leader has no majority, so requests may fail. */
@@ -59,17 +80,12 @@ final class DetourFaults {
     }
 
     private void catchUpThroughADetour() {
-        until("direct links", () -> cluster.nodes().stream().noneMatch(one -> new Victim(cluster, one).takesADetour()));
+        awaitDirectLinks();
         NamespacedNode leader = cluster.awaitWhole();
         long epoch = leader.health().epoch();
         Victim victim = new Victim(cluster, cluster.after(leader));
         victim.node().kill();
-        byte[] value = new byte[VALUE_BYTES];
-        for (int key = 0; key < SNAPSHOT_BYTES / VALUE_BYTES; key++) {
-            random.nextBytes(value);
-            assertThat(leader.send("PUT", "/v1/kv/bulk/" + key, Base64.getEncoder().encodeToString(value)).isSuccess())
-                    .isTrue();
-        }
+        store(leader, SNAPSHOT_BYTES);
         victim.leaveBehind();
         victim.breakLinkTo(leader);
         victim.start();
@@ -79,5 +95,19 @@ final class DetourFaults {
         assertThat(victim.takesADetour()).isTrue();
         assertThat(cluster.nodes()).extracting(node -> node.health().epoch()).containsOnly(epoch);
         System.out.println(victim.node() + " has caught up through a detour, and the epoch is still " + epoch);
+    }
+
+    private void awaitDirectLinks() {
+        until("direct links", () -> cluster.nodes().stream().noneMatch(one -> new Victim(cluster, one).takesADetour()));
+    }
+
+    /** Base64 adds a third to these bytes. */
+    private void store(NamespacedNode leader, int randomBytes) {
+        byte[] value = new byte[VALUE_BYTES];
+        for (int key = 0; key < randomBytes / VALUE_BYTES; key++) {
+            random.nextBytes(value);
+            assertThat(leader.send("PUT", "/v1/kv/bulk/" + key, Base64.getEncoder().encodeToString(value)).isSuccess())
+                    .isTrue();
+        }
     }
 }
