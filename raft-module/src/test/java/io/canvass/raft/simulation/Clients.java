@@ -4,12 +4,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.random.RandomGenerator;
 
 import io.canvass.raft.core.Bytes;
@@ -35,6 +38,8 @@ final class Clients {
     private final Simulation simulation;
     private final RandomGenerator random;
     private final Map<Long, Request> open = new HashMap<>();
+    /** The open requests that have not reached their node yet, because its process is paused. */
+    private final Set<Long> queued = new HashSet<>();
     private final Workload workload;
     private long lastRequest;
     private long acknowledged;
@@ -131,6 +136,7 @@ final class Clients {
 
     private long open(SimulatedReplica replica, String what) {
         open.put(++lastRequest, new Request(replica, replica.life(), acknowledged, what));
+        queued.add(lastRequest);
         return lastRequest;
     }
 
@@ -139,6 +145,7 @@ final class Clients {
             long id,
             Function<RaftNode<?>, CompletableFuture<T>> request,
             BiConsumer<Request, T> answered) {
+        queued.remove(id);
         // Unlike whenComplete, handle makes no further exception for each failure.
         var _ = request.apply(replica.raft()).handle((answer, failure) -> simulation.judged(() -> {
             Request asked = open.remove(id);
@@ -212,17 +219,19 @@ final class Clients {
         up.stream()
                 .max(Comparator.comparing(replica -> replica.positionOf(replica.memory().size())))
                 .map(SimulatedReplica::latestConfiguration)
-                .ifPresent(newest -> up.stream().filter(one -> one.isMemberOf(newest)).forEach(one -> requireAnswered(one, upTo)));
+                .ifPresent(newest -> up.stream().filter(one -> one.isMemberOf(newest))
+                        .forEach(one -> requireAnswered(one, id -> id <= upTo)));
     }
 
     /** A node must answer every request that it accepted, even if it halts or is closed. */
     void requireAnswered(SimulatedReplica replica) {
-        requireAnswered(replica, lastRequest);
+        requireAnswered(replica, id -> !queued.contains(id));
     }
 
-    private void requireAnswered(SimulatedReplica replica, long upTo) {
+    private void requireAnswered(SimulatedReplica replica, LongPredicate judged) {
         for (Map.Entry<Long, Request> left : open.entrySet()) {
-            if (left.getKey() <= upTo && left.getValue().replica() == replica && left.getValue().life() == replica.life()) {
+            if (judged.test(left.getKey()) && left.getValue().replica() == replica
+                    && left.getValue().life() == replica.life()) {
                 throw new InvariantViolation(
                         "NoLeakedWaiters", left.getValue().what() + " (request " + left.getKey() + ") was never answered by " + replica.key()
                                 + ", " + replica.role());
