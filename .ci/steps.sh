@@ -111,16 +111,19 @@ e2e_tests() {
 }
 
 # DockerIT needs Compose 2, and the image under the name that docker-compose.yml gives it.
-long_tier() {
+long_module_tests() {
+    local options=(--fail-at-end '-Plong,all-modules,compiled' -pl '!tests/e2e')
     if ! docker version >/dev/null 2>&1 || ! docker compose version >/dev/null 2>&1; then
-        tier --fail-at-end -Plong,all-modules,compiled
+        tier "${options[@]}"
         return
     fi
     docker build -q --build-arg "BUILD_BASE=${CANVASS_BUILD_BASE:-eclipse-temurin:25-jdk}" \
         --build-arg "JRE_BASE=${CANVASS_JRE_BASE:-eclipse-temurin:25-jre}" \
         --build-arg JAR=kv-service/target/canvass-kv-service.jar -t canvass:local .
-    tier --fail-at-end -Plong,all-modules,compiled -Ddocker=true
+    tier "${options[@]}" -Ddocker=true
 }
+
+long_e2e_tests() { tier -Plong,e2e,compiled -pl tests/e2e -am; }
 
 releases() { grep -v '^#' tests/releases.txt; }
 

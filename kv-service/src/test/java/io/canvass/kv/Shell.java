@@ -16,7 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 public final class Shell {
     private Shell() {}
 
-    /** Runs a command to completion. On a timeout, kills it and fails the test. */
+    /** Runs a command to completion. On a timeout, kills it with its descendants and fails the test. */
     public static Result run(Path folder, Duration limit, List<String> command) {
         Path out = temporaryFile();
         Path err = temporaryFile();
@@ -29,6 +29,7 @@ public final class Shell {
                     .start();
             boolean ended = process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS);
             if (!ended) {
+                process.descendants().forEach(ProcessHandle::destroyForcibly);
                 process.destroyForcibly();
             }
             Result result = new Result(

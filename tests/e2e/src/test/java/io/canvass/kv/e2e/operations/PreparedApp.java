@@ -20,7 +20,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests {@code bin/lib/prepare-app}. The JVM silently ignores a startup cache that does not match the jar. */
 @Tag("long")
-class PreparedAppIT {
+@Tag("alone")
+class PreparedApp {
     private static final Duration LIMIT = Duration.ofMinutes(5);
 
     @TempDir

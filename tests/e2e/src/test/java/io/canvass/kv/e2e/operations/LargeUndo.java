@@ -3,7 +3,8 @@ package io.canvass.kv.e2e.operations;
 import org.junit.jupiter.api.Tag;
 
 @Tag("long")
-class LargeUndoIT extends UndoIT {
+@Tag("alone")
+class LargeUndo extends UndoIT {
     @Override
     int nodes() {
         return 3;
