@@ -41,16 +41,15 @@
     <!-- Each library has the name that Java would derive from its file, on which programs may rely. -->
     <module.name/>
 
-    <spring-boot.version>4.2.0</spring-boot.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <grpc.version>1.85.1</grpc.version>
+    <grpc.version>1.86.0</grpc.version>
     <!-- Generated code rejects a runtime older than its generator, and in an application Spring Boot chooses the
          runtime. So use the generator versions of Spring Boot 4.1.1, the oldest version that tests/embedding
          covers. -->
     <protoc.version>4.35.1</protoc.version>
     <protoc-gen-grpc.version>1.83.1</protoc-gen-grpc.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
-    <jspecify.version>1.0.1</jspecify.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <archunit.version>1.5.1</archunit.version>
     <jimfs.version>1.3.2</jimfs.version>
     <!-- From 1.10 on, jqwik writes an unrelated notice into the test reports. -->
@@ -131,11 +130,6 @@
         <groupId>org.rocksdb</groupId>
         <artifactId>rocksdbjni</artifactId>
         <version>${rocksdb.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.jspecify</groupId>
-        <artifactId>jspecify</artifactId>
-        <version>${jspecify.version}</version>
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>

@@ -35,7 +35,7 @@
     <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-commons</artifactId>
-      <version>5.1.0</version>
+      <version>5.1.1</version>
     </dependency>
 
     <dependency>

@@ -16,40 +16,18 @@
     <!-- This module is not published as a library. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <forks.unit>3</forks.unit>
-    <aws-sdk.version>2.61.5</aws-sdk.version>
-    <tomcat.version>11.0.29</tomcat.version>
-    <logback.version>1.6.8</logback.version>
+    <aws-sdk.version>2.61.7</aws-sdk.version>
     <spring-boot.run.skip>false</spring-boot.run.skip>
     <spring-boot.run.jvmArguments>--enable-native-access=ALL-UNNAMED</spring-boot.run.jvmArguments>
   </properties>
 
-  <!-- Newer patch releases than Spring Boot and gRPC choose. Delete an entry when they catch up. -->
+  <!-- gRPC would choose Guava's build for Android. -->
   <dependencyManagement>
     <dependencies>
       <dependency>
-        <groupId>org.apache.tomcat.embed</groupId>
-        <artifactId>tomcat-embed-core</artifactId>
-        <version>${tomcat.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.tomcat.embed</groupId>
-        <artifactId>tomcat-embed-el</artifactId>
-        <version>${tomcat.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>ch.qos.logback</groupId>
-        <artifactId>logback-classic</artifactId>
-        <version>${logback.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>ch.qos.logback</groupId>
-        <artifactId>logback-core</artifactId>
-        <version>${logback.version}</version>
-      </dependency>
-      <dependency>
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
-        <version>33.7.2-jre</version>
+        <version>33.8.0-jre</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -73,6 +51,27 @@
         <exclusion><groupId>com.google.android</groupId><artifactId>annotations</artifactId></exclusion>
         <exclusion><groupId>org.codehaus.mojo</groupId><artifactId>animal-sniffer-annotations</artifactId></exclusion>
       </exclusions>
+    </dependency>
+    <dependency>
+      <!-- The etcd port. It does not use the copy in gRPC's jar, which only a release of gRPC can patch. -->
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-http2</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-classes-epoll</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-native-epoll</artifactId>
+      <classifier>linux-x86_64</classifier>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-native-epoll</artifactId>
+      <classifier>linux-aarch_64</classifier>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <!-- Spring Boot 4 deprecates this starter in favor of the equivalent spring-boot-starter-webmvc. Users
@@ -139,7 +138,7 @@
       <!-- Parses and verifies JWTs and their keys. -->
       <groupId>com.nimbusds</groupId>
       <artifactId>nimbus-jose-jwt</artifactId>
-      <version>10.10</version>
+      <version>10.11.1</version>
     </dependency>
     <dependency>
       <!-- For kv.request.max-rate: thread-safe token buckets, and a bounded cache of them by client address. -->

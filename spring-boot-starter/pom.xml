@@ -15,7 +15,7 @@
     <module.name>canvass.spring.boot.starter</module.name>
     <maven.compiler.release>17</maven.compiler.release>
     <excludePackageNames>org.*</excludePackageNames>
-    <spring-cloud.version>5.1.0</spring-cloud.version>
+    <spring-cloud.version>5.1.1</spring-cloud.version>
   </properties>
 
   <dependencies>
@@ -57,7 +57,7 @@
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-core</artifactId>
-      <version>7.10.1</version>
+      <version>7.12.0</version>
       <optional>true</optional>
     </dependency>
     <dependency>

@@ -130,3 +130,5 @@ logging:
     org.apache.coyote.http2: error
     # Invalid frames on the peer port are rejected and counted, and need no stack trace.
     io.grpc.netty.shaded: error
+    # The same holds for the etcd port.
+    io.netty: error

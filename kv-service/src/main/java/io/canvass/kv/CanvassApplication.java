@@ -52,7 +52,8 @@ public class CanvassApplication {
             System.exit(Kvctl.run(args));
         }
         shortenDnsCaching();
-        // Netty would record a stack trace for one buffer in 128.
+        // Netty would record a stack trace for one buffer in 128. Each port has its own copy of Netty.
+        System.getProperties().putIfAbsent("io.netty.leakDetection.level", "disabled");
         System.getProperties().putIfAbsent("io.grpc.netty.shaded.io.netty.leakDetection.level", "disabled");
         SpringApplication application = new SpringApplication(CanvassApplication.class);
         application.setBannerMode(Banner.Mode.OFF);

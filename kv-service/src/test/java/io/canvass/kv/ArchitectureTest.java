@@ -141,13 +141,18 @@ class ArchitectureTest {
 
     /** gRPC promises nothing about the Netty inside its jar. This rule also covers the libraries. */
     @ArchTest
-    static final ArchRule ONLY_THE_TRANSPORTS_USE_NETTY = noClasses()
-            .that().resideOutsideOfPackages("io.canvass.raft.transport", "io.canvass.kv.etcd.server", "io.canvass.kv.etcd.gateway")
-            .should().dependOnClassesThat().resideInAnyPackage("io.grpc.netty..", "io.netty..");
+    static final ArchRule ONLY_THE_PEER_PORT_USES_THE_NETTY_OF_GRPC = noClasses()
+            .that().resideOutsideOfPackage("io.canvass.raft.transport")
+            .should().dependOnClassesThat().resideInAPackage("io.grpc.netty..");
+
+    @ArchTest
+    static final ArchRule ONLY_THE_ETCD_PORT_USES_NETTY = noClasses()
+            .that().resideOutsideOfPackages("io.canvass.kv.etcd.server", "io.canvass.kv.etcd.gateway")
+            .should().dependOnClassesThat().resideInAPackage("io.netty..");
 
     @ArchTest
     static final ArchRule NOTHING_USES_INTERNALS_OF_GRPC_OR_NETTY = noClasses()
-            .should().dependOnClassesThat().resideInAPackage("io.grpc..internal..")
+            .should().dependOnClassesThat().resideInAnyPackage("io.grpc..internal..", "io.netty..internal..")
             .orShould().dependOnClassesThat().haveNameMatching("io\\.grpc\\..*Internal.*");
 
     @ArchTest

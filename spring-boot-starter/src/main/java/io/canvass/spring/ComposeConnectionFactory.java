@@ -12,6 +12,8 @@ final class ComposeConnectionFactory extends DockerComposeConnectionDetailsFacto
         super("canvass");
     }
 
+    // Older releases of Spring Boot lack the replacement of ConnectionPorts.get(int).
+    @SuppressWarnings("removal")
     @Override
     protected CanvassConnectionDetails getDockerComposeConnectionDetails(DockerComposeConnectionSource source) {
         RunningService service = source.getRunningService();

@@ -3,9 +3,9 @@ package io.canvass.kv.etcd.gateway;
 import java.util.List;
 
 import io.grpc.Status;
-import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
-import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponse;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.codec.http.HttpResponse;
 
 /** One request and its response, over HTTP/1.1 or HTTP/2. Only the event loop uses it, except where noted. */
 public interface HttpStream {

@@ -7,8 +7,8 @@ import io.canvass.kv.etcd.call.Services;
 import io.canvass.kv.service.Admitted;
 import io.grpc.ServerCall;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
-import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 
 /**
  * Turns a request's body into the messages of a call. It buffers a small message unasked, and a large one only after the call has

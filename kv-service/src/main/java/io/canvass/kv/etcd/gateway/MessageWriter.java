@@ -12,7 +12,7 @@ import com.google.protobuf.Message;
 import io.canvass.kv.etcd.call.PagedResponse;
 import io.canvass.kv.etcd.call.Statuses;
 import io.grpc.Status;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;

@@ -4,7 +4,7 @@ import java.util.Arrays;
 
 import io.canvass.kv.etcd.call.RequestLimits;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBuf;
 
 /** Finds the end of the next JSON object in a body that arrives in parts. It leaves the syntax to the parser. */
 final class ObjectSplitter {

@@ -11,8 +11,8 @@ import io.canvass.kv.etcd.cluster.Unimplemented;
 import io.grpc.Metadata;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
-import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Headers;
-import io.grpc.netty.shaded.io.netty.util.AsciiString;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.util.AsciiString;
 
 /** Decides what answers each gRPC request. Thread-safe. */
 final class GrpcMethods {

@@ -7,7 +7,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 
 import io.canvass.kv.server.tomcat.CipherNames;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandler;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.ssl.SslOptions;

@@ -60,6 +60,7 @@ public final class Repository {
         flags.replaceAll(flag -> flag.replace("UseParallelGC", "UseSerialGC"));
         flags.addAll(shortRunFlags());
         // Off by default. A leaked buffer must appear in the logs that the tests check.
+        flags.add("-Dio.netty.leakDetection.level=simple");
         flags.add("-Dio.grpc.netty.shaded.io.netty.leakDetection.level=simple");
         // Fewer page faults. Only Linux knows the flag for huge pages.
         flags.addAll(List.of("-XX:ArchiveRelocationMode=0", "-XX:+IgnoreUnrecognizedVMOptions",
