@@ -70,6 +70,7 @@
     <unit.tmpdir>${java.io.tmpdir}</unit.tmpdir>
     <!-- Only large modules use more. With several forks, Surefire warns if a tier has no test in a module. -->
     <forks.unit>1</forks.unit>
+    <forks.large>3</forks.large>
     <forks.integration>1</forks.integration>
     <!-- Huge pages save a tenth of the CPU time in a virtual machine. Only Linux knows the flag. -->
     <argLine.pages>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</argLine.pages>
@@ -466,7 +467,9 @@
       <id>long</id>
       <properties>
         <groups>long</groups>
-        <forks.integration>3</forks.integration>
+        <!-- These tests keep a core busy, and a third fork makes them miss their time limits. -->
+        <forks.large>2</forks.large>
+        <forks.integration>2</forks.integration>
         <argLine.compiler>-XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:MaxInlineLevel=8</argLine.compiler>
         <excluded.tags>timed</excluded.tags>
       </properties>

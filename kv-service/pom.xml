@@ -15,7 +15,7 @@
     <argLine.compiler>-XX:TieredStopAtLevel=1</argLine.compiler>
     <!-- This module is not published as a library. -->
     <maven.deploy.skip>true</maven.deploy.skip>
-    <forks.unit>3</forks.unit>
+    <forks.unit>${forks.large}</forks.unit>
     <aws-sdk.version>2.61.7</aws-sdk.version>
     <spring-boot.run.skip>false</spring-boot.run.skip>
     <spring-boot.run.jvmArguments>--enable-native-access=ALL-UNNAMED</spring-boot.run.jvmArguments>

@@ -13,7 +13,7 @@
 
   <properties>
     <module.name>canvass.raft</module.name>
-    <forks.unit>3</forks.unit>
+    <forks.unit>${forks.large}</forks.unit>
   </properties>
 
   <dependencies>
