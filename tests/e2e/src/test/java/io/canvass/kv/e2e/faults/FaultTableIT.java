@@ -20,15 +20,15 @@ import org.junit.jupiter.api.condition.EnabledIf;
 class FaultTableIT {
     @Test
     void aFailingNodeFailsNoRequestToTheOthers() throws IOException, InterruptedException {
-        run(System.getProperty("canvass.rows",
-                "leader:broken-link,leader:killed,leader:host-lost,leader:state-hangs,leader:congested-links"));
+        run(System.getProperty("canvass.rows", "leader:broken-link,leader:killed,leader:congested-links"));
     }
 
     @Test
     @Tag("full")
     @DisabledIfSystemProperty(named = "canvass.rows", matches = ".+")
-    void aFailingConnectionOrARemovalFailsNoRequestToTheOthers() throws IOException, InterruptedException {
-        run("leader:peer-port-unreachable,follower:removed,leader:cannot-receive-large,follower:half-open-dialled");
+    void neitherDoesALostHostAHangingDiskAFailingConnectionOrARemoval() throws IOException, InterruptedException {
+        run("leader:host-lost,leader:state-hangs,leader:peer-port-unreachable,follower:removed,"
+                + "leader:cannot-receive-large,follower:half-open-dialled");
     }
 
     private static void run(String rows) throws IOException, InterruptedException {
