@@ -26,3 +26,19 @@ summarize_tests() {
         END { printf "%d tests in %d classes. The slowest:\n%s", tests, NR, slowest }'
     skipped_tests "$1"
 }
+
+# Prints the classes above the gate's ceiling, except those that a table under "Guarantees" in testing.md names.
+slow_tests() {
+    local promised
+    promised=$(sed -n '/^## Guarantees/,/^## /p' docs/design/testing.md | awk -F'|' '/^\|/ { printf "%s", $3 }')
+    test_classes "$1" | PROMISED=$promised awk '
+        { class = $4; sub(/[$].*/, "", class); seconds[class] += $1; tests[class] += $2 }
+        END {
+            for (class in seconds) {
+                name = class
+                sub(/.*[.]/, "", name)
+                if (seconds[class] > 15 && tests[class] > 0 && !index(ENVIRON["PROMISED"], "`" name "`"))
+                    printf "SLOW: %.1f s in %s. Shorten it to 15 s, or tag it full.\n", seconds[class], class
+            }
+        }' | sort -rn -k 2
+}

@@ -33,6 +33,31 @@ step() {
     RESULTS+=$(printf '%-7s %14s  %s\n%s' "$result" "$(minutes $((SECONDS - begun)))" "$*" "$skipped")$'\n'
 }
 
+# gate_step COMMAND...: a slow class fails nothing, because its time depends on the machine.
+gate_step() {
+    local slow
+    step "$@"
+    slow=$(slow_tests "$TIER_BEGUN")
+    [ -z "$slow" ] || RESULTS=${RESULTS%$'\n'}$'\n'$slow$'\n'
+}
+
+# with_lock FOLDER COMMAND...: two runs would take the cores and ports from each other. A folder can be locked by every
+# user. No program inherits the descriptor, so one that is left behind does not hold the lock.
+with_lock() {
+    local lock=$1
+    shift
+    if [ "${CANVASS_CI_LOCK:-}" != "$lock" ]; then
+        (umask 022 && mkdir -p "$lock")
+        exec 9<"$lock"
+        if ! flock -n 9; then
+            echo "Another .ci/run is using this machine. Waiting until it ends ..."
+            flock 9
+            SECONDS=0
+        fi
+    fi
+    CANVASS_CI_LOCK=$lock "$@" 9<&-
+}
+
 all_passed() { [ -z "$FAILED" ]; }
 
 provided() { PROVIDED+="$1 "; }
@@ -128,25 +153,15 @@ long_e2e_tests() { tier -Plong,e2e,compiled -pl tests/e2e -am; }
 releases() { grep -v '^#' tests/releases.txt; }
 
 # The tests would do the next steps themselves, but several at once and within their time limits.
-build_last_release() {
-    local jar
-    jar=$(bin/lib/released-jar "$(releases | tail -n 1)")
-    train_aot_cache "$jar"
-}
+build_last_release() { bin/lib/released-jar "$(releases | tail -n 1)"; }
 
 build_releases() {
     local commit
     for commit in $(releases); do
         bin/lib/released-jar "$commit"
     done
-    # The first release's jar cannot train a cache.
-    for commit in $(releases | sed 1d); do
-        train_aot_cache "$(bin/lib/released-jar "$commit")"
-    done
 }
 
-# train_aot_cache [JAR]
 train_aot_cache() {
-    CANVASS_JAR=${1:-$PWD/kv-service/target/canvass-kv-service.jar} CANVASS_TRAIN_SECONDS=0 \
-        bin/cluster command >/dev/null
+    CANVASS_JAR=$PWD/kv-service/target/canvass-kv-service.jar CANVASS_TRAIN_SECONDS=0 bin/cluster command >/dev/null
 }

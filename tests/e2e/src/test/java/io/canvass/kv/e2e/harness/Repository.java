@@ -77,8 +77,9 @@ public final class Repository {
         return Prepared.APPLICATION;
     }
 
+    /** An earlier release starts only a few times, so no cache is trained for it. */
     public static List<String> application(Path jar) {
-        return Prepared.prepare(jar);
+        return prepare(jar, List.of("env", "CANVASS_TRAIN_SECONDS=off"));
     }
 
     /** The flags of the image, with the jar and the startup cache of {@link #application()}. */
@@ -86,8 +87,9 @@ public final class Repository {
         return withImageFlags(application());
     }
 
+    /** The baseline of a benchmark needs a cache like the current jar's. */
     public static List<String> imageApplication(Path jar) {
-        return withImageFlags(application(jar));
+        return withImageFlags(prepare(jar, List.of()));
     }
 
     private static List<String> withImageFlags(List<String> application) {
@@ -115,22 +117,23 @@ public final class Repository {
         return Path.of(built.out().strip());
     }
 
+    /** @param launcher the words before the command */
+    private static List<String> prepare(Path jar, List<String> launcher) {
+        List<String> command = new ArrayList<>(launcher);
+        command.addAll(List.of(root().resolve("bin/lib/prepare-app").toString(), java(), jar.toString()));
+        command.addAll(jvmFlags());
+        Shell.Result prepared = Shell.run(root(), Duration.ofMinutes(5), command);
+        assertThat(prepared.exitValue()).as("%s", prepared).isZero();
+        String folder = prepared.out().strip().lines().reduce((_, last) -> last).orElseThrow();
+        List<String> application = new ArrayList<>(quickFlags());
+        // The JVM ignores a missing cache.
+        application.addAll(List.of("-Xlog:aot=off", "-Djava.library.path=" + folder + "/native",
+                "-XX:AOTCache=" + folder + "/canvass.aot", "-jar", folder + "/canvass.jar"));
+        return List.copyOf(application);
+    }
+
     /** Initialized once per test JVM. */
     private static final class Prepared {
-        static final List<String> APPLICATION = prepare(jar());
-
-        private static List<String> prepare(Path jar) {
-            List<String> command = new ArrayList<>(
-                    List.of(root().resolve("bin/lib/prepare-app").toString(), java(), jar.toString()));
-            command.addAll(jvmFlags());
-            Shell.Result prepared = Shell.run(root(), Duration.ofMinutes(5), command);
-            assertThat(prepared.exitValue()).as("%s", prepared).isZero();
-            String folder = prepared.out().strip().lines().reduce((_, last) -> last).orElseThrow();
-            List<String> application = new ArrayList<>(quickFlags());
-            application.addAll(List.of(
-                    "-Xlog:aot=off",
-                    "-Djava.library.path=" + folder + "/native", "-XX:AOTCache=" + folder + "/canvass.aot", "-jar", folder + "/canvass.jar"));
-            return List.copyOf(application);
-        }
+        static final List<String> APPLICATION = prepare(jar(), List.of());
     }
 }

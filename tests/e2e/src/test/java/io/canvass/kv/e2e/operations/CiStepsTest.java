@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** How {@code .ci/run} judges its steps. */
+/** How {@code .ci/run} judges its steps, and shares the machine. */
 class CiStepsTest {
     @TempDir
     private Path folder;
@@ -37,6 +37,64 @@ class CiStepsTest {
 
         assertThat(result.out()).contains(" lacking\nSKIPPED: no root\nTotal");
         assertThat(result.exitValue()).isEqualTo(status);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "OtherTest, 15.0, false", "OtherTest, 15.1, true", "OtherTest, 1200, true", "GuaranteesIT, 99, false",
+        "GuaranteesIT$Nested, 99, false", "ReleasedNamesTest, 99, false", "SignInIT, 99, false", "NamesTest, 99, true"
+    })
+    void aSlowClassThatTestsNoPromiseIsNamedAndFailsNothing(String name, String seconds, boolean named)
+            throws IOException {
+        Files.createSymbolicLink(folder.resolve("docs"), Repository.root().resolve("docs"));
+        Files.writeString(Files.createDirectories(folder.resolve("m/target/surefire-reports")).resolve("TEST-p.xml"),
+                "<testsuite name=\"p.%s\" time=\"%s\" tests=\"1\" skipped=\"0\">".formatted(name, seconds));
+
+        Shell.Result result = run("gate_step touch -t 200001010000 $TIER_BEGUN");
+
+        assertThat(result.out().lines().filter(line -> line.startsWith("SLOW: ")))
+                .hasSize(named ? 1 : 0).allMatch(line -> line.contains(" s in p." + name + ". "));
+        assertThat(result.exitValue()).isZero();
+    }
+
+    @Test
+    void aSecondRunSaysThatItWaitsAndBeginsAfterTheFirst() throws IOException {
+        Shell.Result result = run("""
+                first() {
+                    env -u CANVASS_CI_LOCK bash -c '. .ci/steps.sh; with_lock lock echo second' >>log &
+                    until grep -qs Waiting log; do sleep 0.05; done
+                    flock -n lock true || echo first >>log
+                }
+                (with_lock lock first)
+                until grep -q second log; do sleep 0.05; done
+                cat log""");
+
+        assertThat(result.out()).containsPattern("^Another .ci/run .* Waiting .*\nfirst\nsecond\n");
+    }
+
+    @Test
+    void aNestedRunDoesNotWait() throws IOException {
+        assertThat(run("with_lock lock bash -c '. .ci/steps.sh; with_lock lock echo nested'").out())
+                .startsWith("nested\n");
+    }
+
+    @Test
+    void aProgramThatIsLeftBehindDoesNotHoldTheLock() throws IOException {
+        Shell.Result result = run("""
+                (with_lock lock step sh -c 'sleep 99 >/dev/null 2>&1 & echo $! >left')
+                flock -n lock echo free || true
+                kill "$(cat left)\"""");
+
+        assertThat(result.out()).contains("\nfree\n");
+        assertThat(result.exitValue()).isZero();
+    }
+
+    @Test
+    void anErrorEndsARunThatHoldsTheLock() throws IOException {
+        Shell.Result result = run("broken() { false; echo continued; }; with_lock lock broken");
+
+        assertThat(result.out()).isEmpty();
+        assertThat(result.exitValue()).isEqualTo(1);
     }
 
     private Shell.Result run(String steps) throws IOException {
