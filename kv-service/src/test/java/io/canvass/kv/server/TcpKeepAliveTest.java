@@ -20,7 +20,10 @@ import org.junit.jupiter.api.condition.OS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Asks the kernel when it will probe a quiet client. A firewall forgets a connection that stays silent. */
+/**
+ * Asks the kernel when it will probe a quiet client. A firewall forgets a connection that stays silent, but this test
+ * has no firewall.
+ */
 @EnabledOnOs(OS.LINUX)
 @Tag("gate")
 class TcpKeepAliveTest {

@@ -11,7 +11,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Lease reads are linearizable only while clocks stay within {@code kv.read.lease.max-clock-drift}. The tests keep
- * reading from an isolated leader while its successor acknowledges writes.
+ * reading from an isolated leader while its successor acknowledges writes. No test pauses a real node between a lease
+ * read and its clock check.
  */
 class LeaseDriftTest {
     private static final int BOUND_PERMILLE = 200;

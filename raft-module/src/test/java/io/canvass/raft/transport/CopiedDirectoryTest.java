@@ -12,7 +12,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static io.canvass.raft.transport.TestNode.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A data directory that was copied instead of moved, so that two processes run as one replica. */
+/**
+ * A data directory that was copied instead of moved, so that two processes run as one replica. No test with real
+ * processes lets the copy start first.
+ */
 @Tag("gate")
 class CopiedDirectoryTest {
     private final TestNode member = TestNode.start("n1", 1);

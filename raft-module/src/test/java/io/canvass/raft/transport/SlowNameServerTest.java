@@ -31,7 +31,10 @@ import static io.canvass.raft.transport.TestNode.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** Calls to additional services when name lookups are slow or their results change. */
+/**
+ * Calls to additional services when name lookups are slow or their results change. No test with real processes has an
+ * outage of DNS.
+ */
 @Tag("gate")
 class SlowNameServerTest {
     static final Frame FRAME = MessageEncoder.encode(3, Messages.voteRequest(TestNode.key("n2")));

@@ -37,7 +37,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** After a power cut below a real ext4, a node's stores open and hold every acknowledged write (docs/operate/disks.md). */
+/**
+ * After a power cut below a real ext4, a node's stores open and hold every acknowledged write (docs/operate/disks.md).
+ * It cuts the power of one node, and never during the installation of a snapshot.
+ */
 @Timeout(1800)
 @EnabledIf(value = "canRecord", disabledReason = "only root can mount the disk that records its writes")
 @Tag("long")

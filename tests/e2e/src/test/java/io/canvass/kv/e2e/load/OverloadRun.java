@@ -42,6 +42,9 @@ import static org.awaitility.Awaitility.await;
 /**
  * Twice the load that each budget allows, on three nodes as they are deployed: the image's JVM flags, TLS, tokens, and both APIs.
  * Half of the HTTP clients use HTTP/2. The leader gets all waiting and idle clients. {@code -Dcanvass.seed} sets the seed.
+ *
+ * <p>The load rises over a third of the run, or at least 45 s, and has few TLS handshakes at a time. The 99th
+ * percentile of the small writes is printed, and not checked.
  */
 final class OverloadRun {
     private static final long SEED = Long.getLong("canvass.seed", 1);

@@ -19,7 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Types the quick start and the README's session into a company's shell, in a clone of the last commit. It builds the
- * clone, and uses the documented ports.
+ * clone, and uses the documented ports. Its election timeout is 5 s. No test runs {@code spring-boot:run} or an IDE.
  */
 @Tag("full")
 @Timeout(1800)
