@@ -12,7 +12,7 @@ import io.canvass.raft.system.ListeningClock;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link ListeningClock} by which a port judges its clients. It has real time until the port opens. Thread-safe. */
-public final class ClientClock {
+public class ClientClock {
     private volatile @Nullable ListeningClock listening;
 
     /** From now on, time counts only while all these threads take tasks. */

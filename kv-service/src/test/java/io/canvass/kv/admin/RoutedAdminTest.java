@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
 
 import io.canvass.kv.logging.RequestScope;
 import io.canvass.kv.replica.Gates;
@@ -91,7 +92,7 @@ class RoutedAdminTest {
         for (int tries = 0; tries < 100; tries++) {
             kv2.refuses(MemberChange.Refusal.NO_COMMIT_IN_EPOCH);
         }
-        AdminReply reply = admin(Gates.open()).ask(PROMOTE, SHORT);
+        AdminReply reply = withoutPauses().ask(PROMOTE, SHORT);
         assertThat(reply.getRefusal()).isEqualTo(Refusal.NOT_READY);
         assertThat(reply.getDetail()).contains("has not committed an entry in epoch 7");
     }
@@ -134,7 +135,7 @@ class RoutedAdminTest {
         AdminRequest look = AdminRequest.newBuilder().setSafeToStop(SafeToStop.newBuilder().setId("kv-0")).build();
         assertThat(admin(Gates.open()).ask(look, LONG).getDetail()).startsWith("Stopping kv-0 leaves 2 of 3");
         peers.kill("kv-2");
-        assertThatThrownBy(() -> admin(Gates.open()).ask(look, SHORT)).isInstanceOfSatisfying(
+        assertThatThrownBy(() -> withoutPauses().ask(look, SHORT)).isInstanceOfSatisfying(
                 ReplicationException.class, e -> assertThat(e.reason()).isEqualTo(Reason.NO_QUORUM));
     }
 
@@ -184,7 +185,7 @@ class RoutedAdminTest {
     }
 
     private void assertFails(Duration timeout, Reason reason, String words) {
-        assertThatThrownBy(() -> admin(Gates.open()).ask(PROMOTE, timeout))
+        assertThatThrownBy(() -> withoutPauses().ask(PROMOTE, timeout))
                 .isInstanceOfSatisfying(ReplicationException.class, e -> assertThat(e.reason()).isEqualTo(reason))
                 .hasMessageContaining(words);
     }
@@ -192,6 +193,40 @@ class RoutedAdminTest {
     private RoutedAdmin admin(NodeGate gate) {
         return new RoutedAdmin(
                 Host.SYSTEM, kv1, gate, leaderAdmin(kv1), peers);
+    }
+
+    private RoutedAdmin withoutPauses() {
+        return new RoutedAdmin(new SkippingHost(), kv1, Gates.open(), leaderAdmin(kv1), peers);
+    }
+
+    /** Advances its clock instead of sleeping. For one thread. */
+    private static final class SkippingHost implements Host {
+        private long skippedNanos;
+
+        @Override
+        public long nanoTime() {
+            return System.nanoTime() + skippedNanos;
+        }
+
+        @Override
+        public void parkNanos(long nanos) {
+            skippedNanos += nanos;
+        }
+
+        @Override
+        public long currentTimeMillis() {
+            return SYSTEM.currentTimeMillis();
+        }
+
+        @Override
+        public RandomGenerator random() {
+            return SYSTEM.random();
+        }
+
+        @Override
+        public Thread newThread(String name, Runnable task) {
+            return SYSTEM.newThread(name, task);
+        }
     }
 
     private static AdminService service(FakeLeader raft, UUID cluster) {

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -105,6 +106,15 @@ public final class Wire {
     public Socket connect() throws IOException {
         Socket socket = sockets.createSocket(InetAddress.getLoopbackAddress(), port);
         socket.setSoTimeout(PATIENCE_MILLIS);
+        return socket;
+    }
+
+    /** Like {@link #connect()}. A buffer that shrinks after the handshake would make the sender wait for timers. */
+    public Socket connect(int receiveBytes) throws IOException {
+        Socket socket = sockets.createSocket();
+        socket.setReceiveBufferSize(receiveBytes);
+        socket.setSoTimeout(PATIENCE_MILLIS);
+        socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
         return socket;
     }
 

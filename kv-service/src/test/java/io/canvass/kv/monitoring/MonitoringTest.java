@@ -53,7 +53,7 @@ class MonitoringTest {
 
     @BeforeAll
     static void startAndScrape() throws Exception {
-        try (TwoNodes nodes = new TwoNodes(directory, "--kv.etcd.port=0")) {
+        try (TwoNodes nodes = new TwoNodes(directory, "--kv.etcd.port=0", "--kv.request.timeout=2s")) {
             for (int i = 0; i < 2; i++) {
                 int node = i;
                 // A stalled machine can make the nodes lose their leader briefly. Their counters are unaffected.

@@ -37,7 +37,8 @@ final class TwoNodes implements AutoCloseable {
         for (String id : List.of("kv-1", "kv-2")) {
             String[] own = {
                 "--kv.node.id=" + id, "--kv.cluster.voters=" + voters, "--kv.data-dir=" + directory.resolve(id),
-                "--server.port=0", "--server.address=127.0.0.1", "--kv.raft.election-timeout=3s"
+                "--server.port=0", "--server.address=127.0.0.1", "--kv.raft.election-timeout=3s",
+                "--kv.shutdown.lame-duck=0s"
             };
             CountDownLatch logging = new CountDownLatch(1);
             starts.add(Thread.ofPlatform().start(() -> start(Stream.concat(Stream.of(own), Stream.of(settings)), logging)));

@@ -108,6 +108,7 @@ class SlowClientsTest {
 
     /** The sleeps are the client's pauses. Tomcat looks for timeouts once a second. */
     @Test
+    @Tag("full")
     void theIdleTimeOfAConnectionDoesNotCountAgainstItsNextBody() throws IOException, InterruptedException {
         use(TestServer.start(TestServer.SMALL, "--server.tomcat.connection-timeout=10s"));
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
@@ -247,9 +248,10 @@ class SlowClientsTest {
     }
 
     @Test
+    @Tag("full")
     void theTimeoutOfABatchAppliesToEachLine() throws IOException {
         serveBodiesWithin(Duration.ofSeconds(6));
-        long endNanos = System.nanoTime() + Duration.ofSeconds(9).toNanos();
+        long endNanos = System.nanoTime() + Duration.ofSeconds(7).toNanos();
         String line = """
                 {"put":{"key":"a","value":"1"}}
                 """;

@@ -55,9 +55,8 @@ final class EventStream implements AutoCloseable {
 
     /** Sends the request without reading the response. */
     static Socket request(Wire http, String target, String... more) throws IOException {
-        Socket socket = http.connect();
         // A small buffer fills quickly when the test stops reading.
-        socket.setReceiveBufferSize(RECEIVE_BYTES);
+        Socket socket = http.connect(RECEIVE_BYTES);
         StringBuilder head = new StringBuilder("GET " + target + " HTTP/1.0\r\nHost: t\r\n");
         for (String header : more) {
             head.append(header).append("\r\n");

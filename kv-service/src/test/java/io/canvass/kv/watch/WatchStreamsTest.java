@@ -61,7 +61,8 @@ class WatchStreamsTest {
         }
         store.seeCluster(LocalStore.HEALTHY);
         // Streams notice a disconnect at their next write.
-        await().atMost(Duration.ofMinutes(1)).until(() -> SERVER.hub().openCount() == 0);
+        await().pollInterval(Duration.ofMillis(5)).atMost(Duration.ofMinutes(1))
+                .until(() -> SERVER.hub().openCount() == 0);
     }
 
     @AfterAll

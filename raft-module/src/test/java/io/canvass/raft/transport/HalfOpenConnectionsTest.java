@@ -2,6 +2,9 @@ package io.canvass.raft.transport;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -9,6 +12,8 @@ import java.util.function.Consumer;
 import io.canvass.raft.core.Configuration.Member;
 import io.grpc.CallOptions;
 import io.grpc.stub.ClientCalls;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -21,24 +26,47 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** The channel for additional services gets a connection that opens, and on which nothing ever arrives. */
 @Tag("gate")
 class HalfOpenConnectionsTest {
-    @Test
-    void aConnectionWithoutAFirstFrameIsReplacedAndClosed() throws IOException {
-        callAfter(SilentProxy::swallowNext, PeerSecurity.plain(), PeerSecurity.plain());
-    }
+    @AutoClose
+    private static final ExecutorService THREADS = Executors.newCachedThreadPool();
 
-    @Test
-    void soIsOneThatFollowsAFailedAttempt() throws IOException {
+    private static Future<?> withoutAFirstFrame;
+    private static Future<?> afterAFailedAttempt;
+    private static Future<?> withoutATlsHandshake;
+
+    /** The cases run at once, because gRPC closes a replaced connection only after five seconds. */
+    @BeforeAll
+    static void startAll() {
+        withoutAFirstFrame = start(SilentProxy::swallowNext, PeerSecurity.plain(), PeerSecurity.plain());
         Consumer<SilentProxy> faults = proxy -> {
             proxy.closeNext();
             proxy.swallowNext();
         };
-        callAfter(faults, PeerSecurity.plain(), PeerSecurity.plain());
+        afterAFailedAttempt = start(faults, PeerSecurity.plain(), PeerSecurity.plain());
+        TestAuthority authority = new TestAuthority("ours");
+        withoutATlsHandshake =
+                start(SilentProxy::swallowNext, HostNamesTest.tls(authority, "n1"), HostNamesTest.tls(authority, "n2"));
     }
 
     @Test
-    void soIsOneWithoutATlsHandshake() throws IOException {
-        TestAuthority authority = new TestAuthority("ours");
-        callAfter(SilentProxy::swallowNext, HostNamesTest.tls(authority, "n1"), HostNamesTest.tls(authority, "n2"));
+    void aConnectionWithoutAFirstFrameIsReplacedAndClosed() throws Exception {
+        withoutAFirstFrame.get();
+    }
+
+    @Test
+    void soIsOneThatFollowsAFailedAttempt() throws Exception {
+        afterAFailedAttempt.get();
+    }
+
+    @Test
+    void soIsOneWithoutATlsHandshake() throws Exception {
+        withoutATlsHandshake.get();
+    }
+
+    private static Future<?> start(Consumer<SilentProxy> faults, PeerSecurity first, PeerSecurity second) {
+        return THREADS.submit(() -> {
+            callAfter(faults, first, second);
+            return true;
+        });
     }
 
     private static void callAfter(Consumer<SilentProxy> faults, PeerSecurity first, PeerSecurity second)

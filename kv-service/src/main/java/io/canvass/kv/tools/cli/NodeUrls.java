@@ -28,8 +28,12 @@ public final class NodeUrls {
      * @throws ToolException if none of several nodes answers
      */
     public static URI choose(List<URI> urls, Credentials access, Duration timeout) {
-        Duration round = timeout.compareTo(MAX_SECOND_ROUND) < 0 ? timeout : MAX_SECOND_ROUND;
-        return urls.size() == 1 ? urls.getFirst() : probe(urls, access, PROBE_TIMEOUT, round.dividedBy(urls.size()));
+        return choose(urls, access, timeout, PROBE_TIMEOUT, MAX_SECOND_ROUND);
+    }
+
+    static URI choose(List<URI> urls, Credentials access, Duration timeout, Duration firstProbe, Duration maxRound) {
+        Duration round = timeout.compareTo(maxRound) < 0 ? timeout : maxRound;
+        return urls.size() == 1 ? urls.getFirst() : probe(urls, access, firstProbe, round.dividedBy(urls.size()));
     }
 
     private static URI probe(List<URI> urls, Credentials access, Duration limit, Duration longest) {

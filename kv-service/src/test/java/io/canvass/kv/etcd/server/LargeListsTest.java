@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
@@ -19,6 +20,7 @@ import io.canvass.kv.service.Admission;
 import io.canvass.kv.service.Admitted;
 import io.canvass.kv.service.Client;
 import io.canvass.kv.service.ListMemory;
+import io.canvass.kv.tasks.ClientClock;
 import io.canvass.proto.etcd.DeleteRangeRequest;
 import io.canvass.proto.etcd.KVGrpc;
 import io.canvass.proto.etcd.RangeRequest;
@@ -38,6 +40,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.context.annotation.Primary;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -50,7 +53,18 @@ import static org.awaitility.Awaitility.await;
 class LargeListsTest {
     private static final int KEYS = 20;
 
-    private final EtcdNode node = EtcdNode.start();
+    /** Lets the port's clients grow old without waiting. */
+    @Primary
+    static final class SkippingClock extends ClientClock {
+        private final AtomicLong skippedNanos = new AtomicLong();
+
+        @Override
+        public long at(long nowNanos) {
+            return super.at(nowNanos) + skippedNanos.get();
+        }
+    }
+
+    private final EtcdNode node = EtcdNode.start("spring.main.sources=" + SkippingClock.class.getName());
     private final KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(node.channel());
     private final Admitted other =
             node.bean(Admission.class).admit(new Call(new Caller.Anybody(), "GET", "/", "127.0.0.1", "other"), Client.NONE);
@@ -127,6 +141,8 @@ class LargeListsTest {
             assertThat(used("result_bytes")).isZero();
             assertThat(used("response_bytes")).isBetween(1e6, 1.5e6);
             assertThat(streamed(kv, "large")).isEqualTo(KEYS);
+            // A list's client may pause for this long.
+            node.bean(SkippingClock.class).skippedNanos.addAndGet(TimeUnit.SECONDS.toNanos(10));
             // The sorted keys of a large range can need the whole budget.
             ListMemory.holdAll(other);
             awaitCalls(0);
@@ -134,6 +150,7 @@ class LargeListsTest {
     }
 
     @Test
+    @Tag("full")
     void watchersThatWaitForALargeRevisionDelayNoListAndFrozenOnesLeaveTheQueue() throws Exception {
         for (int i = 0; i < 4; i++) {
             kv.put(Clients.put("drained" + i, 1_000_000));

@@ -7,8 +7,6 @@ import java.net.ServerSocket;
 import java.net.URI;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +30,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 @Tag("gate")
 class ClusterClientTest {
+    private static final Duration PROBE = Duration.ofMillis(100);
+    private static final Duration LONG = Duration.ofMinutes(2);
+
     private final TestAuthority authority = new TestAuthority("nodes");
     private final SSLContext tls = SSLContext.getInstance("TLS");
     private final Credentials credentials = new Credentials(Optional.of(tls), Optional.empty());
@@ -45,12 +46,13 @@ class ClusterClientTest {
     void aSlowHandshakeIsAwaitedIfNoOtherNodeAnswers() throws IOException {
         HttpsServer node = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         node.setHttpsConfigurator(new HttpsConfigurator(tls));
+        // Longer than the shortest connect timeout.
         node.setExecutor(CompletableFuture.delayedExecutor(6, TimeUnit.SECONDS, Thread::startVirtualThread));
         node.createContext("/", exchange -> exchange.sendResponseHeaders(204, -1));
         node.start();
         try {
             URI slow = url(node.getAddress().getPort());
-            assertThat(NodeUrls.choose(List.of(url(Ports.next()), slow), credentials, Duration.ofMinutes(4)))
+            assertThat(NodeUrls.choose(List.of(url(Ports.next()), slow), credentials, LONG, PROBE, LONG))
                     .isEqualTo(slow);
         } finally {
             node.stop(0);
@@ -60,7 +62,7 @@ class ClusterClientTest {
     @Test
     void aHandshakeThatNeverEndsIsReportedAsATimeoutThatChangedNothing() throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                var client = new ClusterClient(url(silent.getLocalPort()), Duration.ofSeconds(14), credentials)) {
+                var client = new ClusterClient(url(silent.getLocalPort()), Duration.ofSeconds(10), credentials)) {
             assertThatThrownBy(() -> client.change("DELETE", "/", Map.of()))
                     .hasMessageContainingAll("The connection timed out", "Nothing was done")
                     .isInstanceOfSatisfying(ToolException.class,
@@ -72,11 +74,10 @@ class ClusterClientTest {
     @Timeout(value = 2, unit = TimeUnit.MINUTES)
     void aFrozenNodeIsNotProbedForAllOfALongTimeout() throws IOException {
         try (ServerSocket frozen = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
-            // Each stopped node shortens the frozen node's share, and so this test.
-            List<URI> urls = new ArrayList<>(Collections.nCopies(19, url(Ports.next())));
-            urls.add(URI.create("http://localhost:" + frozen.getLocalPort()));
-            assertThatThrownBy(() -> NodeUrls.choose(urls, credentials, Duration.ofHours(1)))
-                    .hasMessageContainingAll("None of the 20 nodes answers", urls.getLast().toString(), "timed out");
+            List<URI> urls = List.of(url(Ports.next()), URI.create("http://localhost:" + frozen.getLocalPort()));
+            Duration round = Duration.ofSeconds(1);
+            assertThatThrownBy(() -> NodeUrls.choose(urls, credentials, Duration.ofHours(1), PROBE, round))
+                    .hasMessageContainingAll("None of the 2 nodes answers", urls.getLast().toString(), "timed out");
         }
     }
 

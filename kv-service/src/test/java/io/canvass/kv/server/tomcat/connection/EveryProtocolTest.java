@@ -8,6 +8,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -20,6 +21,7 @@ import io.canvass.kv.api.TestServer;
 import io.canvass.kv.config.Capacity;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.raft.transport.TestAuthority;
+import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -39,7 +41,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** A client gets the same answers and limits, however it reaches the node. */
 @Timeout(120)
-@Tag("gate")
+@Tag("full")
 @ParameterizedClass
 @EnumSource
 class EveryProtocolTest {
@@ -102,7 +104,7 @@ class EveryProtocolTest {
             base = "http://127.0.0.1:" + proxy.port();
         }
         assertThat(call("GET", "/livez", "").statusCode()).isEqualTo(200);
-        await().until(() -> way.has("HTTP2")
+        soon().until(() -> way.has("HTTP2")
                 == server.connections().stream().flatMap(socket -> Connection.of(socket).stream()).anyMatch(Connection::isUpgraded));
     }
 
@@ -116,7 +118,7 @@ class EveryProtocolTest {
         if (proxy != null) {
             proxy.close();
         }
-        await().until(() -> server.connections().isEmpty() && server.hub().openCount() == 0);
+        soon().until(() -> server.connections().isEmpty() && server.hub().openCount() == 0);
     }
 
     @Test
@@ -138,7 +140,7 @@ class EveryProtocolTest {
         HttpResponse<String> first = lock("first").get();
         assertThat(first.statusCode()).isEqualTo(201);
         CompletableFuture<HttpResponse<String>> second = lock("second");
-        await().until(() -> call("GET", "/v1/locks/l", "").body().contains("second"));
+        soon().until(() -> call("GET", "/v1/locks/l", "").body().contains("second"));
         String lease = JsonMapper.shared().readTree(first.body()).path("lease").asString();
         assertThat(call("DELETE", "/v1/leases/" + lease, "").statusCode()).isIn(200, 204);
         assertThat(second.get().statusCode()).isIn(200, 201);
@@ -168,15 +170,19 @@ class EveryProtocolTest {
     void callersThatLeaveOrAreRefusedDoNotDisturbTheOthers() throws Exception {
         List<CompletableFuture<HttpResponse<String>>> polls =
                 Stream.generate(() -> send("GET", "/v1/kv/k?wait=60s", "", "If-None-Match", "\"0\"")).limit(70).toList();
-        await().until(() -> server.hub().openCount() == 70);
+        soon().until(() -> server.hub().openCount() == 70);
 
         polls.subList(10, 70).forEach(poll -> poll.cancel(true));
-        await().until(() -> server.hub().openCount() == 10);
+        soon().until(() -> server.hub().openCount() == 10);
         Stream.generate(() -> send("PUT", "/v1/kv/k", "v".repeat(60_000), "Authorization", "Bearer wrong")).limit(40).toList()
                 .forEach(write -> assertProblem(write.join(), 401));
         call("PUT", "/v1/kv/k", "marker");
 
         assertThat(polls.subList(0, 10)).allSatisfy(poll -> assertThat(poll.get().body()).isEqualTo("marker"));
+    }
+
+    private static ConditionFactory soon() {
+        return await().pollInterval(Duration.ofMillis(10));
     }
 
     private CompletableFuture<HttpResponse<String>> lock(String owner) {

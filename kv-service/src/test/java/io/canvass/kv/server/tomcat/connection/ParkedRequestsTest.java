@@ -154,7 +154,10 @@ class ParkedRequestsTest {
                 "Transfer-Encoding: chunked", "", "1", "x", "0", "", "");
         long before = 0;
         for (int i = 1; i <= 2 * MANY; i++) {
-            Socket socket = clients.open(wire, earlier);
+            Socket socket = clients.open(wire, "");
+            // Otherwise each TLS handshake waits 40 ms for an acknowledgement.
+            socket.setTcpNoDelay(true);
+            Clients.send(socket, earlier);
             assertThat(Clients.reply(socket).status()).isEqualTo(404);
             Clients.send(socket, put("/park/a?" + kind, "{}"));
             if (i == MANY) {

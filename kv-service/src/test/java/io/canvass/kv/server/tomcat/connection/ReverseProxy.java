@@ -66,6 +66,7 @@ public record ReverseProxy(Process process, int port) implements AutoCloseable {
                 new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true).redirectOutput(log.toFile()).start(), port);
         try {
             await().atMost(Duration.ofMinutes(1)).failFast(() -> !proxy.process.isAlive()).ignoreExceptions()
+                    .pollInterval(Duration.ofMillis(20))
                     .until(() -> new Wire(port).get("/livez").status() == 200);
             return proxy;
         } catch (RuntimeException e) {
