@@ -212,6 +212,7 @@ class LockTest {
     }
 
     @Test
+    @Tag("full")
     void nothingStaysInMemoryWhenTheWaitersHaveLeft() throws InterruptedException {
         Semaphore waits = new Semaphore(0);
         FakeNode.Behaviour held = exchange -> {

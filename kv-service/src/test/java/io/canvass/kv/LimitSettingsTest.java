@@ -12,7 +12,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** For each setting in {@code docs/reference/limits.md}, a node starts with the boundary value and rejects the next. */
-@Tag("gate")
+@Tag("full")
 class LimitSettingsTest {
     /** Sets {@code server.address} to its default from application.yaml. */
     private final ApplicationContextRunner runner = new ApplicationContextRunner()

@@ -22,7 +22,7 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 import static org.awaitility.Awaitility.await;
 
 /** The metrics that etcd's alerts use. */
-@Tag("gate")
+@Tag("full")
 class EtcdMetricsTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 

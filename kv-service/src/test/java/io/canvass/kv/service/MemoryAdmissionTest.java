@@ -37,7 +37,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Large bodies and results share a budget. Past it they are refused, while small requests go on. */
 @Timeout(120)
-@Tag("gate")
+@Tag("full")
 class MemoryAdmissionTest {
     private static final int MIB = 1 << 20;
     private static final int THREADS = 32;

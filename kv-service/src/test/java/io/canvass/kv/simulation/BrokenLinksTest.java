@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** What an operator sees of broken links between whole nodes. */
-@Tag("gate")
+@Tag("full")
 @SuppressWarnings("NullAway.Init") // Each test starts a cluster of its own size.
 class BrokenLinksTest {
     private NodeCluster cluster;

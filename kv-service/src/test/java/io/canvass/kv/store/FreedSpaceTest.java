@@ -32,7 +32,7 @@ import static org.awaitility.Awaitility.await;
 
 /** The store on a disk of simulated size. Its large values do not compress, and each flush spans all their keys. */
 @Timeout(180)
-@Tag("gate")
+@Tag("full")
 class FreedSpaceTest {
     private static final long MIB = 1 << 20;
     private static final int VALUE_BYTES = 64 << 10;

@@ -233,6 +233,7 @@ class StateHealingTest {
 
     /** The port accepts connections but never responds, like a paused process. */
     @Test
+    @Tag("full")
     void aPeerThatHangsDoesNotHoldUpTheNextOne() throws IOException {
         FakePeer peer = peer(Copy.WITHIN);
         try (ServerSocket hangs = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Explores small models completely. The invariants must hold, and the interesting situations must occur. */
-@Tag("gate")
+@Tag("full")
 class ExplorationTest {
     private static final String FOLLOWERS_COMMIT =
             "--led 1 --follower-commit 1 --proposals 1 --heartbeats 0 --in-flight 3";

@@ -34,7 +34,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Membership changes and leadership transfers on nodes with real stores and connections. */
 @Timeout(240)
-@Tag("gate")
+@Tag("full")
 class MembersTest {
     private static final long MAX_LAG = 100;
 

@@ -27,7 +27,7 @@ class ProgressRunsTest {
     }
 
     @Test
-    @Tag("gate")
+    @Tag("full")
     void itDoesSoInMoreSeeds() {
         run(FEW_SEEDS + 1, 10L * ProgressRun.KINDS);
     }

@@ -143,6 +143,7 @@ class S3DestinationTest {
     }
 
     @Test
+    @Tag("full")
     void aLockedBucketKeepsWhatIsDeletedAndThatIsNoticed() throws IOException {
         try (S3Connection admin = store.connect();
                 Destination locked = new S3Destination(new S3Address("locked", ""), new S3Access(store.settings(), ""));

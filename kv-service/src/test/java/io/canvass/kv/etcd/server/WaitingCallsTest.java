@@ -163,6 +163,7 @@ class WaitingCallsTest {
     }
 
     @Test
+    @Tag("full")
     void aCancelledCallAndThoseOfAFrozenClientLeaveTheQueue() throws Exception {
         other.holdBody(capacity.bodyBytes());
         Future<?> patient = kv.put(put("patient", 100_000));
@@ -178,6 +179,7 @@ class WaitingCallsTest {
     }
 
     @Test
+    @Tag("full")
     void aBodyBehindOtherDataOfItsConnectionHasNotStalled() throws Exception {
         other.holdBody(capacity.bodyBytes() - 250_000);
         double held = Clients.gauge(node, "kv.capacity.used", "budget", "body_bytes");

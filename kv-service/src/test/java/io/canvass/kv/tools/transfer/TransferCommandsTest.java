@@ -12,6 +12,7 @@ import io.canvass.kv.tools.SecuredNode;
 import io.canvass.kv.tools.cli.ClusterClient;
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.tools.cli.NodeOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -145,6 +146,7 @@ class TransferCommandsTest extends SecuredNode {
     }
 
     @Test
+    @Tag("full")
     void moreDataThanTheHeapHoldsPassesThroughAPipe() throws Exception {
         String value = "v".repeat(32 << 10);
         Files.write(folder.resolve("large"), IntStream.range(0, 2000).mapToObj(i -> "{\"key\":\"big/" + i + "\",\"value\":\"" + value + "\"}").toList());
