@@ -42,31 +42,29 @@ jobs:
       - uses: actions/checkout@v5
       - uses: ./.github/actions/setup
         with:
-          programs: syft grype
+          programs: syft=1.44.0
       - run: bin/test-release
       - uses: actions/upload-artifact@v6
         with:
-          name: jar-${{ runner.arch }}
-          path: target/release/trial/*.jar
+          name: build-${{ runner.arch }}
+          path: |
+            target/release/trial/*.jar
+            target/release/trial/*.cdx.json
           compression-level: 0
           retention-days: 3
           if-no-files-found: error
-      - name: Look for advisories
-        run: |
-          status=0
-          for sbom in target/release/trial/*.cdx.json; do
-            grype "sbom:$sbom" --config .github/grype.yaml || status=1
-          done
-          exit "$status"
 
-  # Publishing requires this. An advisory that fails the trial must not hide a difference.
+  advisories:
+    needs: trial-release
+    uses: ./.github/workflows/advisories.yml
+
+  # Signing requires this.
   same-jars:
     needs: trial-release
-    if: ${{ !cancelled() }}
     runs-on: ubuntu-24.04
     timeout-minutes: 10
     steps:
       - uses: actions/download-artifact@v8
         with:
-          pattern: jar-*
-      - run: cmp jar-X64/*.jar jar-ARM64/*.jar
+          pattern: build-*
+      - run: cmp build-X64/*.jar build-ARM64/*.jar

@@ -11,7 +11,9 @@ runs:
       with:
         distribution: temurin
         java-version: 25
-    - uses: mamba-org/setup-micromamba@v3
+    - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+      with:
+        micromamba-version: 2.9.0-0
     - if: inputs.programs != ''
       shell: bash
       env:

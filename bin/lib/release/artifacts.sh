@@ -16,8 +16,9 @@ build_artifacts() {
     pack "$WORK/chart" --prefix=canvass/ | gzip -n >"$STAGE/$CHART"
 }
 
+# The libraries stay a folder, because their bundle must contain their signatures.
 build_jars() {
-    local repository=$WORK/maven file
+    local repository=$STAGE/maven
     # Deploy to a folder, not to the user's local repository or a remote one.
     (cd "$SOURCE" && mvn -q -B -Prelease -Dmaven.test.skip -Dmaven.install.skip \
         "-DaltDeploymentRepository=release::file://$repository" \
@@ -26,8 +27,6 @@ build_jars() {
     cp "$SOURCE/$JAR_SBOM" "$STAGE/canvass-kv-service-$VERSION.cdx.json"
     # The metadata has the time of the build, and a fixed version resolves without it. The jar of tests is empty.
     find "$repository" \( -name 'maven-metadata.xml*' -o -name '*-tests.jar*' \) -delete
-    find "$repository" -name '*.jar' -o -name '*.pom' | while IFS= read -r file; do sign "$file"; done
-    pack "$repository" --format=zip -1 >"$STAGE/canvass-maven-$VERSION.zip"
 }
 
 build_archive() {
@@ -75,17 +74,3 @@ complete_sboms() {
             --from-file "$SOURCE/bin/lib/release/embedded-libraries.jq"
     done
 }
-
-# pack FOLDER [OPTION OF GIT ARCHIVE]...: prints an archive with a fixed order and the commit's date.
-pack() (
-    date="$(git -C "$SOURCE" log -1 --format=%ct) +0000"
-    export GIT_DIR=$WORK/pack.git GIT_CONFIG_GLOBAL=/dev/null GIT_CONFIG_NOSYSTEM=1
-    export GIT_AUTHOR_DATE=$date GIT_COMMITTER_DATE=$date
-    rm -rf "$GIT_DIR"
-    mkdir -p "$GIT_DIR"
-    cd "$1" || exit
-    git --work-tree=. init --quiet
-    git -c core.compression=0 add --force .
-    git -c user.name=Canvass -c user.email=canvass@localhost commit --quiet --message release
-    git -c tar.umask=022 archive "${@:2}" HEAD
-)

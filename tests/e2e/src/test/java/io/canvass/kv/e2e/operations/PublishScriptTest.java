@@ -56,14 +56,13 @@ class PublishScriptTest {
             chmod +x stand-in
             for name in docker helm gh sleep; do ln -s ../stand-in bin/$name; done
             gpg -q --batch --passphrase '' --quick-generate-key "$KEY" ed25519 sign 1d
-            for arch in x86_64 aarch64; do (
-                mkdir $arch && cd $arch
-                for file in kv-service-1.0.0.jar maven-1.0.0.zip 1.0.0.tgz image-1.0.0-linux-$arch.tar.gz; do
-                    echo "content of $file" >canvass-$file
-                done
-                sha256sum canvass-* >SHA256SUMS
-                gpg -q --armor --detach-sign SHA256SUMS
-            ) done
+            mkdir signed && cd signed
+            for file in kv-service-1.0.0.jar maven-1.0.0.zip 1.0.0.tgz image-1.0.0-linux-{x86_64,aarch64}.tar.gz; do
+                echo "content of $file" >canvass-$file
+            done
+            sha256sum canvass-* >SHA256SUMS
+            gpg -q --armor --detach-sign SHA256SUMS
+            gpg --armor --export >KEYS
             """;
 
     private final Path home;
@@ -81,7 +80,7 @@ class PublishScriptTest {
     void buildARelease() throws IOException {
         central.createContext(API, this::serve);
         central.start();
-        assumeTrue(run("type gpg jq curl sha256sum").exitValue() == 0, "A tool of the script is missing");
+        assumeTrue(run("type gpg gpgv jq curl sha256sum").exitValue() == 0, "A tool of the script is missing");
         Files.writeString(home.resolve("stand-in"), STAND_IN);
         assertSucceeded(run(BUILD));
     }
@@ -159,6 +158,22 @@ class PublishScriptTest {
         assertThat(calls()).containsExactly("gh release view");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {
+        "echo >>canvass-1.0.0.tgz",
+        "rm canvass-1.0.0.tgz",
+        "touch install.sh",
+        "echo >>canvass-1.0.0.tgz; sha256sum canvass-* >SHA256SUMS",
+        "gpg -q --batch --passphrase '' --quick-generate-key other@example.net ed25519 sign 1d;"
+                + " gpg --yes --armor --detach-sign --local-user other@example.net SHA256SUMS; gpg --export >KEYS"
+    })
+    void filesThatTheKeyHasNotSignedAreNotPublished(String change) throws IOException {
+        assertSucceeded(run("cd signed; " + change));
+
+        assertNothingPublic(publish("", "PUBLISHED"), "publish: SHA256SUMS");
+        assertThat(calls()).isEmpty();
+    }
+
     private void serve(HttpExchange exchange) throws IOException {
         String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
         if (!"Bearer token".equals(exchange.getRequestHeaders().getFirst("Authorization"))) {
@@ -222,7 +237,7 @@ class PublishScriptTest {
     private Shell.Result publish(String variables, String... answers) {
         states.clear();
         states.addAll(List.of(answers));
-        return run(": >calls; " + variables + " \"$0\" 1.0.0 x86_64 aarch64");
+        return run(": >calls; " + variables + " \"$0\" 1.0.0 signed");
     }
 
     /** Keeps the script away from the developer's keys and logins. */

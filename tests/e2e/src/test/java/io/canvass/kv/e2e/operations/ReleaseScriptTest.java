@@ -64,6 +64,14 @@ class ReleaseScriptTest {
     }
 
     @Test
+    void aReleaseIsUnsignedOnlyOnRequestAndWithoutTests() {
+        assertRefused(2, "either --key or --unsigned", "1.0.0", "--unsigned", "--without-tests");
+        assertThat(run(List.of("bin/release", "1.0.0")).err()).contains("--key is missing");
+        assertThat(run(List.of("bin/release", "1.0.0", "--unsigned", "--url", "https://example.net", "--image", "a",
+                "--maintainer", "A <a@example.net>")).err()).contains("the tests need the signatures");
+    }
+
+    @Test
     void aDirtyCheckoutIsRefused() throws IOException {
         Files.writeString(checkout.resolve("notes"), "");
         assertRefused(1, "uncommitted changes", "1.0.0");
