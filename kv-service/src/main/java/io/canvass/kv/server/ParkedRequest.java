@@ -1,7 +1,6 @@
 package io.canvass.kv.server;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import jakarta.servlet.AsyncContext;
 import jakarta.servlet.AsyncEvent;
@@ -20,23 +19,19 @@ final class ParkedRequest implements AsyncListener {
     /** Any path of the API's servlet. The request's own path could be changed by a second round of decoding. */
     private static final String PATH = "/v1/parked";
     private static final String ATTRIBUTE = ParkedRequest.class.getName();
-    /** After an error of an HTTP/2 stream, Tomcat accepts a dispatch but never runs it. No queue of a live node is this long. */
-    private static final long DISPATCH_SECONDS = 30;
 
     private static final Logger LOG = LoggerFactory.getLogger(ParkedRequest.class);
 
     private final AsyncContext context;
     private final Runnable resumed;
     private final Runnable lost;
-    private final boolean http2;
-    /** Whoever completes it decides what becomes of the request. It fails if a dispatch was not run. */
-    private final CompletableFuture<Boolean> over = new CompletableFuture<>();
+    /** The thread that sets it decides what becomes of the request. */
+    private final AtomicBoolean over = new AtomicBoolean();
 
     private ParkedRequest(AsyncContext context, Runnable resumed, Runnable lost) {
         this.context = context;
         this.resumed = resumed;
         this.lost = lost;
-        http2 = context.getRequest().getProtocol().startsWith("HTTP/2");
     }
 
     /**
@@ -75,13 +70,8 @@ final class ParkedRequest implements AsyncListener {
 
     /** Continues a request that Tomcat has dispatched again. */
     static void resume(HttpServletRequest request) {
-        if (request.getAttribute(ATTRIBUTE) instanceof ParkedRequest parked) {
-            if (parked.over.complete(true)) {
-                parked.resumed.run();
-            } else if (parked.over.isCompletedExceptionally()) {
-                // Returning would send an empty success.
-                throw new IllegalStateException("The request was given up after it had waited " + DISPATCH_SECONDS + " s for a thread");
-            }
+        if (request.getAttribute(ATTRIBUTE) instanceof ParkedRequest parked && parked.over.compareAndSet(false, true)) {
+            parked.resumed.run();
         }
     }
 
@@ -89,18 +79,13 @@ final class ParkedRequest implements AsyncListener {
     void dispatch(Runnable dropped) {
         if (!tryToDispatch()) {
             dropped.run();
-        } else if (http2) {
-            CompletableFuture<Boolean> _ = over.orTimeout(DISPATCH_SECONDS, TimeUnit.SECONDS).exceptionally(_ -> {
-                dropped.run();
-                return false;
-            });
         }
     }
 
     /** Synchronized with {@link #onError}, because Tomcat reuses the request's objects after an error. */
     private synchronized boolean tryToDispatch() {
         try {
-            if (!over.isDone()) {
+            if (!over.get()) {
                 context.dispatch(PATH);
             }
             return true;
@@ -113,7 +98,7 @@ final class ParkedRequest implements AsyncListener {
     @Override
     public void onError(AsyncEvent event) {
         synchronized (this) {
-            if (!over.complete(true)) {
+            if (!over.compareAndSet(false, true)) {
                 return;
             }
         }
@@ -133,7 +118,7 @@ final class ParkedRequest implements AsyncListener {
 
     @Override
     public void onComplete(AsyncEvent event) {
-        if (over.complete(true)) {
+        if (over.compareAndSet(false, true)) {
             lost.run();
         }
     }

@@ -266,15 +266,6 @@ final class Http2Session extends Http2ConnectionHandler {
 
         @Override
         public void onSettingsRead(ChannelHandlerContext context, Http2Settings settings) {
-            // The table of sent headers only shrinks (RFC 7541, section 4.2). Netty would let a client raise it to
-            // 4 GiB (CVE-2026-93492), and buffers each change of its size until the next response.
-            Long tableBytes = settings.headerTableSize();
-            if (tableBytes != null) {
-                long currentBytes = encoder().configuration().headersConfiguration().maxHeaderTableSize();
-                settings.headerTableSize(Math.min(tableBytes, currentBytes));
-            }
-            // This also applies the settings.
-            ChannelFuture _ = encoder().writeSettingsAck(context, context.newPromise());
             if (!peer.isIdentified()) {
                 peer.identify();
             }
@@ -335,7 +326,6 @@ final class Http2Session extends Http2ConnectionHandler {
                     .initialWindowSize(STREAM_WINDOW_BYTES)
                     .maxConcurrentStreams(MAX_STREAMS)
                     .maxHeaderListSize(MAX_HEADER_BYTES));
-            autoAckSettingsFrame(false);
             gracefulShutdownTimeoutMillis(-1);
             // A client may cancel thousands of watches at once. A cancelled call keeps its place until its work has ended.
             decoderEnforceMaxRstFramesPerWindow(0, 0);

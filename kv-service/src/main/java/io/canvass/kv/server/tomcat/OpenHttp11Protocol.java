@@ -10,7 +10,6 @@ import io.canvass.kv.server.tomcat.connection.BoundedEndpoint;
 import io.canvass.kv.server.tomcat.connection.BoundedHttp2;
 import io.canvass.kv.server.tomcat.connection.Connection;
 import io.canvass.kv.server.tomcat.connection.LeanProcessor;
-import io.canvass.kv.server.tomcat.connection.StreamClient;
 import io.canvass.kv.server.tomcat.fast.FastPath;
 import io.canvass.kv.server.tomcat.fast.LendingEndpoint;
 import io.canvass.kv.tasks.ClientClock;
@@ -80,13 +79,6 @@ public final class OpenHttp11Protocol extends Http11NioProtocol implements FastP
         withoutJmx = false;
         super.init();
         withoutJmx = Registry.getRegistry(null) instanceof NoDescriptorRegistry;
-    }
-
-    /** Tomcat forgets to remove a request whose HTTP/2 stream had an error. Removing one twice does no harm. */
-    @Override
-    public void addWaitingProcessor(Processor processor) {
-        super.addWaitingProcessor(processor);
-        StreamClient.of(processor.getRequest()).ifPresent(stream -> stream.whenOver(() -> removeWaitingProcessor(processor)));
     }
 
     @Override

@@ -13,8 +13,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 import io.canvass.kv.http.request.OpenStreams;
-import io.canvass.kv.service.Admitted;
-import io.canvass.kv.service.Refusal;
 import org.apache.catalina.startup.Tomcat;
 import org.apache.coyote.Adapter;
 import org.apache.coyote.ProtocolException;
@@ -50,8 +48,6 @@ public final class BoundedHttp2 extends Http2Protocol {
     private final Map<SocketWrapperBase<?>, Integer> reserved = new HashMap<>();
     /** Work for streams that is queued or running. It outlasts a stream that the client resets. */
     private final AtomicInteger tasks = new AtomicInteger();
-    /** Requests that may wait. One outlasts its stream if the client breaks the protocol, because Tomcat does not report that. */
-    private final AtomicInteger waits = new AtomicInteger();
 
     public BoundedHttp2(BoundedEndpoint endpoint) {
         this.endpoint = endpoint;
@@ -135,16 +131,6 @@ public final class BoundedHttp2 extends Http2Protocol {
     @Override
     public long getMaxConcurrentStreams() {
         return Math.min(super.getMaxConcurrentStreams(), GRANTED.orElse(STREAMS));
-    }
-
-    /** @throws Refusal if as many requests wait as the budget has streams */
-    void reserveWait(Admitted request) {
-        if (waits.incrementAndGet() > budget()) {
-            waits.decrementAndGet();
-            throw Refusal.of(Refusal.Kind.OVERLOADED, "Waiting requests hold the " + budget() + " HTTP/2 streams of this node (" + LIMIT + "). " + ADVICE)
-                    .ofLimit(LIMIT, budget());
-        }
-        request.onClose(waits::decrementAndGet);
     }
 
     private int budget() {

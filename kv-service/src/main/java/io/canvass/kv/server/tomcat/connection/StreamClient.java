@@ -9,7 +9,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
 import io.canvass.kv.http.request.ClientConnection;
-import io.canvass.kv.http.request.Parking;
 import io.canvass.kv.service.Admitted;
 import jakarta.servlet.RequestDispatcher;
 import jakarta.servlet.ServletInputStream;
@@ -17,19 +16,15 @@ import jakarta.servlet.http.HttpServletRequest;
 import org.apache.catalina.connector.Request;
 import org.apache.coyote.ActionCode;
 import org.apache.coyote.Response;
-import org.apache.coyote.UpgradeProtocol;
 import org.jspecify.annotations.Nullable;
 
 /** The HTTP/2 stream of one request. Its socket belongs to other requests too, so a stalled stream must leave it open. */
-public final class StreamClient extends ClientConnection {
-    private static final int NOTE = SocketClient.SOCKET_NOTE + 1;
+final class StreamClient extends ClientConnection {
     private static final String CUT_OFF = "The node stopped waiting for the body";
 
     private final Request request;
     private volatile @Nullable Admitted admitted;
     private volatile @Nullable Awaited awaited;
-    private volatile Runnable ending = () -> {};
-    private volatile boolean over;
 
     private record Awaited(FutureTask<Integer> read, long sinceNanos) {}
 
@@ -38,34 +33,9 @@ public final class StreamClient extends ClientConnection {
         this.request = request;
     }
 
-    /** Empty unless this is an HTTP/2 request that may wait. */
-    public static Optional<StreamClient> of(org.apache.coyote.@Nullable Request request) {
-        return Optional.ofNullable(request).map(found -> (StreamClient) found.getNote(NOTE));
-    }
-
-    /** Runs the action at least once, when the request is over. It replaces an earlier one. */
-    public void whenOver(Runnable action) {
-        ending = action;
-        if (over) {
-            action.run();
-        }
-    }
-
     @Override
     public void begin(HttpServletRequest filtered, Admitted begun) {
         admitted = begun;
-        if (Parking.isAskedFor(filtered)) {
-            request.getCoyoteRequest().setNote(NOTE, this);
-            begun.onClose(() -> {
-                over = true;
-                ending.run();
-            });
-            for (UpgradeProtocol protocol : request.getConnector().findUpgradeProtocols()) {
-                if (protocol instanceof BoundedHttp2 http2) {
-                    http2.reserveWait(begun);
-                }
-            }
-        }
     }
 
     /** Gives up a response whose write has failed. Tomcat would try to send the rest, and end the whole connection when that fails. */

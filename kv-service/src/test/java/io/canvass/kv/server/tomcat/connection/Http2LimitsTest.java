@@ -13,6 +13,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 import javax.management.JMException;
 import javax.management.ObjectName;
@@ -148,26 +151,26 @@ class Http2LimitsTest {
         assertThat(Clients.reply(poll).text()).isEqualTo("marker");
     }
 
-    @Test
-    void watchesWhoseStreamsHadAProtocolErrorStayWithinTheBudgetAndThenGiveEverythingBack() throws IOException, JMException {
-        Socket socket = open(Http2.begun());
-        int number = 0;
-        String answer = watch(socket, number);
-        while (answer.contains("connected")) {
-            assertThat(server.hub().openCount()).isLessThanOrEqualTo(CAPACITY.http2Streams());
-            await().pollInterval(Duration.ofMillis(1)).until(() -> activeRequests() == 0);
-            socket.getOutputStream().write(new Http2().frame(Http2.WINDOW_UPDATE, 0, 2 * number + 1, new byte[4]).bytes());
-            assertThat(next(socket, Http2.RST_STREAM).getInt()).as("PROTOCOL_ERROR").isOne();
-            answer = watch(socket, ++number);
-        }
-        assertThat(answer).contains("capacity.http2_streams", "larger heap");
+    /** With writes, some errors come while an event is being dispatched. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void watchesWhoseStreamsHadAProtocolErrorGiveEverythingBack(int writesForEach) throws IOException, JMException {
         long streams = liveStreams();
+        Socket socket = open(widen(Http2.begun(), 0));
+        for (int number = 0; number < 2 * CAPACITY.http2Streams(); number++) {
+            int stream = 2 * number + 1;
+            socket.getOutputStream().write(request(new Http2(), number, "GET", "/v1/watch?prefix=broken").bytes());
+            assertThat(next(socket, Http2.DATA, id -> id == stream).array()).asString().contains("connected");
+            CompletableFuture<?> written = CompletableFuture.runAsync(
+                    () -> IntStream.range(0, writesForEach).forEach(_ -> http.put("/v1/kv/broken", "v")));
+            LockSupport.parkNanos(number % 50 * 40_000L);
+            socket.getOutputStream().write(new Http2().frame(Http2.WINDOW_UPDATE, 0, stream, new byte[4]).bytes());
+            next(socket, Http2.RST_STREAM, id -> id == stream);
+            written.join();
+        }
 
-        http.put("/v1/kv/broken", "v");
-
-        await().atMost(Duration.ofSeconds(90)).until(() -> server.hub().openCount() == 0);
-        await().untilAsserted(() -> assertThat(liveStreams()).isLessThanOrEqualTo(streams - CAPACITY.http2Streams() / 2));
-        assertThat(watch(socket, number + 1)).contains("connected");
+        await().until(() -> server.hub().openCount() == 0);
+        await().untilAsserted(() -> assertThat(liveStreams()).isLessThanOrEqualTo(streams + 10));
     }
 
     /** How many HTTP/2 requests are still in the heap. */
@@ -179,11 +182,6 @@ class Http2LimitsTest {
                 .filter(line -> line.endsWith(StreamClient.class.getName()))
                 .mapToLong(line -> Long.parseLong(line.strip().split(" +", -1)[1]))
                 .sum();
-    }
-
-    private static String watch(Socket socket, int number) throws IOException {
-        socket.getOutputStream().write(request(new Http2(), number, "GET", "/v1/watch?prefix=broken").bytes());
-        return body(socket);
     }
 
     private static String body(Socket socket) throws IOException {
@@ -423,12 +421,17 @@ class Http2LimitsTest {
 
     /** The payload of the next frame of this type. */
     private static ByteBuffer next(Socket socket, int type) throws IOException {
+        return next(socket, type, _ -> true);
+    }
+
+    private static ByteBuffer next(Socket socket, int type, IntPredicate streams) throws IOException {
         DataInputStream in = new DataInputStream(socket.getInputStream());
         while (true) {
             int lengthAndType = in.readInt();
-            in.skipNBytes(5);
+            in.skipNBytes(1);
+            int stream = in.readInt();
             byte[] payload = in.readNBytes(lengthAndType >>> 8);
-            if ((lengthAndType & 0xff) == type) {
+            if ((lengthAndType & 0xff) == type && streams.test(stream)) {
                 return ByteBuffer.wrap(payload);
             }
             assertThat(lengthAndType & 0xff).as(() -> new String(payload, StandardCharsets.ISO_8859_1)).isNotEqualTo(GOAWAY);
