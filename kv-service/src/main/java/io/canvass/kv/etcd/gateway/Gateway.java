@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import io.canvass.kv.config.KvProperties;
@@ -48,6 +49,11 @@ public final class Gateway {
                     "authorization", "token", "hasleader", "x-request-id", "traceparent", "tracestate", "grpc-timeout")
             .map(name -> Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER))
             .toList();
+
+    /** Visible ASCII characters, without a fragment. */
+    private static final Pattern TARGET = Pattern.compile("[!-~&&[^#]]+");
+
+    private static final Pattern HOST = Pattern.compile("(\\[[\\w:.%-]+]|[\\w.~%-]*)(:\\d*)?");
 
     private static final Status CROSS_ORIGIN = Status.PERMISSION_DENIED.withDescription("canvass: A browser sent this request for"
             + " a page that this node does not trust. Nothing was done. To allow it, add the page's origin to"
@@ -143,12 +149,13 @@ public final class Gateway {
             return Optional.of(Answer.plain(503, "gRPC needs HTTP/2, and a node that is in service."));
         }
         List<String> codings = request.headers().getAll(HttpHeaderNames.TRANSFER_ENCODING);
-        boolean current = request.protocolVersion().equals(HttpVersion.HTTP_1_1);
+        List<String> hosts = request.headers().getAll(HttpHeaderNames.HOST);
+        boolean old = request.protocolVersion().equals(HttpVersion.HTTP_1_0);
         boolean valid = request.decoderResult().isSuccess()
-                && (current || request.protocolVersion().equals(HttpVersion.HTTP_1_0))
-                && (!current || request.headers().getAll(HttpHeaderNames.HOST).size() == 1)
-                // A proxy might find the body's end elsewhere.
-                && (codings.isEmpty() || (current && codings.size() == 1 && codings.getFirst().equalsIgnoreCase("chunked")));
+                && TARGET.matcher(request.uri()).matches()
+                && (hosts.isEmpty() ? old : hosts.size() == 1 && HOST.matcher(hosts.getFirst()).matches())
+                // Netty allows other codings before the last, and would not decode them.
+                && (codings.isEmpty() || (codings.size() == 1 && codings.getFirst().equalsIgnoreCase("chunked")));
         return valid ? Optional.empty() : Optional.of(Answer.plain(400, "The request is not valid HTTP/1.1."));
     }
 

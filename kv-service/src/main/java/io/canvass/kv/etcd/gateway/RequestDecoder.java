@@ -80,6 +80,9 @@ final class RequestDecoder extends HttpRequestDecoder {
     @Override
     protected HttpMessage createMessage(String[] line) throws Exception {
         headers = 0;
+        if (!line[2].equals("HTTP/1.1") && !line[2].equals("HTTP/1.0")) {
+            throw new IllegalArgumentException("The version is not HTTP/1.1 or HTTP/1.0");
+        }
         return super.createMessage(line);
     }
 

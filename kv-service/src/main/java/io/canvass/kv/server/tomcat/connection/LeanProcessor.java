@@ -16,6 +16,7 @@ import org.apache.catalina.connector.Connector;
 import org.apache.catalina.connector.CoyoteAdapter;
 import org.apache.catalina.connector.Request;
 import org.apache.coyote.ActionCode;
+import org.apache.coyote.ErrorState;
 import org.apache.coyote.http11.AbstractHttp11Protocol;
 import org.apache.coyote.http11.Constants;
 import org.apache.coyote.http11.Http11InputBuffer;
@@ -256,6 +257,10 @@ public final class LeanProcessor extends Http11Processor {
     /** Accepts names such as {@code kv_1:8080}, which containers and nginx upstreams often have. Tomcat rejects them with 400. */
     @Override
     protected void parseHost(MessageBytes host) {
+        if (ParsedHeaders.areAmbiguous(request, input.getByteBuffer())) {
+            response.setStatus(400);
+            setErrorState(ErrorState.CLOSE_CLEAN, null);
+        }
         if (host == null || host.isNull() || !hasUnusualName(host.toString())) {
             super.parseHost(host);
             return;

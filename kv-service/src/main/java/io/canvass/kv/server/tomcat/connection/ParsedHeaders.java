@@ -1,9 +1,13 @@
 package io.canvass.kv.server.tomcat.connection;
 
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Pattern;
 
 import org.apache.coyote.Request;
+import org.apache.coyote.http11.Constants;
 import org.apache.tomcat.util.buf.ByteChunk;
 import org.apache.tomcat.util.buf.MessageBytes;
 import org.apache.tomcat.util.http.MimeHeaders;
@@ -16,7 +20,27 @@ import org.apache.tomcat.util.http.ServerCookies;
 final class ParsedHeaders {
     private static final byte[] EMPTY = {};
 
+    private static final Pattern LENGTH = Pattern.compile("\ncontent-length:", Pattern.CASE_INSENSITIVE);
+    private static final Pattern BARE_LINE_FEED = Pattern.compile("[^\r]\n");
+
     private ParsedHeaders() {}
+
+    /**
+     * Whether a proxy may have found the request's end elsewhere: it has both a length and chunks, or a line that ends
+     * without a carriage return (RFC 9112, 6.3 and 2.2). Tomcat accepts both, and has no setting for that. A GET or
+     * HEAD without a body may have such lines, because hand-written health checks do.
+     *
+     * @param input the input buffer, whose position is the end of the headers
+     */
+    static boolean areAmbiguous(Request request, ByteBuffer input) {
+        boolean chunked = request.getHeader(Constants.TRANSFERENCODING) != null;
+        boolean reads = "GET".equals(request.getMethod()) || "HEAD".equals(request.getMethod());
+        if (reads && !chunked && request.getHeader("Content-Length") == null) {
+            return false;
+        }
+        String text = new String(input.array(), 0, input.position(), StandardCharsets.ISO_8859_1).stripLeading();
+        return BARE_LINE_FEED.matcher(text).find() || (chunked && LENGTH.matcher(text).find());
+    }
 
     /** Gives each part its own copy, and drops the parts of earlier requests. */
     static void detach(Request request) {
