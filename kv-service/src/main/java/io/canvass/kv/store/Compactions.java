@@ -64,7 +64,7 @@ final class Compactions implements AutoCloseable {
 
     /**
      * Merges small files, and empties a level 0 that is too large for RocksDB to compact. RocksDB never merges files
-     * that overlap nothing, as the flushes of ascending keys do.
+     * that overlap nothing, as the flushes of ascending keys do. Also drops the deleted rows that a view had kept.
      */
     void tidy(Forecast forecast) throws RocksDBException {
         for (ColumnFamilyHandle family : families) {
@@ -76,6 +76,21 @@ final class Compactions implements AutoCloseable {
                     && !sharesTooMuch(levels) && !forecast.fitsAtOnce(family)) {
                 alone(family, () -> shrinkLevel0(family, forecast));
             }
+        }
+        for (ColumnFamilyHandle family : families) {
+            orElse(() -> dropReleasedRows(family), () -> alone(family, () -> dropReleasedRows(family)));
+        }
+    }
+
+    /** A compaction keeps the deleted rows that a view can read, and no later one need touch their files again. */
+    private void dropReleasedRows(ColumnFamilyHandle family) throws RocksDBException {
+        long oldestView = rocks.getLongProperty("rocksdb.num-snapshots") == 0
+                ? Long.MAX_VALUE
+                : rocks.getLongProperty("rocksdb.oldest-snapshot-sequence");
+        long fileBytes = RocksDbOptions.fileBytes(budget.sliceBytes());
+        Levels levels = new Levels(rocks, family);
+        for (Levels.Pick pick : levels.withOldDeletions(oldestView, budget.budgetBytes(), fileBytes)) {
+            boolean _ = compact(family, pick);
         }
     }
 

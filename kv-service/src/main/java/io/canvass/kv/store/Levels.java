@@ -21,6 +21,8 @@ final class Levels {
     private static final int MIN_MERGED_FILES = 4;
     /** RocksDB holds its mutex for a time that is quadratic in this number. */
     private static final int MAX_MERGED_FILES = 1000;
+    /** Other work on the files waits meanwhile. */
+    private static final int MAX_PURGED_FILES = 4;
     private static final int MAX_PARTS = 64;
     private static final long UNSPLIT_BYTES = 1L << 40;
 
@@ -79,6 +81,20 @@ final class Levels {
             }
         }
         return to;
+    }
+
+    /**
+     * Finds a few files of the last level that hold deletions. Those hide nothing below, so only a view had kept them.
+     *
+     * @param oldestView the sequence number of the oldest open view. A file with newer rows is left for later
+     */
+    List<Pick> withOldDeletions(long oldestView, long budgetBytes, long fileBytes) {
+        return levels.getLast().stream()
+                .filter(file -> file.numDeletions() > 0 && file.largestSeqno() <= oldestView)
+                .filter(file -> file.size() <= budgetBytes && !file.beingCompacted())
+                .limit(MAX_PURGED_FILES)
+                .map(file -> new Pick(List.of(file), levels.size() - 1, fileBytes))
+                .toList();
     }
 
     /**

@@ -223,6 +223,20 @@ class FreedSpaceTest {
     }
 
     @Test
+    void aLaterViewDoesNotKeepTheRowsOfAnEarlierOne() {
+        writeValues();
+        PinnedView later;
+        try (PinnedView _ = store.queries().pin()) {
+            deleteAndCompact(i -> i % 2 == 0);
+            store.rewriteFiles().join();
+            later = store.queries().pin();
+        }
+        try (later) {
+            awaitFilesBelow(22 * MIB);
+        }
+    }
+
+    @Test
     void aRewriteWaitsForACopyThatSharesTheFilesOfAFullDisk(@TempDir Path copy) {
         writeValues();
         store.checkpoint(copy);
