@@ -525,7 +525,8 @@
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
               <compilerArgs>
-                <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic,-requires-transitive-automatic,-this-escape</arg>
+                <!-- A library's patch release may deprecate something, and must still build. bin/lint reports that. -->
+                <arg>-Xlint:all,-deprecation,-removal,-processing,-serial,-classfile,-requires-automatic,-requires-transitive-automatic,-this-escape</arg>
                 <arg>-Xmaxwarns</arg>
                 <arg>500</arg>
                 <arg>-Werror</arg>

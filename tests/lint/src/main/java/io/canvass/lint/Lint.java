@@ -25,8 +25,8 @@ public final class Lint {
 
     private static final List<String> OPTIONS = List.of(
             "-Werror", "-Xmaxwarns", "500", "-encoding", "UTF-8", "-proc:none",
-            // The build reports these.
-            "-Xlint:-classfile,-options,-path",
+            // The build accepts deprecated calls, and reports the other three.
+            "-Xlint:deprecation,removal,-classfile,-options,-path",
             "-XDcompilePolicy=simple", "-XDaddTypeAnnotationsToSymbol=true",
             // Stops before it writes any class.
             "--should-stop=ifError=FLOW", "--should-stop=ifNoError=FLOW",
