@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.function.Function;
 
 import io.canvass.kv.store.model.StoreLimits;
+import io.canvass.raft.storage.RocksFiles;
 import io.canvass.raft.storage.RocksLibrary;
 import io.canvass.raft.system.OpenFiles;
-import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyOptions;
@@ -127,7 +127,7 @@ final class RocksDbOptions implements AutoCloseable {
                 .setMemtableWholeKeyFiltering(true)
                 .setMemtablePrefixBloomSizeRatio(FILTER_SHARE_OF_MEMTABLE)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
-                .setTableFormatConfig(new BlockBasedTableConfig()
+                .setTableFormatConfig(RocksFiles.tableFormat()
                         .setBlockCache(cache)
                         .setFilterPolicy(filter)
                         // Otherwise these blocks would use unbounded memory outside the cache.

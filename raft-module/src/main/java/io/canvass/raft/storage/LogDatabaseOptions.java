@@ -3,7 +3,6 @@ package io.canvass.raft.storage;
 import java.util.Properties;
 
 import io.canvass.raft.system.OpenFiles;
-import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
@@ -111,7 +110,7 @@ final class LogDatabaseOptions {
         return new ColumnFamilyOptions()
                 .setMaxWriteBufferNumber(MEMTABLES_AT_MOST)
                 .setCompressionType(CompressionType.NO_COMPRESSION)
-                .setTableFormatConfig(new BlockBasedTableConfig()
+                .setTableFormatConfig(RocksFiles.tableFormat()
                         .setBlockCache(blockCache)
                         .setCacheIndexAndFilterBlocks(true)
                         .setBlockSize(LOG_BLOCK_BYTES));

@@ -5,15 +5,24 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
+import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/** Checks of a RocksDB directory that report what RocksDB's own calls omit. */
+/** The format of a RocksDB directory's tables, and checks of it that report what RocksDB's own calls omit. */
 public final class RocksFiles {
+    /** Raising this ends the rollback to each release whose RocksDB cannot read the new format. */
+    private static final int TABLE_FORMAT_VERSION = 7;
+
     private RocksFiles() {}
+
+    /** Returns new table options with the format that every release can read, whatever RocksDB's default is. */
+    public static BlockBasedTableConfig tableFormat() {
+        return new BlockBasedTableConfig().setFormatVersion(TABLE_FORMAT_VERSION);
+    }
 
     /**
      * Returns the names of the column families.
