@@ -11,7 +11,7 @@
   <artifactId>canvass-embedding-tests</artifactId>
   <packaging>pom</packaging>
   <name>Canvass embedding tests</name>
-  <description>The library in applications of Spring Boot, with the versions that each release of Boot manages. Tests only.</description>
+  <description>The libraries in applications of Spring Boot, with the versions that each release of Boot manages. Tests only.</description>
 
   <properties>
     <!-- This module is not a library. -->
@@ -52,6 +52,18 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>io.canvass</groupId>
+      <artifactId>canvass-spring-boot-starter</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.canvass</groupId>
+      <artifactId>canvass-test</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter</artifactId>
       <scope>test</scope>
@@ -83,6 +95,17 @@
           <compilerArgs combine.children="append">
             <arg>-Xlint:-path</arg>
           </compilerArgs>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <boot.version>${spring-boot.version}</boot.version>
+            <canvass.test.cache>${project.basedir}/../../../test-support/target/canvass-test</canvass.test.cache>
+            <canvass.test.aot>false</canvass.test.aot>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
       <plugin>

@@ -9,5 +9,9 @@
   </parent>
   <artifactId>canvass-embedding-tests-boot-4.2</artifactId>
   <name>Canvass in Spring Boot 4.2</name>
-  <description>The release of Boot that the service is built with.</description>
+  <description>The first release of Boot 4.2. The other modules test the one that the service is built with.</description>
+
+  <properties>
+    <spring-boot.version>4.2.0</spring-boot.version>
+  </properties>
 </project>

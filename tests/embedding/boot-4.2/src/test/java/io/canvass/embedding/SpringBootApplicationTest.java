@@ -30,7 +30,8 @@ class SpringBootApplicationTest {
 
     @Test
     void replicasInAnApplicationReplicateACommand() throws Exception {
-        try (ConfigurableApplicationContext application = SpringApplication.run(Application.class, "--folder=" + folder)) {
+        try (ConfigurableApplicationContext application =
+                SpringApplication.run(Application.class, "--folder=" + folder, "--canvass.enabled=false")) {
             Replicas replicas = application.getBean(Replicas.class);
             RaftNode<Integer> leader = await("a leader")
                     .atMost(PATIENCE)
