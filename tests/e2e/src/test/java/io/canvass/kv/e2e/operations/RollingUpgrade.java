@@ -43,15 +43,15 @@ import static org.awaitility.Awaitility.await;
  */
 @Timeout(1800)
 abstract class RollingUpgrade {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final String HOLDER = "{\"owner\":\"holder\",\"ttl\":\"1h\"}";
     private static final long CHOSEN_LEASE = 0x7e57_0000_0000L;
 
-    private final List<String> older = Repository.application(olderJar());
+    final List<String> older = Repository.application(olderJar());
     private final Secured secured = new Secured();
 
     @RegisterExtension
-    private final LocalCluster cluster = olderCluster();
+    final LocalCluster cluster = olderCluster();
 
     abstract Path olderJar();
 
@@ -218,12 +218,12 @@ abstract class RollingUpgrade {
         }
     }
 
-    private static int newestProtocol(LocalNode node) {
+    static int newestProtocol(LocalNode node) {
         return succeed(() -> node.http().get(node.url() + "/actuator/info")).requiredAt("/protocol/max").asInt();
     }
 
     /** Repeats the request until it succeeds, because an election can fail it. */
-    private static JsonNode succeed(Callable<Http.Reply> request) {
-        return await().atMost(PATIENCE).until(request, Http.Reply::isSuccess).json();
+    static JsonNode succeed(Callable<Http.Reply> request) {
+        return await().atMost(PATIENCE).pollDelay(Duration.ZERO).until(request, Http.Reply::isSuccess).json();
     }
 }
