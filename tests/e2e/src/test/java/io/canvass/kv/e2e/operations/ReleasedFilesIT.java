@@ -28,6 +28,7 @@ import static org.awaitility.Awaitility.await;
 @Timeout(1200)
 class ReleasedFilesIT {
     private static final Duration PATIENCE = LocalNode.START_LIMIT;
+    private static final String TOKEN_ORIGIN = "https://tokens.invalid";
     private static final String ACCESS = """
             roles:
               - {name: app, rights: [{right: read, prefix: app/}, {right: write, prefix: app/}]}
@@ -41,6 +42,7 @@ class ReleasedFilesIT {
     private final List<String> current = Repository.application();
     private final List<Process> nodes = new ArrayList<>();
     private final List<String> settings = new ArrayList<>();
+    private final int port = Ports.next();
 
     @TempDir
     private Path folder;
@@ -52,15 +54,36 @@ class ReleasedFilesIT {
 
     @Test
     void theFilesAndTheKvctlOfTheLastReleaseWorkWithACurrentNode() throws IOException {
-        List<String> released = Repository.application(Repository.releasedJar(Repository.releases().getLast()));
+        continueAfterASignIn(Repository.releases().getLast(), TOKEN_ORIGIN);
+        // Only the release's saved file names this origin.
+        String ca = folder.resolve("cluster/admin/ca.crt").toString();
+        Shell.Result console = Shell.run(folder, PATIENCE, List.of(
+                "curl", "-sSi", "--noproxy", "*", "--cacert", ca, "https://127.0.0.1:" + port + "/ui/"));
+        assertThat(console.out()).as("%s", console).containsPattern("connect-src [^;]* " + TOKEN_ORIGIN + ";");
+    }
+
+    @Test
+    @Tag("full")
+    void aLoginAndSavedKeysWithoutATokenEndpointKeepWorking() throws IOException {
+        continueAfterASignIn("10536fd5", "\"keys\"");
+    }
+
+    /** @param saved a text that the release saves with the issuer's keys */
+    private void continueAfterASignIn(String release, String saved) throws IOException {
+        List<String> released = Repository.application(Repository.releasedJar(release));
         String recipient = init(released);
         String backup;
         try (TestIssuer issuer = new TestIssuer()) {
+            issuer.announce(TOKEN_ORIGIN + "/token");
             settings.addAll(List.of(issuer.settings("--kv.security.issuers.company.sign-in=true")));
             startWithData(released, recipient);
             backup = awaitBackup();
             interruptAPull(released);
             signIn(released, issuer);
+            // The node may have read the issuer during the sign-in, which needs an endpoint that answers.
+            issuer.announce(TOKEN_ORIGIN + "/token");
+            await().atMost(PATIENCE).untilAsserted(
+                    () -> assertThat(folder.resolve("data/issuers/company")).content().contains(saved));
         }
         stopNodes();
 
@@ -97,6 +120,11 @@ class ReleasedFilesIT {
         kvctl(released, "put", "app/lost", "with the disk");
         kvctl(released, "pull", "app", "pulled");
         assertThat(folder.resolve("pulled/lost")).exists();
+        // The later release replaces the numbered copies with a mark.
+        kvctl(released, "pull", "app", "marked");
+        kvctl(Repository.application(Repository.releasedJar("3022bded")), "pull", "app", "marked");
+        assertThat(folder.resolve("marked/.kvctl/inside")).exists();
+        assertThat(folder.resolve("marked/.kvctl/1")).doesNotExist();
         stopNodes();
         Files.move(folder.resolve("data"), folder.resolve("lost-data"));
         startWithData(released, recipient);
@@ -116,6 +144,9 @@ class ReleasedFilesIT {
         assertThat(folder.resolve("pulled/.kvctl/current/color")).hasContent("blue")
                 .startsWith(folder.resolve("pulled"));
         assertThat(folder.resolve("pulled/.kvctl/1")).doesNotExist();
+        kvctl(current, "pull", "app", "marked");
+        assertThat(folder.resolve("marked/.kvctl/current/color")).hasContent("blue")
+                .startsWith(folder.resolve("marked"));
     }
 
     /** The command kills the pull, which leaves its record for the undo. */
@@ -142,7 +173,8 @@ class ReleasedFilesIT {
         issuer.routes.put("/.well-known/openid-configuration", _ -> """
                 {"issuer":"%1$s","jwks_uri":"%1$s/keys","token_endpoint":"%1$s/token",
                  "device_authorization_endpoint":"%1$s/device"}""".formatted(issuer.url()));
-        issuer.routes.put("/device", _ -> "{\"device_code\":\"a\",\"user_code\":\"b\",\"interval\":1}");
+        issuer.routes.put("/device", _ -> """
+                {"device_code":"a","user_code":"b","interval":1,"verification_uri":"%s"}""".formatted(issuer.url()));
         issuer.routes.put("/token", _ -> "{\"id_token\":\"" + issuer.token("alice") + "\"}");
         Files.writeString(folder.resolve("access.yaml"), ACCESS + """
                 identities:
@@ -174,7 +206,7 @@ class ReleasedFilesIT {
 
     /** Returns the recipient of the backups. */
     private String init(List<String> released) throws IOException {
-        kvctl(released, "init", "127.0.0.1", "--port", "" + Ports.next(), "--peer-port", "" + Ports.next());
+        kvctl(released, "init", "127.0.0.1", "--port", "" + port, "--peer-port", "" + Ports.next());
         kvctl(released, "context", "use", "cluster/admin");
         Files.writeString(folder.resolve("access.yaml"), ACCESS);
         Files.writeString(folder.resolve("web.token"), "a-declared-token-of-more-than-32-characters");
