@@ -52,7 +52,7 @@ import static org.awaitility.Awaitility.await;
 /** Checking a change has no side effects, and applying it touches only what it changes. */
 @CanvassTest
 @Timeout(300)
-@Tag("gate")
+@Tag("full")
 class ConfigCheckIT {
     private final String prefix = UUID.randomUUID() + "/";
     private final CanvassClient client;

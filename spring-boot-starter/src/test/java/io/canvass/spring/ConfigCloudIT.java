@@ -35,7 +35,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** What a change does to Spring Cloud's components, and to the listeners of its events. */
 @CanvassTest
 @Timeout(300)
-@Tag("gate")
+@Tag("full")
 @ExtendWith(OutputCaptureExtension.class)
 class ConfigCloudIT {
     private static final String INSTANCE = "spring.cloud.discovery.client.simple.instances.";

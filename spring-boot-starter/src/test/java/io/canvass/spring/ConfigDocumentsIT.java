@@ -41,7 +41,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 /** Stored files are ordered, activated and merged as files on disk are. */
 @CanvassTest
 @Timeout(300)
-@Tag("gate")
+@Tag("full")
 @ExtendWith(OutputCaptureExtension.class)
 class ConfigDocumentsIT {
     private static final String ON_PROFILE = "\n---\nspring.config.activate.on-profile: ";

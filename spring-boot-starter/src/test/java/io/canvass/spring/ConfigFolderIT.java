@@ -35,7 +35,7 @@ import static org.awaitility.Awaitility.await;
 /** The import of a folder, and the warnings of the imports that read it in another way. */
 @CanvassTest
 @Timeout(300)
-@Tag("gate")
+@Tag("full")
 @ExtendWith(OutputCaptureExtension.class)
 class ConfigFolderIT {
     private final String prefix = UUID.randomUUID() + "/";

@@ -50,7 +50,7 @@ import static org.awaitility.Awaitility.await;
 /** A check creates none of the beans that a properties class injects, and the class still gets and refuses the same values. */
 @CanvassTest
 @Timeout(300)
-@Tag("gate")
+@Tag("full")
 class ConfigInjectionIT {
     private static final List<String> LIFECYCLE = new CopyOnWriteArrayList<>();
     private static final Pattern REFUSED = Pattern.compile("^Revision (\\d+) ");

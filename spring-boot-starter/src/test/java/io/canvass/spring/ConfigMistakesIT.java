@@ -44,7 +44,7 @@ import static org.awaitility.Awaitility.await;
 /** An application neither uses a broken, emptied or half-changed configuration, nor fails to start because of one. */
 @CanvassTest
 @Timeout(300)
-@Tag("gate")
+@Tag("full")
 @ExtendWith(OutputCaptureExtension.class)
 class ConfigMistakesIT {
     private static final Duration LIMIT = Duration.ofMinutes(1);

@@ -19,7 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Stored files that import others, in a running application. */
 @CanvassTest
 @Timeout(300)
-@Tag("gate")
+@Tag("full")
 @ExtendWith(OutputCaptureExtension.class)
 class ConfigNeighboursIT {
     private static final String FOLLOW = "canvass.config.follow-imports=true";

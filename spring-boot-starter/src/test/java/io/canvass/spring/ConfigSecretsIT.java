@@ -46,7 +46,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 /** Encrypted values, with Spring Cloud on the class path. */
 @CanvassTest
 @Timeout(300)
-@Tag("gate")
+@Tag("full")
 @ExtendWith(OutputCaptureExtension.class)
 class ConfigSecretsIT {
     private static final String KEY = "encrypt.key=right";

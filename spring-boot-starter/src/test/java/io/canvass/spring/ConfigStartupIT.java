@@ -41,7 +41,7 @@ import static org.awaitility.Awaitility.await;
 /** Which configuration an application starts with, and what it says if there is none. */
 @CanvassTest
 @Timeout(300)
-@Tag("gate")
+@Tag("full")
 @ExtendWith(OutputCaptureExtension.class)
 class ConfigStartupIT {
     private static final Duration LIMIT = Duration.ofMinutes(1);

@@ -48,7 +48,7 @@ import org.springframework.context.annotation.Bean;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-@Tag("gate")
+@Tag("full")
 class DiscoveryIT {
     private final CanvassClient store = CanvassServer.shared().client();
     private final String prefix = "discovery/" + UUID.randomUUID() + "/";

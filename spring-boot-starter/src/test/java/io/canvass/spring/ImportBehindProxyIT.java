@@ -21,7 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-@Tag("gate")
+@Tag("full")
 class ImportBehindProxyIT {
     static class Application {}
 

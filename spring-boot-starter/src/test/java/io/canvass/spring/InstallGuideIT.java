@@ -42,7 +42,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Runs the manual's settings for a secured cluster, with the CA and the token that the install guide creates. */
 @Timeout(300)
-@Tag("gate")
+@Tag("full")
 class InstallGuideIT {
     private static final Duration LIMIT = Duration.ofMinutes(1);
 

@@ -25,7 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** A listener that blocks or throws must not keep the others from learning about the leadership. */
 @CanvassTest
 @Timeout(120)
-@Tag("gate")
+@Tag("full")
 class LeaderListenersIT {
     private final String role = UUID.randomUUID().toString();
 

@@ -36,7 +36,7 @@ import static org.awaitility.Awaitility.await;
 /** Many waiters of one application, and one lock. */
 @CanvassTest
 @Timeout(300)
-@Tag("gate")
+@Tag("full")
 class LockQueueIT {
     private static final Duration LONG = Duration.ofMinutes(5);
 

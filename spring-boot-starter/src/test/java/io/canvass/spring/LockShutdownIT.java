@@ -48,7 +48,7 @@ import static org.awaitility.Awaitility.await;
 /** Closes applications while their jobs run. */
 @CanvassTest
 @Timeout(120)
-@Tag("gate")
+@Tag("full")
 class LockShutdownIT {
     /** How long a job goes on after the shutdown has begun. A lock that is released too early is gone by then. */
     private static final long JOB_MILLIS = 250;

@@ -35,7 +35,7 @@ import static org.awaitility.Awaitility.await;
 
 /** A separate node, with HTTPS and authentication. */
 @Timeout(300)
-@Tag("gate")
+@Tag("full")
 class SecureStoreIT {
     static class App {}
 

@@ -26,7 +26,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Runs ShedLock's standard tests for lock providers. Its clock stands still between sleeps, so no lock expires early on a slow machine. */
 @Timeout(300)
-@Tag("gate")
+@Tag("full")
 class ShedLockContractIT extends AbstractExtensibleLockProviderIntegrationTest {
     private final CanvassClient client = CanvassServer.shared().client();
     private final String prefix = UUID.randomUUID() + "/";

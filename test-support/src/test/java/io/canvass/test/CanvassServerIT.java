@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Starts several nodes and makes an AOT cache. In the everyday build, the starter's tests use this module. */
-@Tag("gate")
+@Tag("full")
 class CanvassServerIT {
     @Test
     void eachNodeStartsEmptyAndEndsWhenItIsClosed() {

@@ -52,7 +52,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * {@code -Dconfig.cases} and {@code -Dconfig.seed} choose the cases.
  */
 @CanvassTest
-@Tag("gate")
+@Tag("full")
 @Timeout(3600)
 class SameAsBootIT {
     private static final int CASES = Integer.getInteger("config.cases", 200);

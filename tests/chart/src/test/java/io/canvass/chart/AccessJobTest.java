@@ -13,7 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The Job that applies declared roles and tokens. */
-@Tag("gate")
+@Tag("full")
 class AccessJobTest {
     private static final String PREFIX = "access.roles[0].rights[0].prefix";
 

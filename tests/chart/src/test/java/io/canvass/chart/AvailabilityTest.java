@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests token removal, reads without a majority, enabling TLS in one step, and spreading nodes across hosts. */
-@Tag("gate")
+@Tag("full")
 class AvailabilityTest {
     /** docs/operate/security.md advises removing the initial admin token once the cluster has an admin token of its own. */
     @Test

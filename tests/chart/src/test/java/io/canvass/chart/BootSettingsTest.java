@@ -17,7 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The chart follows the settings that a platform team gives to every Spring Boot service. */
-@Tag("gate")
+@Tag("full")
 class BootSettingsTest {
     private static final String PORT = "config.management.server.port=8081 ";
     private static final String POD = Chart.NAME + "-0";

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The chart's console. */
-@Tag("gate")
+@Tag("full")
 class ConsoleTest {
     private static final String SET = "three-nodes";
 

@@ -17,7 +17,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 /** The chart's etcd API. */
-@Tag("gate")
+@Tag("full")
 class EtcdTest {
     private static final String POD = "kv-canvass-1";
     private static final String POD_HOST = POD + ".kv-canvass-headless.stores.svc.cluster.local";

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Maintenance mode and backups. */
-@Tag("gate")
+@Tag("full")
 class MaintenanceTest {
     private static final Map<String, String> ON = Map.of("maintenance.enabled", "true");
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Probes, placement, rollouts and shutdown as the chart configures them. */
-@Tag("gate")
+@Tag("full")
 class OperationsTest {
     private final Manifests manifests = Manifests.of("three-nodes");
     private final StatefulSetSpec nodes = manifests.nodes().getSpec();

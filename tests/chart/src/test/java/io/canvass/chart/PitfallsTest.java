@@ -21,7 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Known pitfalls of running a consensus cluster on Kubernetes. */
-@Tag("gate")
+@Tag("full")
 class PitfallsTest {
     static List<String> sets() {
         return Chart.valueSets();

@@ -25,7 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The chart under Argo CD, Flux and OpenShift, as a dependency, and behind an Ingress. */
-@Tag("gate")
+@Tag("full")
 class PlatformTest {
     @Test
     void argoCdNeverDeletesTheBackups() {

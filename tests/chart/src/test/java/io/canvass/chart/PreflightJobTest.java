@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** What the preflight Job is given, and what its script does with it. A stand-in for kvctl prints its calls. */
-@Tag("gate")
+@Tag("full")
 class PreflightJobTest {
     private static final String SERVICE = "kv-canvass.stores.svc.cluster.local:8080";
 

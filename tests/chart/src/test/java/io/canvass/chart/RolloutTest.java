@@ -23,7 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Values for one rollout, corrections, and the guards of the number of replicas. */
-@Tag("gate")
+@Tag("full")
 class RolloutTest {
     private static final String SET = "three-nodes";
     private static final Manifests OLD = Manifests.of(SET);

@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The values for backups that the cluster makes itself. */
-@Tag("gate")
+@Tag("full")
 class ScheduledBackupTest {
     /** The image of an earlier release would reject them. */
     @Test

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Verifies that the decoder used by the other tests rejects invalid manifests. */
-@Tag("gate")
+@Tag("full")
 class StrictDecodingTest {
     private static final String POD = "apiVersion: v1\nkind: Pod\nmetadata: {name: a}\nspec:\n  containers:\n    - name: a\n      ";
 

@@ -33,7 +33,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Runs the server's jar with Spring Security, {@link Rules} and the manual's example of a filter. */
-@Tag("gate")
+@Tag("full")
 class SpringSecurityIT {
     private static final Pattern PORT = Pattern.compile(" is up: .*HTTP on port ([0-9]+),");
     private static final HttpClient HTTP = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
