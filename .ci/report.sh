@@ -28,6 +28,7 @@ summarize_tests() {
 }
 
 # Prints the classes above the gate's ceiling, except those that a table under "Guarantees" in testing.md names.
+# A suite reports the time of its classes again, but no tests.
 slow_tests() {
     local promised
     promised=$(sed -n '/^## Guarantees/,/^## /p' docs/design/testing.md | awk -F'|' '/^\|/ { printf "%s", $3 }')

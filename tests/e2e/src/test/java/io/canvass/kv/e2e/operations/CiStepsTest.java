@@ -47,8 +47,10 @@ class CiStepsTest {
     void aSlowClassThatTestsNoPromiseIsNamedAndFailsNothing(String name, String seconds, boolean named)
             throws IOException {
         Files.createSymbolicLink(folder.resolve("docs"), Repository.root().resolve("docs"));
-        Files.writeString(Files.createDirectories(folder.resolve("m/target/surefire-reports")).resolve("TEST-p.xml"),
-                "<testsuite name=\"p.%s\" time=\"%s\" tests=\"1\" skipped=\"0\">".formatted(name, seconds));
+        Path reports = Files.createDirectories(folder.resolve("m/target/surefire-reports"));
+        String report = "<testsuite name=\"p.%s\" time=\"%s\" tests=\"%d\" skipped=\"0\">";
+        Files.writeString(reports.resolve("TEST-class.xml"), report.formatted(name, seconds, 1));
+        Files.writeString(reports.resolve("TEST-suite.xml"), report.formatted("SuiteIT", "999", 0));
 
         Shell.Result result = run("gate_step touch -t 200001010000 $TIER_BEGUN");
 
