@@ -11,7 +11,7 @@
   <artifactId>canvass-embedding-tests</artifactId>
   <packaging>pom</packaging>
   <name>Canvass embedding tests</name>
-  <description>The libraries in applications of Spring Boot, with the versions that each release of Boot manages. Tests only.</description>
+  <description>The libraries in applications, with the versions that each Spring Boot manages. Tests only.</description>
 
   <properties>
     <!-- This module is not a library. -->
