@@ -708,6 +708,7 @@ paths:
     get:
       tags: [security]
       summary: List identities
+      description: Each item is as in getIdentity.
       operationId: getIdentities
       parameters:
         - {$ref: '#/components/parameters/limit'}
@@ -727,7 +728,7 @@ paths:
         - {name: name, in: path, required: true, schema: {type: string, pattern: "^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$"}}
       responses:
         "200":
-          description: The identity
+          description: The identity, with a `warning` if others may be able to match it, or this node lacks its issuer
           content:
             application/json: {schema: {type: object}}
         default: {$ref: '#/components/responses/Problem'}
@@ -752,7 +753,7 @@ paths:
                 ttl: {type: string}
       responses:
         "200":
-          description: Changed; 201 if it is new
+          description: Changed; 201 if it is new. It may have a `warning`, as in getIdentity
           content:
             application/json: {schema: {type: object}}
         default: {$ref: '#/components/responses/Problem'}

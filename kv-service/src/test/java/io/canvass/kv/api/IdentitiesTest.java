@@ -1,6 +1,8 @@
 package io.canvass.kv.api;
 
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -271,6 +273,30 @@ class IdentitiesTest {
         for (String claims : List.of("'sub':'a'", "'azp':'job'", "'email':'a','email_verified':true",
                 "'name':'a','groups':'b'")) {
             assertThat(identity("team", claims, "shop").text()).contains("authRevision").doesNotContain("warning");
+        }
+    }
+
+    @Test
+    void anIdentityWithoutAnOwnerGivesAWarningWhereverItIsSavedOrShown(@TempDir Path folder) throws IOException {
+        String claims = "'kubernetes.io.serviceaccount.name':'shop'";
+        String warning = "Other tenants of the issuer can match 'pods'";
+        assertReply(identity("pods", claims, "shop"), 201, warning);
+        assertReply(wire.get("/v1/auth/identities/pods", admin), 200, warning);
+        assertThat(wire.get("/v1/auth/identities", admin).json().findParents("warning"))
+                .extracting(item -> item.path("name").asString())
+                .containsExactly("pods");
+
+        Path token = Files.writeString(folder.resolve("token"), admin.substring(admin.lastIndexOf(' ')));
+        Path file = Files.writeString(
+                folder.resolve("access.json"), json("'identities':[{'name':'pods'," + entry(claims, "shop") + "}]"));
+        for (String command : List.of("identity list", "identity list --json", "access apply " + file,
+                "access apply --dry-run " + file,
+                "identity set pods --issuer company --role shop --claim kubernetes.io.pod.name=shop-0")) {
+            StringWriter errors = new StringWriter();
+            String line = command + " --url=http://127.0.0.1:" + server.port() + " --token-file=" + token;
+            int status = Kvctl.run(new PrintWriter(Writer.nullWriter()), new PrintWriter(errors), line.split(" ", -1));
+            assertThat(status).as("%s: %s", command, errors).isZero();
+            assertThat(errors.toString()).as(command).startsWith("Warning: " + warning).hasLineCount(1);
         }
     }
 

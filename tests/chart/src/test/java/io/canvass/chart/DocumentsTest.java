@@ -74,6 +74,25 @@ class DocumentsTest {
         assertThat(Chart.manifests(set, Chart.KUBERNETES, Map.of(path, value))).isNotEmpty();
     }
 
+    /** kube-prometheus-stack ignores objects that lack the label of its own release. */
+    @Test
+    void theMonitoringCommandLabelsTheMonitorAndTheRulesForPrometheus() {
+        String guide = Chart.text(Chart.repository().resolve(GUIDE));
+        String command = guide.substring(guide.indexOf("## Monitoring")).lines()
+                .filter(line -> line.startsWith("$ helm upgrade")).findFirst().orElseThrow();
+        assertThat(SET.matcher(command).replaceAll("").strip())
+                .isEqualTo("$ helm upgrade kv helm/canvass -n stores --reset-then-reuse-values");
+        Map<String, String> values = new LinkedHashMap<>();
+        SET.matcher(command).results().forEach(match -> values.put(match.group(1), match.group(2)));
+
+        List<String> rendered = List.of(Chart.manifests("three-nodes", Chart.KUBERNETES, values).split("\n---\n", -1));
+        for (String kind : List.of("ServiceMonitor", "PrometheusRule")) {
+            assertThat(rendered).filteredOn(text -> text.contains("\nkind: " + kind + "\n")).singleElement()
+                    .extracting(Chart::yaml).extracting("metadata.labels.release").isEqualTo("prometheus");
+        }
+        assertThat(Chart.notes("three-nodes", Chart.KUBERNETES, values)).doesNotContain("WARNING");
+    }
+
     /** Helm reuses values, and a rollback without a revision may return to one that failed. */
     @ParameterizedTest
     @ValueSource(strings = {"docs/operate/helm.md", CHANGES, "helm/canvass/templates/NOTES.txt", "helm/canvass/files/preflight.sh"})

@@ -137,6 +137,21 @@ class ValuesTest {
     }
 
     @Test
+    void theNotesWarnIfPrometheusMayBeRefused() {
+        String monitor = "monitoring.serviceMonitor.enabled";
+        String from = "networkPolicy.httpFrom[0].podSelector.matchLabels.app";
+        String noToken = "WARNING: monitoring.serviceMonitor.tokenSecret.name is empty";
+        String policy = "WARNING: networkPolicy.httpFrom must include Prometheus";
+        assertThat(Chart.notes("three-nodes", Chart.KUBERNETES, Map.of(monitor, "true")))
+                .contains(noToken).doesNotContain(policy);
+        assertThat(Chart.notes("monitoring", Chart.KUBERNETES, Map.of(from, "shop")))
+                .contains(policy).doesNotContain(noToken);
+        assertThat(Chart.notes("monitoring", Chart.KUBERNETES, Map.of(from, "shop", "networkPolicy.enabled", "false")))
+                .doesNotContain(policy);
+        assertThat(Chart.notes("three-nodes", Chart.KUBERNETES, Map.of(from, "shop"))).doesNotContain("WARNING");
+    }
+
+    @Test
     void theNotesContainInstructionsAndWarnings() {
         assertThat(Chart.notes("single-node", Chart.KUBERNETES, Map.of())).contains("1 node,", "WARNING: auth.insecure=true");
         assertThat(Chart.notes("three-nodes", Chart.KUBERNETES, Map.of())).doesNotContain("WARNING");

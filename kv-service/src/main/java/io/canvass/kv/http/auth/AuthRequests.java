@@ -181,7 +181,16 @@ final class AuthRequests implements Endpoints {
     }
 
     private void identities(HttpServletRequest request, HttpServletResponse response) throws IOException {
-        list(request, response, state -> principals(state, IDENTITIES), Principal::name, AuthJson::principal);
+        list(request, response, state -> principals(state, IDENTITIES), Principal::name, this::principal);
+    }
+
+    /** An identity may be older than its warning, or than the settings of its issuer. */
+    private void principal(JsonGenerator json, Principal principal) {
+        AuthJson.principal(json, principal);
+        if (principal.credential() instanceof Credential.Claims claims) {
+            IdentityWarnings.add(Optional.empty(), Map.of(principal.name(), claims), security.issuers())
+                    .ifPresent(text -> json.writeStringProperty("warning", text));
+        }
     }
 
     private static Stream<Principal> principals(AuthState state, String root) {
@@ -246,7 +255,7 @@ final class AuthRequests implements Endpoints {
         String name = name(request, root);
         QueryParameters.parse(request.getQueryString(), List.of());
         Principal principal = existing(fresh(), root, name);
-        reply(request, response, json -> AuthJson.principal(json, principal));
+        reply(request, response, json -> principal(json, principal));
     }
 
     private static Principal existing(AuthState state, String root, String name) {

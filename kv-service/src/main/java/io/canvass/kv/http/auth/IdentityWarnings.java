@@ -1,9 +1,12 @@
 package io.canvass.kv.http.auth;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.canvass.kv.security.Issuer;
@@ -18,8 +21,10 @@ final class IdentityWarnings {
 
     /** Joins the warnings about these identities, which are given by name, to another one. */
     static Optional<String> add(Optional<String> other, Map<String, Claims> identities, List<Issuer> known) {
-        return Stream.of(other, unknownIssuer(identities, known), editable(identities))
-                .flatMap(Optional::stream)
+        return Stream.concat(
+                        Stream.of(other, unknownIssuer(identities, known), editable(identities))
+                                .flatMap(Optional::stream),
+                        ownerless(identities, known))
                 .reduce((first, next) -> first + " " + next);
     }
 
@@ -35,14 +40,27 @@ final class IdentityWarnings {
     private static Optional<String> editable(Map<String, Claims> identities) {
         List<String> names = identities.entrySet().stream()
                 .filter(identity -> Jwt.canUsersChoose(identity.getValue().required()))
-                .map(identity -> "'" + identity.getKey() + "'")
-                .sorted()
+                .map(Map.Entry::getKey)
                 .toList();
-        String more = names.size() > MAX_NAMES ? " and " + (names.size() - MAX_NAMES) + " more" : "";
-        return names.stream()
-                .limit(MAX_NAMES)
-                .reduce((first, next) -> first + ", " + next)
-                .map(listed -> "At many providers, users can edit their profile to match " + listed + more
+        return names.isEmpty()
+                ? Optional.empty()
+                : Optional.of("At many providers, users can edit their profile to match " + listed(names)
                         + ". Require sub or a group instead, or email together with email_verified=true.");
+    }
+
+    private static Stream<String> ownerless(Map<String, Claims> identities, List<Issuer> known) {
+        Map<String, String> urls = known.stream().collect(Collectors.toMap(Issuer::name, Issuer::iss));
+        Map<String, List<String>> byMissingClaim = new TreeMap<>();
+        identities.forEach((name, claims) -> SharedIssuers
+                .missingClaim(urls.getOrDefault(claims.issuer(), ""), claims.required())
+                .ifPresent(claim -> byMissingClaim.computeIfAbsent(claim, _ -> new ArrayList<>()).add(name)));
+        return byMissingClaim.entrySet().stream().map(group -> "Other tenants of the issuer can match "
+                + listed(group.getValue()) + ", because no claim names the owner. Also require " + group.getKey()
+                + ".");
+    }
+
+    private static String listed(List<String> names) {
+        String more = names.size() > MAX_NAMES ? " and " + (names.size() - MAX_NAMES) + " more" : "";
+        return names.stream().sorted().limit(MAX_NAMES).collect(Collectors.joining("', '", "'", "'")) + more;
     }
 }

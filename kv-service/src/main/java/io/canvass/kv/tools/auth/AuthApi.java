@@ -45,11 +45,15 @@ final class AuthApi {
         };
     }
 
-    /** Prints the result of a change, and the node's warning if no admin is left. */
+    /** Prints the result of a change, and the node's warning, if any. */
     static void report(CommandSpec spec, ClusterOptions.WithJson cluster, ClusterClient.Answer answer, String text) {
         cluster.print(Output.of(spec), answer.object(), text);
-        if (answer.json().has("warning")) {
-            spec.commandLine().getErr().println("Warning: " + Printable.text(ApiJson.cell(answer.json(), "warning")));
+        warn(spec, answer.json());
+    }
+
+    static void warn(CommandSpec spec, JsonNode json) {
+        if (json.has("warning")) {
+            spec.commandLine().getErr().println("Warning: " + Printable.text(ApiJson.cell(json, "warning")));
         }
     }
 

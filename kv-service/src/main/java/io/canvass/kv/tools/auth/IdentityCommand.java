@@ -1,5 +1,6 @@
 package io.canvass.kv.tools.auth;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -62,9 +63,15 @@ public final class IdentityCommand {
     void list(@Mixin ClusterOptions.WithJson cluster) {
         try (Session session = cluster.session()) {
             String[] columns = {"NAME", "ISSUER", "CLAIMS", "ROLES", "EXPIRES"};
-            new Listing(Output.of(spec), cluster, IdentityCommand::cells, columns)
-                    .addAll(AuthApi.pages(session, AuthApi.IDENTITIES), "items")
-                    .end();
+            Listing listing = new Listing(Output.of(spec), cluster, IdentityCommand::cells, columns);
+            List<JsonNode> doubtful = new ArrayList<>();
+            for (JsonNode page : AuthApi.pages(session, AuthApi.IDENTITIES)) {
+                page.path("items").forEach(listing::add);
+                page.path("items").valueStream().filter(identity -> identity.has("warning")).forEach(doubtful::add);
+            }
+            listing.end();
+            // Below the table, which could otherwise push them off the screen.
+            doubtful.forEach(identity -> AuthApi.warn(spec, identity));
         }
     }
 
