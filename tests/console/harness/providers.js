@@ -12,6 +12,7 @@ import { recipe } from './cluster.js';
 import { WAIT_MILLIS } from './until.js';
 
 const TOKEN_SECONDS = 4;
+const SCOPE = 'openid profile email';
 const KEY = generateKeyPairSync('rsa', { modulusLength: 2048 });
 const KEY_ID = randomUUID();
 
@@ -80,9 +81,12 @@ async function imitation(iss, { clientId, redirectUris }) {
     };
 
     /** @param {Record<string, string>} form */
-    function tokens({ code, device_code: device, refresh_token: refresh, code_verifier: verifier = '' }) {
+    function tokens({ code, device_code: device, refresh_token: refresh, code_verifier: verifier = '', scope }) {
         const { username, nonce, code_challenge: challenge } = grants.get(code ?? device ?? refresh) ?? {};
         if (!username) return { error: challenge ? 'authorization_pending' : 'invalid_grant' };
+        // For ann it needs the scope again, like Entra. It has granted bob only a part, so he may not ask for all.
+        if (refresh && username === 'ann' && scope !== SCOPE) return { error: 'invalid_request' };
+        if (refresh && username === 'bob' && scope) return { error: 'invalid_scope' };
         assert.ok(refresh || challenge === createHash('sha256').update(verifier).digest('base64url'));
         grants.delete(code ?? device ?? refresh);
         const iat = Math.floor(Date.now() / 1000);

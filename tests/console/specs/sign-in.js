@@ -34,6 +34,7 @@ test('two people of a group sign in and are named in the history, and one who le
         env: { ...process.env, PATH: `${ROOT}/bin:${process.env.PATH}`, KVCTL_HOME: home, ...more },
     });
     errors.provider = new URL(cluster.issuerUrl()).origin;
+    errors.allow(400, /\/token$/);
     try {
         await shell(recipe('bash'), { KVCTL_URL: base, KVCTL_TOKEN: cluster.adminToken });
         await put(cluster, key, 'first');
@@ -75,7 +76,9 @@ test('two people of a group sign in and are named in the history, and one who le
         await enter(bob, 'bob');
         await expectTyped(bob, 'unsaved');
 
+        const bobsFirst = await tokenOf(bob);
         await until(async () => assert.notEqual(await tokenOf(ann), first));
+        await until(async () => assert.notEqual(await tokenOf(bob), bobsFirst));
         assert.match((await shell(`kvctl put ${key} shell; kvctl logout`)).stdout, /Signed out/);
         await goTo(ann, `${linkTo(key)}&view=history`);
         await expectTexts(ann.locator('.versions .author'),

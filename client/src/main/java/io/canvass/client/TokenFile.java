@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -17,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * The token in a file that may be replaced. A new token can reach the file before it reaches a node, so the former one
  * stands in while the new one is rejected. Thread-safe.
  */
-final class TokenFile implements Supplier<String> {
+final class TokenFile implements TokenSource {
     private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** The former token is forgotten when the new one has been in use for so long without a rejection. */
     private static final long PROBATION_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -94,8 +93,8 @@ final class TokenFile implements Supplier<String> {
         return current;
     }
 
-    /** Reports that a node has not accepted the token. Does not block. */
-    synchronized void rejected(String token) {
+    @Override
+    public synchronized void rejected(String token) {
         checkNanos = clockNanos.getAsLong();
         if (token.equals(current)) {
             currentWasRejected = true;

@@ -77,8 +77,8 @@ final class Tokens {
 
     /** Reports that a node has not accepted the token. Does not block. */
     void rejected(String secret) {
-        if (supplier instanceof TokenFile file) {
-            file.rejected(secret);
+        if (supplier instanceof TokenSource source) {
+            source.rejected(secret);
         }
     }
 

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.Writer;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -35,6 +37,9 @@ import io.canvass.kv.security.TestIssuer;
 import io.canvass.kv.store.model.Commands;
 import io.canvass.kv.store.model.Right;
 import io.canvass.kv.tools.Kvctl;
+import io.canvass.kv.tools.cli.ClusterClient;
+import io.canvass.kv.tools.cli.Credentials;
+import io.canvass.kv.tools.cli.Login;
 import io.canvass.proto.kv.v1.Grant;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -45,8 +50,10 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** Callers with a JWT on the HTTP port, whose clock the tests move. */
@@ -297,6 +304,54 @@ class IdentitiesTest {
             int status = Kvctl.run(new PrintWriter(Writer.nullWriter()), new PrintWriter(errors), line.split(" ", -1));
             assertThat(status).as("%s: %s", command, errors).isZero();
             assertThat(errors.toString()).as(command).startsWith("Warning: " + warning).hasLineCount(1);
+        }
+    }
+
+    /** The login's own clock says that its token is good for an hour. */
+    private Login refusedLogin(Path file, String refreshToken) throws IOException {
+        long expiry = Instant.now().getEpochSecond() - 3600;
+        String refused = issuer.sign(issuer.claims("ann").claim("iat", expiry - 3600).claim("exp", expiry));
+        new Login(file).begin(issuer.url(), "canvass", "openid", issuer.ca().toString(),
+                JsonNodeFactory.instance.objectNode().put("id_token", refused).put("refresh_token", refreshToken));
+        return new Login(file);
+    }
+
+    @Test
+    void bothClientsOfKvctlRenewARefusedLoginOnce(@TempDir Path folder) throws IOException {
+        URI url = URI.create("http://127.0.0.1:" + server.port());
+        Consumer<Login> plain = login -> {
+            try (ClusterClient client = new ClusterClient(url, PATIENCE, new Credentials(Optional.empty(), login))) {
+                client.change("PUT", "/v1/kv/shop/a", Map.of("a", "b"));
+            }
+        };
+        Consumer<Login> forKeys = login -> {
+            try (CanvassClient client =
+                    CanvassClient.builder().nodes(url.toString()).token(login).timeout(PATIENCE).build()) {
+                client.put("shop/a", "b");
+            }
+        };
+        AtomicLong renewals = new AtomicLong();
+        AtomicReference<String> audience = new AtomicReference<>();
+        issuer.announce(issuer.url() + "/token");
+        issuer.routes.put("/token", _ -> json("'id_token':'"
+                + issuer.sign(issuer.claims("ann" + renewals.incrementAndGet()).audience(audience.get())) + "'"));
+        try {
+            for (Consumer<Login> write : List.of(plain, forKeys)) {
+                Path file = folder.resolve("login");
+                renewals.set(0);
+                audience.set("canvass");
+                write.accept(refusedLogin(file, "r"));
+                write.accept(new Login(file));
+                assertThat(renewals).as("the next command has the new token").hasValue(1);
+
+                assertThatThrownBy(() -> write.accept(refusedLogin(file, ""))).hasMessageContaining("expired");
+                audience.set("another");
+                assertThatThrownBy(() -> write.accept(refusedLogin(file, "r"))).hasMessageContaining("audience");
+                assertThat(renewals).hasValue(2);
+            }
+            assertThat(wire.get("/v1/kv/shop/a?history=true", admin).json().findValuesAsString("author")).hasSize(4);
+        } finally {
+            issuer.announce("https://tokens.invalid/token");
         }
     }
 

@@ -58,16 +58,17 @@ public final class LoginCommand implements Callable<Integer> {
         JsonNode issuer = choose(ask("check", Optional.empty()).path("signIn"));
         String url = issuer.path("url").asString("");
         String clientId = issuer.path("clientId").asString("");
+        String scope = issuer.path("scope").asString("openid");
         String ca = issuerCa.map(file -> file.toAbsolutePath().toString()).orElse("");
         try (ProviderClient provider = new ProviderClient(url, ca)) {
             JsonNode tokens = Login.requiring("id_token", new DeviceFlow(provider, this::say, TimeUnit.SECONDS::sleep)
-                    .authorize(clientId, issuer.path("scope").asString("openid")));
+                    .authorize(clientId, scope));
             String token = tokens.path("id_token").asString();
             var _ = Issuer.claims(token);
             String caller = ask("whoami", Optional.of(token)).path("principal").asString("");
             Contexts contexts = Contexts.ofUser();
             String context = nodes.context().orElseGet(() -> saveContext(contexts));
-            new Login(contexts.login(context)).begin(url, clientId, ca, tokens);
+            new Login(contexts.login(context)).begin(url, clientId, scope, ca, tokens);
             Output.of(spec).println(Printable.text("Signed in as " + caller + ", in the context " + context + "."));
             if (tokens.path("refresh_token").stringValue("").isEmpty()) {
                 say("Warning: The provider will not renew this login: " + Login.NO_REFRESH_TOKEN + ".");

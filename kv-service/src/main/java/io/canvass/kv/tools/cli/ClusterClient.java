@@ -1,5 +1,6 @@
 package io.canvass.kv.tools.cli;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -13,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateExpiredException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +29,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The HTTP client of kvctl. It sends each request to one server, without retries. */
+/** The HTTP client of kvctl. It sends each request to one server, and repeats it only for a renewed login. */
 public final class ClusterClient implements AutoCloseable {
     /** A TLS port answers plain HTTP with status 400. */
     private static final String HTTPS_HINT = " If the node uses TLS, its URL must begin with https://.";
@@ -37,6 +39,8 @@ public final class ClusterClient implements AutoCloseable {
     private static final int MIN_CONNECT_SECONDS = 5;
     private static final int MAX_CONNECT_SECONDS = 60;
     private static final int UNAUTHENTICATED = 401;
+    private static final String AUTHORIZATION = "Authorization";
+    private static final String BEARER = "Bearer ";
     /** The node's error message mentions an HTTP header, but kvctl users need to know the command-line options. */
     private static final String CREDENTIALS_HINT =
             " Pass a token with --token-file or KVCTL_TOKEN, or a certificate with --cert and --key.";
@@ -143,12 +147,36 @@ public final class ClusterClient implements AutoCloseable {
     /** @throws ToolException if the host cannot be resolved */
     public HttpRequest.Builder request(String path) {
         HttpRequest.Builder request = HttpRequest.newBuilder(NodeUrls.forClient(URI.create(root + path))).timeout(timeout);
-        access.token().ifPresent(secret -> request.header("Authorization", "Bearer " + secret));
+        access.token().ifPresent(secret -> request.header(AUTHORIZATION, BEARER + secret));
         return request;
     }
 
     public <T> HttpResponse<T> exchange(HttpRequest.Builder request, HttpResponse.BodyHandler<T> body) throws IOException, InterruptedException {
-        return http.send(request.build(), body);
+        return renewing(request, sent -> http.send(sent, body));
+    }
+
+    private interface Sender<T> {
+        HttpResponse<T> send(HttpRequest request) throws IOException, InterruptedException;
+    }
+
+    /** A provider can withdraw a token's key at any time, so a refused login gets one more attempt with a new token. */
+    private <T> HttpResponse<T> renewing(HttpRequest.Builder request, Sender<T> sender)
+            throws IOException, InterruptedException {
+        HttpRequest first = request.build();
+        HttpResponse<T> response = sender.send(first);
+        Optional<String> sent = first.headers().firstValue(AUTHORIZATION).map(text -> text.substring(BEARER.length()));
+        if (response.statusCode() != UNAUTHENTICATED || sent.isEmpty()) {
+            return response;
+        }
+        access.tokens().rejected(sent.get());
+        String next = access.tokens().get();
+        if (next.equals(sent.get())) {
+            return response;
+        }
+        if (response.body() instanceof Closeable unread) {
+            unread.close();
+        }
+        return sender.send(request.setHeader(AUTHORIZATION, BEARER + next).build());
     }
 
     /**
@@ -194,7 +222,8 @@ public final class ClusterClient implements AutoCloseable {
      */
     public Answer send(HttpRequest.Builder request, int lost) {
         try {
-            HttpResponse<byte[]> response = receive(request.header("Accept", "application/json, */*;q=0.1").build());
+            HttpResponse<byte[]> response =
+                    renewing(request.header("Accept", "application/json, */*;q=0.1"), this::receive);
             Answer answer = Answer.of(response.statusCode(), response.body());
             return new Answer(answer.status(), answer.text(), answer.json(), response.headers().firstValue(CLUSTER_ID).orElse(""));
         } catch (IOException e) {

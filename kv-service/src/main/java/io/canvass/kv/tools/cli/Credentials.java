@@ -1,24 +1,25 @@
 package io.canvass.kv.tools.cli;
 
 import java.util.Optional;
-import java.util.function.Supplier;
 
 import javax.net.ssl.SSLContext;
+
+import io.canvass.client.TokenSource;
 
 /**
  * The TLS context and token for connecting to nodes. Thread-safe.
  *
  * @param tls empty for the JVM's default, which trusts public CAs and sends no client certificate
- * @param tokens gives the current API token, if there is one
+ * @param tokens gives the current API token, or an empty text
  */
-public record Credentials(Optional<SSLContext> tls, Supplier<Optional<String>> tokens) {
+public record Credentials(Optional<SSLContext> tls, TokenSource tokens) {
     public Credentials(Optional<SSLContext> tls, Optional<String> token) {
-        this(tls, () -> token);
+        this(tls, () -> token.orElse(""));
     }
 
     /** May block while a login is renewed. */
     public Optional<String> token() {
-        return tokens.get();
+        return Optional.of(tokens.get()).filter(token -> !token.isEmpty());
     }
 
     /** Omits the token. */

@@ -9,12 +9,14 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import java.util.function.LongSupplier;
 
 import com.nimbusds.jwt.JWTClaimsSet;
+import io.canvass.client.TokenSource;
 import io.canvass.kv.files.PrivateFiles;
 import io.canvass.kv.files.TextFile;
 import io.canvass.kv.security.Issuer;
@@ -25,25 +27,36 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /** The result of {@code kvctl login}, in a file that only its owner can read. It renews its token. Thread-safe. */
-public final class Login implements Supplier<String> {
+public final class Login implements TokenSource {
     public static final String NO_REFRESH_TOKEN = "it gave no refresh token. Many need the scope offline_access in the"
             + " nodes' kv.security.issuers.NAME.scope";
 
     private static final long RETRY_MILLIS = 5000;
+    /** A node with wrong settings refuses every token, and a watch would ask for new ones without end. */
+    private static final long EARLY_RENEWAL_PAUSE_MILLIS = 60_000;
 
     private final Path file;
+    private final LongSupplier clockMillis;
+    private volatile String refused = "";
+    private long renewedEarlyMillis;
     private ObjectNode saved = JsonNodeFactory.instance.objectNode();
     private long failedMillis;
     private String failure = "";
     private boolean inUse;
 
     public Login(Path file) {
+        this(file, System::currentTimeMillis);
+    }
+
+    public Login(Path file, LongSupplier clockMillis) {
         this.file = file;
+        this.clockMillis = clockMillis;
     }
 
     /** @param caFile empty for the CAs that Java trusts */
-    public synchronized void begin(String issuer, String clientId, String caFile, JsonNode tokens) throws IOException {
-        saved.put("issuer", issuer).put("clientId", clientId).put("ca", caFile);
+    public synchronized void begin(String issuer, String clientId, String scope, String caFile, JsonNode tokens)
+            throws IOException {
+        saved.put("issuer", issuer).put("clientId", clientId).put("scope", scope).put("ca", caFile);
         PrivateFiles.createDirectories(Objects.requireNonNull(file.getParent()));
         save(tokens);
     }
@@ -62,7 +75,7 @@ public final class Login implements Supplier<String> {
     private void save(JsonNode tokens) throws IOException {
         String token = requiring("id_token", tokens).path("id_token").asString();
         JWTClaimsSet claims = Issuer.claims(token);
-        Instant now = Instant.now();
+        Instant now = Instant.ofEpochMilli(clockMillis.getAsLong());
         Instant issued = claims.getIssueTime() == null ? now : claims.getIssueTime().toInstant();
         Duration life = Duration.between(issued, claims.getExpirationTime().toInstant());
         saved.put("token", token)
@@ -75,7 +88,7 @@ public final class Login implements Supplier<String> {
     /** @throws ToolException if the token cannot be renewed, and has expired so long ago that nodes refuse it */
     @Override
     public synchronized String get() {
-        if (isDue() && Math.abs(System.currentTimeMillis() - failedMillis) > RETRY_MILLIS) {
+        if (isDue() && Math.abs(clockMillis.getAsLong() - failedMillis) > RETRY_MILLIS) {
             try {
                 load();
                 if (isDue()) {
@@ -83,11 +96,11 @@ public final class Login implements Supplier<String> {
                 }
                 failure = "";
             } catch (IOException e) {
-                failedMillis = System.currentTimeMillis();
+                failedMillis = clockMillis.getAsLong();
                 failure = TextFile.reason(e).strip();
             }
         }
-        long expiredMillis = System.currentTimeMillis() - saved.path("expiresMillis").asLong(0);
+        long expiredMillis = clockMillis.getAsLong() - saved.path("expiresMillis").asLong(0);
         if (!failure.isEmpty() && expiredMillis >= TimeUnit.SECONDS.toMillis(Jwt.CLOCK_SKEW_SECONDS)) {
             String message = "The login has ended, and the provider did not renew it: " + failure
                     + ". Run 'kvctl login', or 'kvctl logout'.";
@@ -102,6 +115,11 @@ public final class Login implements Supplier<String> {
         return text("token");
     }
 
+    @Override
+    public void rejected(String token) {
+        refused = token;
+    }
+
     /** Commands take turns, because a provider may accept each refresh token only once. */
     private void renew() throws IOException {
         Path lock = file.resolveSibling("lock");
@@ -111,16 +129,35 @@ public final class Login implements Supplier<String> {
             if (!isDue()) {
                 return;
             }
+            if (refused.equals(text("token"))) {
+                renewedEarlyMillis = clockMillis.getAsLong();
+            }
             if (text("refreshToken").isEmpty()) {
                 throw new IOException(NO_REFRESH_TOKEN);
             }
             try (ProviderClient provider = new ProviderClient(text("issuer"), text("ca"))) {
-                save(provider.post(provider.endpoint("token_endpoint"), Map.of(
-                        "grant_type", "refresh_token",
-                        "refresh_token", text("refreshToken"),
-                        "client_id", text("clientId"))));
+                save(refresh(provider));
             }
         }
+    }
+
+    /**
+     * Entra needs the scope again. Other providers refuse it if they have granted only a part (RFC 6749, section 6).
+     * The file of an earlier release has none.
+     */
+    private JsonNode refresh(ProviderClient provider) throws IOException {
+        String endpoint = provider.endpoint("token_endpoint");
+        Map<String, String> form = Map.of(
+                "grant_type", "refresh_token", "refresh_token", text("refreshToken"), "client_id", text("clientId"));
+        if (saved.has("scope")) {
+            Map<String, String> scoped = new HashMap<>(form);
+            scoped.put("scope", text("scope"));
+            JsonNode answer = provider.post(endpoint, scoped);
+            if (!answer.path("error").asString("").equals("invalid_scope")) {
+                return answer;
+            }
+        }
+        return provider.post(endpoint, form);
     }
 
     private void load() throws IOException {
@@ -132,7 +169,9 @@ public final class Login implements Supplier<String> {
     }
 
     private boolean isDue() {
-        return System.currentTimeMillis() >= saved.path("renewMillis").asLong(0);
+        long nowMillis = clockMillis.getAsLong();
+        return nowMillis >= saved.path("renewMillis").asLong(0) || (refused.equals(text("token"))
+                && Math.abs(nowMillis - renewedEarlyMillis) >= EARLY_RENEWAL_PAUSE_MILLIS);
     }
 
     private String text(String member) {

@@ -148,9 +148,7 @@ public final class NodeOptions {
     /** @throws ToolException if a file is unreadable or malformed */
     public Credentials access() {
         Optional<Login> login = login();
-        return login.isPresent()
-                ? new Credentials(tls(), () -> login.map(Login::get))
-                : new Credentials(tls(), token());
+        return login.isPresent() ? new Credentials(tls(), login.get()) : new Credentials(tls(), token());
     }
 
     /** A command that runs for long follows its login or token file, because a JWT expires. */

@@ -1,10 +1,15 @@
 package io.canvass.kv.tools.auth;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Scanner;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 
 import io.canvass.kv.security.ProviderClient;
 import io.canvass.kv.security.TestIssuer;
@@ -67,7 +72,7 @@ class LoginTest {
 
     private Login expired(long seconds, String refreshToken) throws IOException {
         String token = issuer.sign(issuer.claims("ann").claim("iat", 1000 + seconds).claim("exp", 1000));
-        new Login(folder.resolve("login")).begin(issuer.url(), "canvass", issuer.ca().toString(),
+        new Login(folder.resolve("login")).begin(issuer.url(), "canvass", "openid api://a/b", issuer.ca().toString(),
                 JsonNodeFactory.instance.objectNode().put("id_token", token).put("refresh_token", refreshToken));
         return new Login(folder.resolve("login"));
     }
@@ -81,5 +86,76 @@ class LoginTest {
         String next = issuer.token("ann");
         issuer.routes.put("/token", _ -> "{\"id_token\":\"" + next + "\"}");
         assertThat(expired(3600, "r").get()).isEqualTo(next);
+    }
+
+    /** Returns the forms that the provider gets. It refuses those that contain the text. */
+    private List<String> renewals(String refused, String error) {
+        List<String> forms = new CopyOnWriteArrayList<>();
+        issuer.routes.put("/token", call -> {
+            forms.add(new Scanner(call.getRequestBody(), StandardCharsets.UTF_8).next());
+            return forms.getLast().contains(refused)
+                    ? "{\"error\":\"" + error + "\"}"
+                    : "{\"id_token\":\"" + issuer.token("ann") + "\"}";
+        });
+        return forms;
+    }
+
+    @Test
+    void aRenewalNamesTheScopeUnlessTheProviderRefusesIt() throws IOException {
+        List<String> forms = renewals("nothing", "");
+        assertThat(expired(3600, "r").get()).startsWith("eyJ");
+        assertThat(forms).singleElement().asString().contains("scope=openid+api%3A%2F%2Fa%2Fb");
+
+        forms = renewals("scope=", "invalid_scope");
+        assertThat(expired(3600, "r").get()).startsWith("eyJ");
+        assertThat(forms).hasSize(2);
+
+        forms = renewals("scope=", "invalid_grant");
+        assertThatThrownBy(expired(3600, "r")::get).hasMessageContaining("invalid_grant");
+        assertThat(forms).hasSize(1);
+    }
+
+    @Test
+    void aLoginOfAnEarlierReleaseIsRenewedWithoutAScope() throws IOException {
+        List<String> forms = renewals("scope", "invalid_request");
+        Login login = expired(3600, "r");
+        Path file = folder.resolve("login");
+        Files.writeString(file, Files.readString(file).replaceFirst("\"scope\":\"[^\"]+\",", ""));
+        assertThat(login.get()).startsWith("eyJ");
+        assertThat(forms).hasSize(1);
+    }
+
+    @Test
+    void refusalsCauseAtMostOneRenewalAMinute() throws IOException {
+        List<String> forms = renewals("nothing", "");
+        String first = expired(3600, "r").get();
+        AtomicLong nowMillis = new AtomicLong(System.currentTimeMillis());
+        Login login = new Login(folder.resolve("login"), nowMillis::get);
+        login.rejected(login.get());
+        String second = login.get();
+        assertThat(second).isNotEqualTo(first);
+
+        login.rejected(second);
+        nowMillis.addAndGet(59_999);
+        assertThat(login.get()).isEqualTo(second);
+        nowMillis.addAndGet(1);
+        String third = login.get();
+        assertThat(third).isNotEqualTo(second);
+
+        nowMillis.addAndGet(60_000);
+        login.rejected(second);
+        assertThat(login.get()).as("a late refusal of an older token").isEqualTo(third);
+        assertThat(forms).hasSize(3);
+    }
+
+    @Test
+    void aRefusedLoginTakesTheTokenThatAnotherCommandHasRenewed() throws IOException {
+        List<String> forms = renewals("nothing", "");
+        Login one = expired(3600, "r");
+        Login other = new Login(folder.resolve("login"));
+        one.rejected(one.get());
+        other.rejected(other.get());
+        assertThat(one.get()).isEqualTo(other.get());
+        assertThat(forms).hasSize(2);
     }
 }

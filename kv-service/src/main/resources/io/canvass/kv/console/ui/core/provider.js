@@ -9,7 +9,7 @@ const TIMEOUT_MS = 10_000;
 const RETRY_MS = 5000;
 
 /** @typedef {{name: string, url: string, clientId: string, scope: string}} Issuer */
-/** @typedef {{server: oauth.AuthorizationServer, client: oauth.Client}} Provider */
+/** @typedef {{server: oauth.AuthorizationServer, client: oauth.Client, scope?: string}} Provider */
 /** @typedef {Provider & {state: string, nonce: string, verifier: string, hash: string}} Begun */
 /** @typedef {Provider & {idToken: string, refreshToken?: string, renewAt: number, expiresAt: number}} Login */
 
@@ -42,6 +42,7 @@ export async function signInPage({ url, clientId, scope }) {
     const begun = {
         server,
         client: { client_id: clientId },
+        scope,
         state: oauth.generateRandomState(),
         nonce: oauth.generateRandomNonce(),
         verifier: oauth.generateRandomCodeVerifier(),
@@ -82,7 +83,7 @@ export async function finishSignIn() {
  * @param {Provider & {refreshToken?: string}} before
  * @param {oauth.TokenEndpointResponse} tokens
  */
-function keep({ server, client, refreshToken }, tokens) {
+function keep({ server, client, scope, refreshToken }, tokens) {
     const claims = oauth.getValidatedIdTokenClaims(tokens);
     if (!claims || !tokens.id_token) {
         throw new Error('The provider returned no ID token.');
@@ -91,6 +92,7 @@ function keep({ server, client, refreshToken }, tokens) {
     store({
         server,
         client,
+        scope,
         idToken: tokens.id_token,
         refreshToken: tokens.refresh_token ?? refreshToken,
         renewAt: Date.now() + lifeMs * 0.75,
@@ -123,12 +125,9 @@ export async function renewIfDue() {
  * @param {string} refreshToken
  */
 async function renew(login, refreshToken) {
-    const { server, client } = login;
     const isCurrent = () => login.idToken === token.get();
     try {
-        const response = await oauth.refreshTokenGrantRequest(
-            server, client, oauth.None(), refreshToken, options(server.issuer));
-        const tokens = await oauth.processRefreshTokenResponse(server, client, response);
+        const tokens = await refresh(login, refreshToken);
         if (isCurrent()) {
             keep(login, tokens);
         }
@@ -138,6 +137,24 @@ async function renew(login, refreshToken) {
             store({ ...login, refreshToken: ended ? undefined : refreshToken, renewAt: Date.now() + RETRY_MS });
         }
     }
+}
+
+/**
+ * Entra needs the scope again. Other providers refuse it if they have granted only a part (RFC 6749, section 6).
+ *
+ * @param {Provider} provider
+ * @param {string} refreshToken
+ * @returns {Promise<oauth.TokenEndpointResponse>}
+ */
+async function refresh({ server, client, scope }, refreshToken) {
+    const response = await oauth.refreshTokenGrantRequest(server, client, oauth.None(), refreshToken,
+        { ...options(server.issuer), additionalParameters: scope ? { scope } : {} });
+    return oauth.processRefreshTokenResponse(server, client, response).catch((error) => {
+        if (scope && error instanceof oauth.ResponseBodyError && error.error === 'invalid_scope') {
+            return refresh({ server, client }, refreshToken);
+        }
+        throw error;
+    });
 }
 
 /** @param {unknown} error of a step of the sign-in */
