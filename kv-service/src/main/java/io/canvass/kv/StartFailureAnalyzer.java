@@ -42,7 +42,7 @@ final class StartFailureAnalyzer implements FailureAnalyzer {
     static Optional<String> damage(Throwable failure) {
         return find(failure, StorageException.class).map(Throwable.class::cast)
                 .or(() -> find(failure, StoreException.class))
-                .filter(cause -> cause instanceof Damage || String.valueOf(cause.getMessage()).contains("kvctl heal"))
+                .filter(Damage.class::isInstance)
                 .map(Throwable::getMessage);
     }
 

@@ -123,7 +123,7 @@ final class Database implements AutoCloseable {
 
     private static void requireComplete(Path directory) {
         if (format(directory).isEmpty()) {
-            throw new StoreException("The directory " + directory + " does not contain a complete state store."
+            throw new DamagedStateException("The directory " + directory + " does not contain a complete state store."
                     + " No format version was found. Nothing was changed." + StoreException.REMEDY);
         }
     }
@@ -275,9 +275,9 @@ final class Database implements AutoCloseable {
                     + " store of this process. Nothing was changed. Stop the other one first.", e);
         }
         String sentence = "The state store in " + directory + " cannot be opened: " + message;
-        return isDamage(e)
+        return isDamage(e) || RocksFiles.isMissingFile(e)
                 ? new DamagedStateException(sentence + "." + StoreException.REMEDY, e)
-                : new StoreException(sentence + "." + (RocksFiles.isMissingFile(e) ? StoreException.REMEDY : CHECK_ACCESS), e);
+                : new StoreException(sentence + "." + CHECK_ACCESS, e);
     }
 
     private static StoreException inaccessible(Path directory, IOException e) {

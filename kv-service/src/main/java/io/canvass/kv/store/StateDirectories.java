@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import io.canvass.kv.store.model.DamagedStateException;
 import io.canvass.kv.store.model.StoreException;
 import io.canvass.raft.storage.Directories;
 import org.rocksdb.RocksDBException;
@@ -75,8 +76,8 @@ final class StateDirectories {
         }
         Path active = root.resolve(name);
         if (!NAME.matcher(name).matches() || Files.notExists(active) || Files.isRegularFile(active)) {
-            throw new StoreException("The file " + root.resolve(ACTIVE) + " does not name an existing state store. Nothing was changed."
-                    + StoreException.REMEDY);
+            throw new DamagedStateException("The file " + root.resolve(ACTIVE)
+                    + " does not name an existing state store. Nothing was changed." + StoreException.REMEDY);
         }
         return Optional.of(active);
     }

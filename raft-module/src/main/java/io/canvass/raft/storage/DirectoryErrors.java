@@ -14,6 +14,10 @@ final class DirectoryErrors {
         return new StorageException(message(directory, found, expected, whatToDo));
     }
 
+    static StorageException damaged(Path directory, String found, String expected, String whatToDo) {
+        return new DamagedLogException(message(directory, found, expected, whatToDo));
+    }
+
     private static String message(Path directory, String found, String expected, String whatToDo) {
         return "The Raft directory " + directory + " was not opened. Found: " + found + ". Expected: " + expected + ". " + whatToDo;
     }

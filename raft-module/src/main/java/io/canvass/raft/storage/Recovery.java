@@ -89,10 +89,11 @@ final class Recovery {
         LogBase base = found.base();
         long dropped = base == null ? 0 : base.position().index();
         if (appliedIndex < dropped) {
-            throw DirectoryErrors.of(directory, "a log that begins after index " + dropped, "a log that begins at index "
-                    + (appliedIndex + 1) + " or earlier, because this node's state machine has applied the log only up to"
-                    + " index " + appliedIndex, "The state is missing or outdated, and the log entries needed to rebuild"
-                    + " it were compacted. If the state's directory was moved, put it back. If not, " + remedy());
+            throw DirectoryErrors.damaged(directory, "a log that begins after index " + dropped,
+                    "a log that begins at index " + (appliedIndex + 1) + " or earlier, because this node's state"
+                            + " machine has applied the log only up to index " + appliedIndex,
+                    "The state is missing or outdated, and the log entries needed to rebuild it were compacted. If the"
+                            + " state's directory was moved, put it back. If not, " + remedy());
         }
         if (appliedIndex < 0 || appliedIndex > lastIndex) {
             throw DirectoryErrors.of(directory, "a log that ends at index " + lastIndex,

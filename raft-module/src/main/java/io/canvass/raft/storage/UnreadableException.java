@@ -16,31 +16,35 @@ final class UnreadableException extends Exception {
 
     private static final String UPGRADE = "Start this node with the version of Canvass that wrote this data, or a newer one.";
 
+    private enum Kind { DAMAGED, NEWER }
+
+    private final Kind kind;
     private final String whatToDo;
 
-    private UnreadableException(String what, String whatToDo) {
+    private UnreadableException(Kind kind, String what, String whatToDo) {
         super(what);
+        this.kind = kind;
         this.whatToDo = whatToDo;
     }
 
     /** @param what a phrase such as "log entry 7 fails its checksum" */
     static UnreadableException damaged(String what) {
-        return new UnreadableException(what, REPLACE);
+        return new UnreadableException(Kind.DAMAGED, what, REPLACE);
     }
 
     /** Like {@link #damaged}, if only the end of the write-ahead log is affected. */
     static UnreadableException damagedEnd(String what) {
-        return new UnreadableException(what, REPLACE + " If no majority of the voters can start, see"
+        return new UnreadableException(Kind.DAMAGED, what, REPLACE + " If no majority of the voters can start, see"
                 + " kvctl recover --drop-damaged-end.");
     }
 
     /** @param what a phrase that names the release, if it is known */
     static UnreadableException newer(String what) {
-        return new UnreadableException(what, UPGRADE);
+        return new UnreadableException(Kind.NEWER, what, UPGRADE);
     }
 
     boolean isDamage() {
-        return !whatToDo.equals(UPGRADE);
+        return kind == Kind.DAMAGED;
     }
 
     String what() {

@@ -132,7 +132,7 @@ class CompactedLogTest {
         }
         try (RocksRaftStore store = Stores.open(directory())) {
             assertThat(store.recovered(4).appliedIndex()).isEqualTo(4);
-            assertThatThrownBy(() -> store.recovered(3)).isInstanceOf(StorageException.class)
+            assertThatThrownBy(() -> store.recovered(3)).isInstanceOf(DamagedLogException.class)
                     .hasMessageContainingAll(directory().toString(), "a log that begins after index 4",
                             "only up to index 3", "The state is missing", "put it back",
                             "kvctl heal --data-dir " + directory().getParent() + " ");

@@ -5,7 +5,7 @@ public sealed class StoreException extends RuntimeException
         permits BusyStoreException, DamagedStateException, MigratingException, ViewLostException {
     private static final long serialVersionUID = 1L;
 
-    /** The advice for a store whose files are unusable. */
+    /** The advice for a store whose files are unusable. Only a {@link DamagedStateException} gives it. */
     public static final String REMEDY = " Stop this node and run kvctl heal on its data directory. The next start rebuilds the state from"
             + " the log or from a peer.";
 
