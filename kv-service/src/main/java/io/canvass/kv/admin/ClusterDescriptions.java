@@ -41,7 +41,8 @@ final class ClusterDescriptions {
         Map<String, RaftStatus.Peer> peers = new HashMap<>();
         status.peers().forEach(peer -> peers.put(peer.key().nodeId(), peer));
         for (Configuration.Member member : status.configuration().voters()) {
-            cluster.addMembers(member(status, member, peers, urls).setVoter(true).setFault(tolerance.faultOf(member.key().nodeId()).orElse("")));
+            cluster.addMembers(member(status, member, peers, urls).setVoter(true)
+                    .setFault(tolerance.faultOf(member.key().nodeId()).map(Tolerance.Fault::text).orElse("")));
         }
         for (Configuration.Member member : status.configuration().observers()) {
             cluster.addMembers(member(status, member, peers, urls));

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 import io.canvass.kv.overview.Tolerance;
+import io.canvass.kv.overview.Tolerance.Fault;
 import io.canvass.kv.replica.Impairments;
 import io.canvass.kv.replica.RaftAccess;
 import io.canvass.proto.kv.v1.AdminReply;
@@ -264,19 +265,21 @@ final class LeaderAdmin {
 
     private Tolerance askVoters() throws InterruptedException {
         Tolerance before = replicating();
-        Map<String, String> told = new HashMap<>(before.faults());
+        Map<String, Fault> told = new HashMap<>(before.faults());
         told.putAll(faults.ask(before.healthy()));
         return health.tolerance(raft.status(), withImpairments(told));
     }
 
     private Optional<String> faultOf(String id) throws InterruptedException {
         Optional<String> behind = health.faultOf(raft.status(), id);
-        return behind.isPresent() ? behind : Optional.ofNullable(withImpairments(faults.ask(List.of(id))).get(id));
+        return behind.isPresent()
+                ? behind
+                : Optional.ofNullable(withImpairments(faults.ask(List.of(id))).get(id)).map(Fault::text);
     }
 
-    private Map<String, String> withImpairments(Map<String, String> told) {
-        Map<String, String> all = new HashMap<>(Impairments.ofMembers(raft));
-        all.putAll(told);
+    private Map<String, Fault> withImpairments(Map<String, Fault> told) {
+        Map<String, Fault> all = new HashMap<>(told);
+        Impairments.ofMembers(raft).forEach((id, text) -> all.putIfAbsent(id, Fault.of(text)));
         return all;
     }
 
@@ -291,7 +294,8 @@ final class LeaderAdmin {
 
     private ReplicaKey requireSuccessor() throws InterruptedException {
         Tolerance voters = askVoters();
-        Map<String, String> why = new TreeMap<>(voters.faults());
+        Map<String, String> why = new TreeMap<>();
+        voters.faults().forEach((id, fault) -> why.put(id, fault.text()));
         why.remove(raft.status().self().nodeId());
         return successor(voters).orElseThrow(() -> new RefusedException(Refusal.TRANSFER_FAILED,
                 why.isEmpty() ? "No other voter is connected" : "No other voter can take over: " + String.join("; ", why.values())));
@@ -315,7 +319,7 @@ final class LeaderAdmin {
      *
      * @param told the problems that members have reported, by node ID
      */
-    ClusterDescription describe(Map<String, String> told) {
+    ClusterDescription describe(Map<String, Fault> told) {
         RaftStatus status = raft.status();
         Tolerance tolerance = health.tolerance(status, withImpairments(told)).withBroken(links.lasting());
         return ClusterDescriptions.of(status, urls, tolerance);

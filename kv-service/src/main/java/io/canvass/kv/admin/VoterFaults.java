@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 import io.canvass.kv.overview.Tolerance;
+import io.canvass.kv.overview.Tolerance.Fault;
 import io.canvass.kv.replica.ReplicationException;
 import io.canvass.proto.kv.v1.AdminReply;
 
@@ -28,11 +29,11 @@ final class VoterFaults {
     }
 
     /**
-     * Returns each member's problem as a phrase, by node ID. Waits at most two seconds, and then takes silence as a problem.
+     * Returns each member's problem, by node ID. Waits at most two seconds, and then takes silence as a problem.
      *
      * @throws RefusedException if too many queries are in progress
      */
-    Map<String, String> ask(Collection<String> ids) throws InterruptedException {
+    Map<String, Fault> ask(Collection<String> ids) throws InterruptedException {
         try {
             return faults(alarms.askOnly(ids, PATIENCE));
         } catch (ReplicationException e) {
@@ -41,7 +42,7 @@ final class VoterFaults {
     }
 
     /** Like {@link #ask}, but leaves out what cannot be learned quickly. */
-    Map<String, String> askBriefly(Collection<String> ids) throws InterruptedException {
+    Map<String, Fault> askBriefly(Collection<String> ids) throws InterruptedException {
         try {
             return faults(alarms.askOnly(ids, BRIEFLY).stream().filter(member -> member.silent().isEmpty()).toList());
         } catch (ReplicationException _) {
@@ -49,20 +50,20 @@ final class VoterFaults {
         }
     }
 
-    private static Map<String, String> faults(List<ClusterAlarms.Member> members) {
-        Map<String, String> faults = new TreeMap<>();
+    private static Map<String, Fault> faults(List<ClusterAlarms.Member> members) {
+        Map<String, Fault> faults = new TreeMap<>();
         for (ClusterAlarms.Member member : members) {
             faultOf(member).ifPresent(fault -> faults.put(member.id(), fault));
         }
         return faults;
     }
 
-    private static Optional<String> faultOf(ClusterAlarms.Member member) {
+    private static Optional<Fault> faultOf(ClusterAlarms.Member member) {
         String id = member.id();
         if (!member.silent().isEmpty()) {
             return member.silent().equals(ClusterAlarms.OLDER_RELEASE)
                     ? Optional.empty()
-                    : Optional.of(id + " did not report its health: " + member.silent());
+                    : Optional.of(Fault.of(id + " did not report its health: " + member.silent()));
         }
         return Tolerance.reportedFault(id, member.alarms(), member.notReady());
     }

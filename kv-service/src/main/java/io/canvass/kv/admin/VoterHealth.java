@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.overview.Tolerance;
+import io.canvass.kv.overview.Tolerance.Fault;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.runtime.RaftStatus;
 
@@ -30,9 +31,10 @@ public record VoterHealth(Duration electionTimeout, long maxLag) {
      *
      * @param reported the problems that members report themselves, by node ID
      */
-    public Tolerance tolerance(RaftStatus status, Map<String, String> reported) {
+    public Tolerance tolerance(RaftStatus status, Map<String, Fault> reported) {
         List<String> voters = status.configuration().voters().stream().map(voter -> voter.key().nodeId()).toList();
-        return Tolerance.of(voters, id -> faultOf(status, id).or(() -> Optional.ofNullable(reported.get(id))));
+        return Tolerance.of(voters, id ->
+                faultOf(status, id).map(Fault::of).or(() -> Optional.ofNullable(reported.get(id))));
     }
 
     /** Whether the member's node runs on another data directory than the member's. */
@@ -47,7 +49,8 @@ public record VoterHealth(Duration electionTimeout, long maxLag) {
     static Judgement ifStopped(Tolerance before, String stopping) {
         Tolerance after = before.without(stopping);
         List<String> current = after.healthy();
-        List<String> against = after.voters().stream().filter(id -> !id.equals(stopping)).flatMap(id -> after.faultOf(id).stream()).toList();
+        List<String> against = after.voters().stream().filter(id -> !id.equals(stopping))
+                .flatMap(id -> after.faultOf(id).stream()).map(Fault::text).toList();
         boolean votes = after.voters().contains(stopping);
         int needed = after.needed();
         String left = (votes ? "stopping " + stopping + " leaves " : "without " + stopping + ", which does not vote, there are ")
@@ -113,7 +116,7 @@ public record VoterHealth(Duration electionTimeout, long maxLag) {
      * voter as unreachable. A voter that has just crashed is therefore not counted, even if it was heard from recently.
      */
     Tolerance reachable(RaftStatus status, List<String> voters) {
-        return Tolerance.of(voters, id -> silent(status, List.of(id)).stream().findFirst());
+        return Tolerance.of(voters, id -> silent(status, List.of(id)).stream().findFirst().map(Fault::of));
     }
 
     /** Explains which of these voters are unreachable. Used to refuse a membership change that would lose the quorum. */

@@ -1,6 +1,7 @@
 package io.canvass.kv.health;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -138,7 +139,9 @@ public final class NodeHealth implements NodeAlarms, Outages, AutoCloseable {
 
     /** As far as this node knows without asking the others. */
     Tolerance tolerance(RaftStatus status) {
-        return voters.tolerance(status, Impairments.ofMembers(raft)).withBroken(links.lasting());
+        Map<String, Tolerance.Fault> impaired = new HashMap<>();
+        Impairments.ofMembers(raft).forEach((id, text) -> impaired.put(id, Tolerance.Fault.of(text)));
+        return voters.tolerance(status, impaired).withBroken(links.lasting());
     }
 
     public BrokenLinks links() {

@@ -61,7 +61,7 @@ final class NodeReporter implements Reporter {
         Tolerance tolerance = health.tolerance(status);
         report.addAllVoters(tolerance.voters());
         if (status.leads()) {
-            report.putAllVoterFaults(tolerance.faults());
+            tolerance.faults().forEach((id, fault) -> report.putVoterFaults(id, fault.text()));
         }
         disk().ifPresent(report::setDisk);
         backups.flatMap(ScheduledBackups::report).ifPresent(report::setBackup);

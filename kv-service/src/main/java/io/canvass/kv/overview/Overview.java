@@ -10,6 +10,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
 
+import io.canvass.kv.overview.Tolerance.Fault;
 import io.canvass.proto.kv.v1.AlarmsResponse;
 import io.canvass.proto.kv.v1.StatusReport;
 
@@ -83,7 +84,7 @@ public record Overview(Survey survey) {
     }
 
     public Tolerance tolerance() {
-        Map<String, String> faults = new HashMap<>();
+        Map<String, Fault> faults = new HashMap<>();
         allVoters().forEach(voter -> faultOf(voter).ifPresent(fault -> faults.put(voter.id(), fault)));
         Set<Tolerance.Link> broken = new HashSet<>();
         allVoters().forEach(voter -> report(voter).stream()
@@ -93,14 +94,16 @@ public record Overview(Survey survey) {
         return new Tolerance(allVoters().stream().map(Survey.Member::id).toList(), faults, broken);
     }
 
-    private Optional<String> faultOf(Survey.Member voter) {
+    private Optional<Fault> faultOf(Survey.Member voter) {
         AlarmsResponse own = voter.answer().response();
         // Without a leader no voter is ready, although each may be able to elect one.
         String notReady = leader().isPresent() ? own.getNotReady() : "";
-        return cannotVote(voter)
+        return cannotVote(voter).map(Fault::of)
                 .or(() -> Tolerance.reportedFault(voter.id(), own.getAlarmsList(), notReady))
-                .or(() -> leadersReport().map(report -> report.getVoterFaultsMap().get(voter.id())))
-                .or(() -> isInContact(voter) ? Optional.empty() : Optional.of(voter.id() + " cannot be reached"));
+                .or(() -> leadersReport().map(report -> report.getVoterFaultsMap().get(voter.id())).map(Fault::of))
+                .or(() -> isInContact(voter)
+                        ? Optional.empty()
+                        : Optional.of(Fault.of(voter.id() + " cannot be reached")));
     }
 
     /** The leader's link decides, because the fault may be with the node that asked. */

@@ -17,19 +17,31 @@ import static java.util.function.Predicate.not;
  * enough. A set of voters survives only if one of them reaches a majority within that set.
  *
  * @param voters their node IDs
- * @param faults why a voter does not count, by node ID. Each is a phrase that names the voter
+ * @param faults why a voter does not count, by node ID
  */
-public record Tolerance(List<String> voters, Map<String, String> faults, Set<Link> broken) {
+public record Tolerance(List<String> voters, Map<String, Fault> faults, Set<Link> broken) {
 
     /** The search is exponential. With more voters and many broken links, the tolerance may come out too low. */
     private static final int MAX_SEARCHED_VOTERS = 11;
 
-    /** The node works only as long as its connections stay open. */
     private static final String EXPIRED = "CERTIFICATE_EXPIRED";
 
     /** A node with one of these alarms cannot acknowledge writes, or soon will not. */
     private static final Set<String> DISQUALIFYING =
             Set.of("CORRUPT", "STUCK", "DISK_LOW", "DISK_SLOW", "DISK_UNKNOWN", EXPIRED);
+
+    /** @param text a phrase that names the voter */
+    public record Fault(Kind kind, String text) {
+        public enum Kind {
+            /** The node works only as long as its connections stay open. */
+            CERTIFICATE_EXPIRED,
+            OTHER
+        }
+
+        public static Fault of(String text) {
+            return new Fault(Kind.OTHER, text);
+        }
+    }
 
     /** The link between two voters. The order of its ends does not matter. */
     public record Link(String one, String other) {
@@ -52,8 +64,8 @@ public record Tolerance(List<String> voters, Map<String, String> faults, Set<Lin
         broken = Set.copyOf(broken);
     }
 
-    public static Tolerance of(List<String> voters, Function<String, Optional<String>> faultOf) {
-        Map<String, String> faults = new HashMap<>();
+    public static Tolerance of(List<String> voters, Function<String, Optional<Fault>> faultOf) {
+        Map<String, Fault> faults = new HashMap<>();
         voters.forEach(id -> faultOf.apply(id).ifPresent(fault -> faults.put(id, fault)));
         return new Tolerance(voters, faults, Set.of());
     }
@@ -67,12 +79,16 @@ public record Tolerance(List<String> voters, Map<String, String> faults, Set<Lin
      *
      * @param notReady empty if the member is ready
      */
-    public static Optional<String> reportedFault(String id, List<Alarm> alarms, String notReady) {
+    public static Optional<Fault> reportedFault(String id, List<Alarm> alarms, String notReady) {
         return alarms.stream()
                 .filter(alarm -> DISQUALIFYING.contains(alarm.getCode()) && !alarm.getAboutOthers())
                 .findFirst()
-                .map(alarm -> id + " has the alarm " + alarm.getCode() + " (" + alarm.getDetail() + ")")
-                .or(() -> notReady.isEmpty() ? Optional.empty() : Optional.of(id + " is not ready (" + notReady + ")"));
+                .map(alarm -> new Fault(
+                        alarm.getCode().equals(EXPIRED) ? Fault.Kind.CERTIFICATE_EXPIRED : Fault.Kind.OTHER,
+                        id + " has the alarm " + alarm.getCode() + " (" + alarm.getDetail() + ")"))
+                .or(() -> notReady.isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(Fault.of(id + " is not ready (" + notReady + ")")));
     }
 
     public List<String> healthy() {
@@ -118,17 +134,18 @@ public record Tolerance(List<String> voters, Map<String, String> faults, Set<Lin
                 .toList();
     }
 
-    public Optional<String> faultOf(String id) {
+    public Optional<Fault> faultOf(String id) {
         return Optional.ofNullable(faults.get(id));
     }
 
     /** The voter's fault, if it would keep the voter from returning after a stop. */
     public Optional<String> whyUnableToReturn(String id) {
-        return faultOf(id).filter(fault -> fault.startsWith(id + " has the alarm " + EXPIRED));
+        return faultOf(id).filter(fault -> fault.kind() == Fault.Kind.CERTIFICATE_EXPIRED).map(Fault::text);
     }
 
     /** The tolerance after this member has stopped. */
     public Tolerance without(String stopped) {
-        return of(voters, id -> id.equals(stopped) ? Optional.of(id + " is stopped") : faultOf(id)).withBroken(broken);
+        return of(voters, id -> id.equals(stopped) ? Optional.of(Fault.of(id + " is stopped")) : faultOf(id))
+                .withBroken(broken);
     }
 }

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 
 import io.canvass.kv.overview.Tolerance;
+import io.canvass.kv.overview.Tolerance.Fault;
 import io.canvass.kv.replica.Alarms;
 import io.canvass.kv.replica.Statuses;
 import io.canvass.proto.kv.v1.Alarm;
@@ -29,11 +30,17 @@ class VoterHealthTest {
     void aVoterWithAnExpiredCertificateCountsAsUnableToReturn() {
         assertThat(Tolerance.reportedFault("kv-2", List.of(Alarms.of("CERTIFICATE_EXPIRING", "soon")), "")).isEmpty();
         List<Alarm> expired = List.of(Alarms.of("CERTIFICATE_EXPIRED", "cannot return"));
-        Map<String, String> faults = Map.of("kv-2", Tolerance.reportedFault("kv-2", expired, "").orElseThrow());
+        Map<String, Fault> faults = Map.of("kv-2", Tolerance.reportedFault("kv-2", expired, "").orElseThrow());
         assertThat(ifStopped(Situations.leader(), "kv-0", faults).safe()).isFalse();
         VoterHealth.Judgement itself = ifStopped(Situations.leader(), "kv-2", faults);
         assertThat(itself.safe()).isTrue();
         assertThat(itself.reason()).endsWith("; kv-2 has the alarm CERTIFICATE_EXPIRED (cannot return)");
+
+        Map<String, Fault> reworded = Map.of("kv-2", new Fault(Fault.Kind.CERTIFICATE_EXPIRED, "in other words"));
+        assertThat(ifStopped(Situations.leader(), "kv-2", reworded).reason()).endsWith("; in other words");
+        List<Alarm> other = List.of(Alarms.of("DISK_LOW", "a"));
+        faults = Map.of("kv-2", Tolerance.reportedFault("kv-2", other, "").orElseThrow());
+        assertThat(ifStopped(Situations.leader(), "kv-2", faults).reason()).endsWith("are needed");
     }
 
     @Test
@@ -95,7 +102,7 @@ class VoterHealthTest {
         assertThat(HEALTH.missing(Situations.alone(), List.of())).startsWith("This member is the last voter");
     }
 
-    private static VoterHealth.Judgement ifStopped(RaftStatus status, String id, Map<String, String> faults) {
+    private static VoterHealth.Judgement ifStopped(RaftStatus status, String id, Map<String, Fault> faults) {
         return VoterHealth.ifStopped(HEALTH.tolerance(status, faults), id);
     }
 }

@@ -106,7 +106,7 @@ final class Pauses {
         Optional<String> fault = process.node.replica.impairment().map(Enum::name).or(process.node.health::notReady);
         Checks.require(fault.isEmpty(), "NodesStay", () -> name + " reports: " + fault.orElseThrow());
         var tolerance = VoterHealth.of(process.settings).tolerance(process.node.replica.status(), Map.of());
-        List<String> absent = tolerance.voters().stream().flatMap(id -> tolerance.faultOf(id).stream()).toList();
+        var absent = tolerance.voters().stream().flatMap(id -> tolerance.faultOf(id).stream()).toList();
         Checks.require(absent.isEmpty(), "NobodyIsAbsent", () -> name + " reports: " + absent);
     }
 }

@@ -48,7 +48,8 @@ final class OverviewJson {
         json.writeStringProperty("address", member.address());
         ReportFields.orNull(json, "url", member.url());
         overview.lag(member).ifPresent(lag -> json.writeNumberProperty("lag", lag));
-        tolerance.faultOf(member.id()).ifPresent(fault -> json.writeStringProperty("fault", ReportFields.ended(fault)));
+        tolerance.faultOf(member.id())
+                .ifPresent(fault -> json.writeStringProperty("fault", ReportFields.ended(fault.text())));
         ReportFields.known(json, "notReady", ReportFields.sentence(answer.response().getNotReady()));
         Overview.report(member).ifPresentOrElse(report -> {
             json.writeStringProperty("state", "reporting");
