@@ -17,4 +17,9 @@ public final class InvalidSettingException extends RuntimeException {
     public InvalidSettingException(String property, String value, String problem, String remedy) {
         super(property + " is \"" + value + "\", but " + problem + ": " + remedy + ".");
     }
+
+    /** Hides the credentials that a user may have put into a URL. */
+    public static String withoutPassword(String url) {
+        return url.replaceFirst("(?s)^(\\w+://)?.*@", "$1...@");
+    }
 }

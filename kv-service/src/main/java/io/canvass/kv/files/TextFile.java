@@ -22,6 +22,11 @@ import java.util.stream.Collectors;
 public final class TextFile {
     public static final int MAX_BYTES = 4 << 20;
 
+    /** One of the ways to read a user's file. */
+    public interface Reading<T> {
+        T read(Path file) throws IOException;
+    }
+
     private TextFile() {}
 
     /** Returns the text without a byte order mark or white space around it and its lines, which are separated by {@code \n}. */
@@ -39,6 +44,15 @@ public final class TextFile {
             throw new IOException("it has more than " + MAX_BYTES + " bytes");
         }
         return reader(new ByteArrayInputStream(bytes)).readAllAsString().replace("\r\n", "\n").replace('\r', '\n');
+    }
+
+    /** Returns the file's only line, which must have the form {@code USER:PASSWORD}. */
+    public static String readLogin(Path file) throws IOException {
+        String line = read(file);
+        if (!line.matches("[^:\\p{Cc}]+:\\P{Cc}+")) {
+            throw new IOException("a proxy's credentials must be the one line USER:PASSWORD");
+        }
+        return line;
     }
 
     /** Decodes a stream of any length, and skips its byte order mark. Invalid bytes cause a {@link CharacterCodingException}. */

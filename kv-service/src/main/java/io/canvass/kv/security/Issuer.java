@@ -11,6 +11,8 @@ import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import io.canvass.kv.config.InvalidSettingException;
 import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.config.ProxySetting;
+import io.canvass.kv.files.PemFiles;
 import io.canvass.kv.files.TextFile;
 import io.canvass.kv.store.model.AuthValidity;
 import io.canvass.raft.transport.GrowingLimit;
@@ -21,10 +23,6 @@ import io.canvass.raft.transport.GrowingLimit;
  * @param iss the {@code iss} claim of its tokens when the node started
  */
 public record Issuer(String name, String iss, KvProperties.Issuer settings) {
-    private interface Reading<T> {
-        T read(Path file) throws IOException;
-    }
-
     /** @throws InvalidSettingException if a setting or a file is unusable */
     public static List<Issuer> all(KvProperties.Security settings) {
         return settings.issuers().entrySet().stream().map(named -> of(named.getKey(), named.getValue())).toList();
@@ -33,9 +31,9 @@ public record Issuer(String name, String iss, KvProperties.Issuer settings) {
     /** Checks the settings and their files, but does not call the issuer. */
     public static Issuer of(String name, KvProperties.Issuer settings) {
         checkSettings(name, settings);
-        var _ = read(name + ".ca-file", settings.caFile(), ProviderClient::trusting);
+        var _ = read(name + ".ca-file", settings.caFile(), PemFiles::trusting);
         var _ = read(name + ".keys-file", settings.keysFile(), file -> PublishedKeys.parse(TextFile.read(file)));
-        var _ = read(name + ".proxy-credentials-file", settings.proxyCredentialsFile(), ProviderProxy::login);
+        var _ = read(name + ".proxy-credentials-file", settings.proxyCredentialsFile(), TextFile::readLogin);
         Optional<JWTClaimsSet> own = read(
                 name + ".kubernetes-token-file", settings.kubernetesTokenFile(), file -> claims(TextFile.read(file)));
         if (own.filter(claims -> claims.getAudience().contains(settings.audience())).isPresent()) {
@@ -64,14 +62,11 @@ public record Issuer(String name, String iss, KvProperties.Issuer settings) {
             throw invalid(name + ".scope", settings.scope(), "a sign-in needs an ID token",
                     "include openid, and separate the scopes with spaces");
         }
-        if (!(settings.proxy() + settings.proxyCredentialsFile()).isEmpty() && !ProviderProxy.isUrl(settings.proxy())) {
-            throw invalid(name + ".proxy", settings.proxy().replaceFirst("(?s).*@", "...@"),
-                    "a proxy needs a URL of the form http://HOST:PORT",
-                    "set it to one, and put a password into the issuer's proxy-credentials-file");
-        }
+        ProxySetting.check(
+                KvProperties.Issuer.PREFIX + "." + name + ".", settings.proxy(), settings.proxyCredentialsFile());
     }
 
-    private static <T> Optional<T> read(String setting, String file, Reading<T> reading) {
+    private static <T> Optional<T> read(String setting, String file, TextFile.Reading<T> reading) {
         try {
             return file.isEmpty() ? Optional.empty() : Optional.of(reading.read(Path.of(file)));
         } catch (IOException e) {

@@ -19,16 +19,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-import javax.net.ssl.SSLContext;
-
 import io.canvass.kv.config.HostNames;
-import io.canvass.kv.files.TextFile;
+import io.canvass.kv.files.PemFiles;
 import io.canvass.raft.transport.GrowingLimit;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.ssl.SslBundle;
-import org.springframework.boot.ssl.pem.PemContent;
-import org.springframework.boot.ssl.pem.PemSslStore;
-import org.springframework.boot.ssl.pem.PemSslStoreBundle;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -61,20 +55,14 @@ public final class ProviderClient implements AutoCloseable {
         this.proxy = proxy;
         this.limit = limit;
         HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).proxy(proxy);
-        http = (caFile.isEmpty() ? builder : builder.sslContext(trusting(Path.of(caFile)))).build();
+        if (!caFile.isEmpty()) {
+            builder.sslContext(PemFiles.trusting(Path.of(caFile)).createSslContext());
+        }
+        http = builder.build();
     }
 
     static GrowingLimit newLimit() {
         return new GrowingLimit(FIRST_TIMEOUT, System::nanoTime);
-    }
-
-    static SSLContext trusting(Path caFile) throws IOException {
-        try {
-            PemSslStore trusted = PemSslStore.of(PemContent.of(TextFile.read(caFile)).getCertificates(), null);
-            return SslBundle.of(new PemSslStoreBundle(null, trusted)).createSslContext();
-        } catch (IllegalArgumentException | IllegalStateException _) {
-            throw new IOException("the CA file has no valid PEM certificate");
-        }
     }
 
     /** Whether the text is an HTTPS URL, or an HTTP URL of this machine. */

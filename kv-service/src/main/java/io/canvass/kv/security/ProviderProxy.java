@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 
 import io.canvass.kv.config.HostNames;
 import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.config.ProxySetting;
 import io.canvass.kv.files.TextFile;
 import org.springframework.util.StringUtils;
 
@@ -41,8 +42,8 @@ final class ProviderProxy extends ProxySelector {
                     : new ProviderProxy(_ -> List.of(Proxy.NO_PROXY), Optional.empty());
         }
         String file = settings.proxyCredentialsFile();
-        return through(settings.proxy(), file.isEmpty() ? Optional.empty() : Optional.of(login(Path.of(file))),
-                _ -> false);
+        Optional<String> login = file.isEmpty() ? Optional.empty() : Optional.of(TextFile.readLogin(Path.of(file)));
+        return through(settings.proxy(), login, _ -> false);
     }
 
     /** For kvctl, which reads the variables of curl, unless Java has its own proxy. */
@@ -60,7 +61,7 @@ final class ProviderProxy extends ProxySelector {
         }
         int at = value.lastIndexOf('@');
         String url = "http://" + value.substring(at + 1);
-        if (!isUrl(url) || Pattern.compile("://|%(?!\\p{XDigit}{2})").matcher(value).find()) {
+        if (!ProxySetting.isUrl(url) || Pattern.compile("://|%(?!\\p{XDigit}{2})").matcher(value).find()) {
             throw new IOException("HTTPS_PROXY must have the form http://HOST:PORT or http://USER:PASSWORD@HOST:PORT");
         }
         Optional<String> login = at < 0
@@ -87,18 +88,6 @@ final class ProviderProxy extends ProxySelector {
                 uri.getScheme().equals("http") || isDirect.test(uri.getHost().toLowerCase(Locale.ROOT))
                         ? Proxy.NO_PROXY
                         : proxy), login);
-    }
-
-    static boolean isUrl(String text) {
-        return text.matches("http://[^/?#]+:[1-9]\\d*/?") && ProviderClient.isSecure("https" + text.substring(4));
-    }
-
-    static String login(Path file) throws IOException {
-        String line = TextFile.read(file);
-        if (!line.matches("[^:\\p{Cc}]+:\\P{Cc}+")) {
-            throw new IOException("the proxy's credentials must be the one line USER:PASSWORD");
-        }
-        return line;
     }
 
     /** The header for the proxy of this request. Java sends it only with CONNECT. */

@@ -5,9 +5,6 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -21,12 +18,15 @@ import javax.net.ssl.TrustManagerFactory;
 
 import io.canvass.kv.config.InvalidSettingException;
 import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.config.ProxySetting;
+import io.canvass.kv.files.PemFiles;
 import io.canvass.kv.files.TextFile;
-import org.springframework.boot.ssl.pem.PemContent;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.http.apache5.ProxyConfiguration;
+
+import static io.canvass.kv.config.InvalidSettingException.withoutPassword;
 
 /** How to reach an S3 store. The files are read for each connection, so they can be replaced while a node runs. */
 public final class S3Access {
@@ -70,7 +70,7 @@ public final class S3Access {
         } else if (settings.credentialsFile().isBlank()) {
             throw invalidCredentials("S3 needs credentials or " + namePrefix + "role-arn, and none are searched for");
         }
-        requireProxy();
+        ProxySetting.check(namePrefix, settings.proxy(), settings.proxyCredentialsFile());
         requireEncryption();
     }
 
@@ -98,15 +98,6 @@ public final class S3Access {
         }
     }
 
-    private void requireProxy() {
-        String proxy = settings.proxy();
-        boolean wanted = !proxy.isEmpty() || !settings.proxyCredentialsFile().isEmpty();
-        if (wanted && !(isEndpoint(proxy) && proxy.matches("http://[^/]+:[1-9]\\d*/?"))) {
-            throw invalid("proxy", withoutPassword(proxy), "a proxy needs a URL of the form http://HOST:PORT",
-                    "set it to one, and put a password into " + namePrefix + "proxy-credentials-file");
-        }
-    }
-
     private void requireEncryption() {
         String encryption = settings.serverSideEncryption();
         if (!ENCRYPTIONS.contains(encryption)) {
@@ -118,11 +109,6 @@ public final class S3Access {
             throw invalid("kms-key-id", key, "it must be a key's ID or ARN, and needs an encryption with KMS",
                     "correct it, or set " + namePrefix + "server-side-encryption to aws:kms");
         }
-    }
-
-    /** Hides the credentials that a user may have put into a URL. */
-    public static String withoutPassword(String url) {
-        return url.replaceFirst("(?s)^(\\w+://)?.*@", "$1...@");
     }
 
     private static boolean isEndpoint(String text) {
@@ -176,17 +162,12 @@ public final class S3Access {
     }
 
     private String proxyLogin() {
-        String problem = "it has another form";
         try {
-            String line = TextFile.read(Path.of(settings.proxyCredentialsFile()));
-            if (line.matches("[^:\\p{Cc}]+:\\P{Cc}+")) {
-                return line;
-            }
+            return TextFile.readLogin(Path.of(settings.proxyCredentialsFile()));
         } catch (IOException e) {
-            problem = "it cannot be read (" + TextFile.reason(e) + ")";
+            throw invalid("proxy-credentials-file", settings.proxyCredentialsFile(),
+                    "it cannot be used (" + TextFile.reason(e) + ")", "name a file with the one line USER:PASSWORD");
         }
-        throw invalid("proxy-credentials-file", settings.proxyCredentialsFile(), problem,
-                "name a file with the one line USER:PASSWORD");
     }
 
     AwsCredentials credentials() {
@@ -243,17 +224,10 @@ public final class S3Access {
             return Optional.empty();
         }
         try {
-            KeyStore authorities = KeyStore.getInstance(KeyStore.getDefaultType());
-            authorities.load(null, null);
-            for (Certificate certificate : PemContent.of(TextFile.read(Path.of(settings.caFile()))).getCertificates()) {
-                authorities.setCertificateEntry("ca-" + authorities.size(), certificate);
-            }
-            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(authorities);
-            return Optional.of(trust);
-        } catch (IOException | GeneralSecurityException | IllegalStateException | IllegalArgumentException e) {
-            String problem = e instanceof IOException io ? "it cannot be read (" + TextFile.reason(io) + ")" : "it has no valid certificate";
-            throw invalid("ca-file", settings.caFile(), problem, "name a PEM file with the CA certificate of the store");
+            return Optional.of(PemFiles.trusting(Path.of(settings.caFile())).getManagers().getTrustManagerFactory());
+        } catch (IOException e) {
+            throw invalid("ca-file", settings.caFile(), "it cannot be used (" + TextFile.reason(e) + ")",
+                    "name a PEM file with the CA certificate of the store");
         }
     }
 

@@ -23,6 +23,8 @@ import io.canvass.kv.disk.FreeSpace;
 import io.canvass.kv.files.PrivateFiles;
 import io.canvass.raft.storage.Directories;
 
+import static io.canvass.kv.config.InvalidSettingException.withoutPassword;
+
 /** The checked settings of scheduled backups. Immutable. */
 public final class BackupPlan {
     private static final Pattern TEMPORARY =
@@ -89,7 +91,8 @@ public final class BackupPlan {
                 throw new IllegalArgumentException("backups inside kv.data-dir would be lost with it");
             }
         } catch (IllegalArgumentException e) {
-            throw new InvalidSettingException("kv.backup.destination", S3Access.withoutPassword(destination), String.valueOf(e.getMessage()),
+            throw new InvalidSettingException("kv.backup.destination", withoutPassword(destination),
+                    String.valueOf(e.getMessage()),
                     "name a folder outside the data directory, or s3://bucket/prefix");
         }
     }

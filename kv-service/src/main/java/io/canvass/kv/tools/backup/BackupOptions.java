@@ -19,6 +19,8 @@ import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.tools.cli.ToolException;
 import picocli.CommandLine.Option;
 
+import static io.canvass.kv.config.InvalidSettingException.withoutPassword;
+
 /** The options of a command that reads a backup. The S3 options default to the node's environment variables. */
 public final class BackupOptions {
     /** Help for the argument of {@link #open}. */
@@ -109,7 +111,8 @@ public final class BackupOptions {
         } catch (InvalidSettingException e) {
             throw new ToolException(ExitStatus.USAGE, String.valueOf(e.getMessage()));
         } catch (IllegalArgumentException e) {
-            throw new ToolException(ExitStatus.USAGE, "Cannot use " + S3Access.withoutPassword(location) + ": " + e.getMessage() + ".");
+            throw new ToolException(ExitStatus.USAGE,
+                    "Cannot use " + withoutPassword(location) + ": " + e.getMessage() + ".");
         }
     }
 }

@@ -14,10 +14,10 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
 import io.canvass.client.CanvassClient;
+import io.canvass.kv.files.PemFiles;
 import io.canvass.kv.files.TextFile;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundle;
-import org.springframework.boot.ssl.pem.PemContent;
 import org.springframework.boot.ssl.pem.PemSslStore;
 import org.springframework.boot.ssl.pem.PemSslStoreBundle;
 import picocli.CommandLine.Option;
@@ -214,29 +214,45 @@ public final class NodeOptions {
         if (ca.isEmpty() && certificate.isEmpty()) {
             return Optional.empty();
         }
+        return Optional.of(bundle("--", ca, certificate, key).createSslContext());
+    }
+
+    /**
+     * Reads the files of the options PREFIXca, PREFIXcert and PREFIXkey. An empty name counts as unset.
+     *
+     * @throws ToolException if a file is unusable
+     */
+    public static SslBundle bundle(String prefix, String ca, String certificate, String key) {
+        String rule = "%1$sca, %1$scert and %1$skey must be valid PEM files".formatted(prefix);
         try {
             PemSslStore own = certificate.isEmpty()
                     ? null
-                    : PemSslStore.of(pem("--cert", certificate).getCertificates(), pem("--key", key).getPrivateKey());
-            PemSslStore trusted = ca.isEmpty() ? null : PemSslStore.of(pem("--ca", ca).getCertificates(), null);
-            return Optional.of(SslBundle.of(new PemSslStoreBundle(own, trusted)).createSslContext());
+                    : PemSslStore.of(pem(prefix + "cert", certificate, PemFiles::certificates, rule),
+                            pem(prefix + "key", key, PemFiles::key, rule));
+            PemSslStore trusted =
+                    ca.isEmpty() ? null : PemSslStore.of(pem(prefix + "ca", ca, PemFiles::certificates, rule), null);
+            SslBundle bundle = SslBundle.of(new PemSslStoreBundle(own, trusted));
+            // A bundle checks its key only when that is first used.
+            var _ = bundle.getManagers().getKeyManagers();
+            return bundle;
         } catch (ToolException e) {
             throw e;
         } catch (RuntimeException _) {
             // Omit the cause. It may quote the file, which could contain a token.
-            throw usage("--ca, --cert and --key must be valid PEM files, and --key must match --cert");
+            throw usage(rule + ", and " + prefix + "key must match " + prefix + "cert");
         }
     }
 
-    private static PemContent pem(String option, String file) {
-        String text = text(option, file);
-        if (!PemContent.isPresentInText(text)) {
-            throw usage(option + " " + file + (text.isEmpty() ? " is empty" : " has no PEM block") + ". --ca, --cert and --key must be valid PEM files");
+    private static <T> T pem(String option, String file, TextFile.Reading<T> reading, String rule) {
+        try {
+            return reading.read(Path.of(file));
+        } catch (IOException e) {
+            throw usage(option + " " + file + " cannot be read (" + TextFile.reason(e) + "). " + rule);
         }
-        return PemContent.of(text);
     }
 
-    private static String text(String option, String file) {
+    /** @throws ToolException if the option's file is unreadable */
+    public static String text(String option, String file) {
         try {
             return TextFile.read(Path.of(file));
         } catch (IOException e) {

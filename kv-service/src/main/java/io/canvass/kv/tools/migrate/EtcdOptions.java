@@ -1,26 +1,21 @@
 package io.canvass.kv.tools.migrate;
 
-import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-import io.canvass.kv.files.TextFile;
 import io.canvass.kv.tools.cli.ExitStatus;
+import io.canvass.kv.tools.cli.NodeOptions;
 import io.canvass.kv.tools.cli.Retries;
 import io.canvass.kv.tools.cli.ToolException;
 import io.canvass.proto.etcd.AuthenticateRequest;
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.TlsChannelCredentials;
-import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslManagerBundle;
-import org.springframework.boot.ssl.pem.PemSslStoreBundle;
-import org.springframework.boot.ssl.pem.PemSslStoreDetails;
 import picocli.CommandLine.Option;
 
 /** Where the source of a migration is, and how to authenticate there. An empty option counts as unset. */
@@ -96,20 +91,11 @@ final class EtcdOptions {
     }
 
     private ChannelCredentials tls() {
-        PemSslStoreDetails own = certificate.isEmpty()
-                ? null
-                : PemSslStoreDetails.forCertificates(pem("--etcd-cert", certificate)).withPrivateKey(pem("--etcd-key", key));
-        PemSslStoreDetails trusted = ca.isEmpty() ? null : PemSslStoreDetails.forCertificates(pem("--etcd-ca", ca));
-        try {
-            SslManagerBundle managers = SslBundle.of(new PemSslStoreBundle(own, trusted)).getManagers();
-            return TlsChannelCredentials.newBuilder()
-                    .keyManager(managers.getKeyManagers())
-                    .trustManager(managers.getTrustManagers())
-                    .build();
-        } catch (RuntimeException _) {
-            // Omit the cause. It may quote the file, which could contain a password.
-            throw usage("--etcd-ca, --etcd-cert and --etcd-key must be valid PEM files, and --etcd-key must match --etcd-cert");
-        }
+        SslManagerBundle managers = NodeOptions.bundle("--etcd-", ca, certificate, key).getManagers();
+        return TlsChannelCredentials.newBuilder()
+                .keyManager(managers.getKeyManagers())
+                .trustManager(managers.getTrustManagers())
+                .build();
     }
 
     /** There is no option for the password, because other users could read it in the process list. */
@@ -125,28 +111,11 @@ final class EtcdOptions {
         }
         String password = passwordFile.isEmpty()
                 ? System.getenv().getOrDefault(PASSWORD_VARIABLE, "")
-                : text("--etcd-password-file", passwordFile);
+                : NodeOptions.text("--etcd-password-file", passwordFile);
         if (password.lines().count() != 1) {
             throw usage("--etcd-user needs one password on a single line, in --etcd-password-file or " + PASSWORD_VARIABLE);
         }
         return Optional.of(AuthenticateRequest.newBuilder().setName(user).setPassword(password).build());
-    }
-
-    /** Spring would take an empty text for "not set", and any other for the location of a file. */
-    private static String pem(String option, String file) {
-        String text = text(option, file);
-        if (!text.contains("-----BEGIN ")) {
-            throw usage(option + " " + file + " is not a PEM file");
-        }
-        return text;
-    }
-
-    private static String text(String option, String file) {
-        try {
-            return TextFile.read(Path.of(file));
-        } catch (IOException e) {
-            throw usage(option + " " + file + " cannot be read (" + e + ")");
-        }
     }
 
     private static ToolException usage(String problem) {

@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+import javax.net.ssl.SSLContext;
+
+import io.canvass.kv.files.PemFiles;
 import io.canvass.kv.tools.cli.ClusterClient;
 import io.canvass.kv.tools.cli.Credentials;
 import io.canvass.kv.tools.cli.ToolException;
-import org.springframework.boot.ssl.SslBundle;
-import org.springframework.boot.ssl.pem.PemSslStoreBundle;
-import org.springframework.boot.ssl.pem.PemSslStoreDetails;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -47,10 +47,11 @@ final class KubernetesApi implements AutoCloseable {
     KubernetesApi(Path folder) throws IOException {
         String url = Files.readString(folder.resolve("url")).strip();
         namespace = Files.readString(folder.resolve("namespace")).strip();
-        Optional<String> ca = url.startsWith("https:") ? Optional.of(Files.readString(folder.resolve("ca.crt"))) : Optional.empty();
-        client = new ClusterClient(URI.create(url), TIMEOUT, new Credentials(
-                ca.map(pem -> SslBundle.of(new PemSslStoreBundle(null, PemSslStoreDetails.forCertificates(pem))).createSslContext()),
-                Optional.of(Files.readString(folder.resolve("token")).strip())));
+        Optional<SSLContext> tls = url.startsWith("https:")
+                ? Optional.of(PemFiles.trusting(folder.resolve("ca.crt")).createSslContext())
+                : Optional.empty();
+        Optional<String> token = Optional.of(Files.readString(folder.resolve("token")).strip());
+        client = new ClusterClient(URI.create(url), TIMEOUT, new Credentials(tls, token));
     }
 
     /** Returns a missing node if the object does not exist. */
