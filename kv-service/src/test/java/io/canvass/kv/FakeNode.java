@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+import io.canvass.kv.api.Rights;
 import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.config.ConfigConfiguration;
 import io.canvass.kv.config.KvProperties;
@@ -21,7 +22,6 @@ import io.canvass.kv.replica.NodeGate;
 import io.canvass.kv.replica.PeerAccess;
 import io.canvass.kv.replica.Statuses;
 import io.canvass.kv.replica.WriteOutcomes;
-import io.canvass.kv.security.AdminFile;
 import io.canvass.kv.security.AuditLog;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.store.KvReader;
@@ -90,7 +90,7 @@ class FakeNode {
 
     @Bean
     Security security() {
-        return Security.off(() -> AuthState.EMPTY, AdminFile.none(), new AuditLog(1, false, () -> 0));
+        return Rights.open(() -> AuthState.EMPTY, new AuditLog(1, false, () -> 0));
     }
 
     @Bean

@@ -70,24 +70,13 @@ public final class Restore {
      * Verifies the snapshot and builds the data directory. If the restore crashes, or fails while it moves the files into
      * place, the node refuses to start on the directory. Any other failure leaves the directory unchanged.
      *
+     * @param snapshot the caller closes it
      * @throws InvalidSnapshotException if the snapshot is corrupt
      * @throws IllegalArgumentException if the revision cannot be raised that far
      * @throws IOException if the directory is not empty or the disk fails
      */
-    public Restored run(Path snapshot) throws IOException, InvalidSnapshotException {
-        requireEmpty();
-        try (InputStream in = Files.newInputStream(snapshot)) {
-            return restore(in);
-        }
-    }
-
-    /** Like {@link #run(Path)}. The caller closes the stream. */
     public Restored run(InputStream snapshot) throws IOException, InvalidSnapshotException {
         requireEmpty();
-        return restore(snapshot);
-    }
-
-    private Restored restore(InputStream snapshot) throws IOException, InvalidSnapshotException {
         boolean existed = Files.exists(dataDir);
         Path restoring = DataPaths.restoring(dataDir);
         boolean built = false;

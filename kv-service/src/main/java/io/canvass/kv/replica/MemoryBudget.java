@@ -56,13 +56,9 @@ public class MemoryBudget {
         return (long) units * UNIT_BYTES;
     }
 
-    /** Returns empty if the memory is not available in time. A request for more than the limit reserves all of the memory. */
-    public Optional<Hold> reserve(long bytes, Duration timeout) throws InterruptedException {
-        return reserveMore(0, bytes, timeout);
-    }
-
     /**
      * Reserves the difference between two sizes. Both are cut to the limit, so a caller never waits for its own memory.
+     * Returns empty if the memory is not available in time.
      */
     public Optional<Hold> reserveMore(long heldBytes, long bytes, Duration timeout) throws InterruptedException {
         int needed = units(bytes) - units(heldBytes);

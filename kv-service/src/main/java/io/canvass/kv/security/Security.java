@@ -66,24 +66,6 @@ public final class Security {
         return new Security(settings.authentication(), auth, file, jwts, clockMillis, audit);
     }
 
-    /**
-     * Grants full access to every caller, unless {@link AuthState#isRequired}.
-     *
-     * @param auth the applied roles and principals, which can be set up before authentication is enabled
-     */
-    public static Security off(Supplier<AuthState> auth, AdminFile file, AuditLog audit) {
-        return new Security(false, auth, file, Optional.empty(), System::currentTimeMillis, audit);
-    }
-
-    /**
-     * @param auth the applied roles and principals
-     * @param clockMillis Unix time, used to expire principals
-     */
-    public static Security on(
-            Supplier<AuthState> auth, AdminFile file, LongSupplier clockMillis, AuditLog audit) {
-        return new Security(true, auth, file, Optional.empty(), clockMillis, audit);
-    }
-
     public boolean isOn() {
         return alwaysOn || auth.get().isRequired();
     }

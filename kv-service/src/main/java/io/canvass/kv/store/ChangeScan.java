@@ -88,15 +88,10 @@ public final class ChangeScan {
         return (long) found.length * Long.BYTES;
     }
 
-    /** The number of rows read so far. A large row counts several times. */
-    public synchronized long cost() {
-        return cost;
-    }
-
     /**
      * Reads one slice. If it throws, it can be repeated.
      *
-     * @param budget the {@link #cost} after which the slice ends
+     * @param budget the cost, in rows read, after which the slice ends. A large row counts several times
      * @return the slice's cost
      */
     public synchronized long advance(long budget) {

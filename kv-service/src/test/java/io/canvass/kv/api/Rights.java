@@ -9,12 +9,15 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.security.AdminFile;
 import io.canvass.kv.security.AuditLog;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.security.Tokens;
+import io.canvass.kv.store.model.AuthState;
 import io.canvass.kv.store.model.Right;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Grant;
@@ -36,12 +39,20 @@ public final class Rights {
         this.store = store;
     }
 
+    /** Grants full access to every caller, unless the state requires authentication. */
+    public static Security open(Supplier<AuthState> auth, AuditLog audit) {
+        return Security.of(TestServer.settings().security(), auth, AdminFile.none(), Optional.empty(),
+                System::currentTimeMillis, audit);
+    }
+
     static Security guarding(LocalStore store, AuditLog audit) {
         try {
             Path file = Files.createTempFile("canvass-admin-", ".token");
             Files.writeString(file, FILE + "\n");
             file.toFile().deleteOnExit();
-            return Security.on(() -> store.store().auth(), AdminFile.open(file), System::currentTimeMillis, audit);
+            return Security.of(TestServer.settings("security.authentication=true").security(),
+                    () -> store.store().auth(), AdminFile.open(file), Optional.empty(), System::currentTimeMillis,
+                    audit);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -15,7 +15,6 @@ import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.lease.LeaseDeadlines;
 import io.canvass.kv.lease.QueueWatch;
 import io.canvass.kv.replica.ResultMemory;
-import io.canvass.kv.security.AdminFile;
 import io.canvass.kv.security.AuditLog;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.server.tomcat.connection.BoundedEndpoint;
@@ -109,7 +108,8 @@ public final class TestServer {
     }
 
     private static TestServer start(KvProperties limits, Backups backups, List<Object> beans, String... settings) {
-        return start(limits, backups, beans, (store, audit) -> Security.off(() -> store.store().auth(), AdminFile.none(), audit), settings);
+        return start(limits, backups, beans,
+                (store, audit) -> Rights.open(() -> store.store().auth(), audit), settings);
     }
 
     static TestServer start(

@@ -1,6 +1,7 @@
 package io.canvass.kv.backup;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,7 +53,13 @@ class RestoreTest {
 
     private Restore.Restored restore(String nodeId, List<String> voters, long raise) throws Exception {
         Configuration configuration = ClusterPlan.voters(nodeId, voters);
-        return new Restore(dataDir(nodeId), nodeId, configuration, Optional.empty(), raise).run(file);
+        return run(new Restore(dataDir(nodeId), nodeId, configuration, Optional.empty(), raise));
+    }
+
+    private Restore.Restored run(Restore restore) throws Exception {
+        try (InputStream snapshot = Files.newInputStream(file)) {
+            return restore.run(snapshot);
+        }
     }
 
     private Path dataDir(String nodeId) {
@@ -116,7 +123,7 @@ class RestoreTest {
     void anExplicitClusterIdIsUsed() throws Exception {
         UUID named = UUID.randomUUID();
         Configuration voters = ClusterPlan.voters("n1", VOTERS);
-        assertThat(new Restore(dataDir("n1"), "n1", voters, Optional.of(named), RAISE).run(file).identity().clusterId())
+        assertThat(run(new Restore(dataDir("n1"), "n1", voters, Optional.of(named), RAISE)).identity().clusterId())
                 .isEqualTo(named);
     }
 

@@ -14,9 +14,9 @@ class ResultMemoryTest {
 
     @Test
     void reservationsCannotExceedTheLimit() throws InterruptedException {
-        MemoryBudget.Hold first = memory.reserve(8 * MIB, Duration.ZERO).orElseThrow();
-        MemoryBudget.Hold second = memory.reserve(8 * MIB, Duration.ZERO).orElseThrow();
-        assertThat(memory.reserve(1, Duration.ZERO)).isEmpty();
+        MemoryBudget.Hold first = memory.reserveMore(0, 8 * MIB, Duration.ZERO).orElseThrow();
+        MemoryBudget.Hold second = memory.reserveMore(0, 8 * MIB, Duration.ZERO).orElseThrow();
+        assertThat(memory.reserveMore(0, 1, Duration.ZERO)).isEmpty();
         assertThat(memory.reserveNow(1)).isEmpty();
 
         first.close();
@@ -29,14 +29,14 @@ class ResultMemoryTest {
 
     @Test
     void aResultWithoutValuesNeedsNoMemory() throws InterruptedException {
-        assertThat(memory.reserve(16 * MIB, Duration.ZERO)).isPresent();
-        assertThat(memory.reserve(0, Duration.ZERO)).isPresent();
+        assertThat(memory.reserveMore(0, 16 * MIB, Duration.ZERO)).isPresent();
+        assertThat(memory.reserveMore(0, 0, Duration.ZERO)).isPresent();
         assertThat(memory.reserveNow(0)).isPresent();
     }
 
     @Test
     void anOversizedResultReservesTheWholeLimit() throws InterruptedException {
-        try (MemoryBudget.Hold _ = memory.reserve(17 * MIB, Duration.ZERO).orElseThrow()) {
+        try (MemoryBudget.Hold _ = memory.reserveMore(0, 17 * MIB, Duration.ZERO).orElseThrow()) {
             assertThat(memory.reserveNow(1)).isEmpty();
         }
         assertThat(memory.reserveNow(16 * MIB)).isPresent();

@@ -3,10 +3,9 @@ package io.canvass.kv.service;
 import java.util.Optional;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.api.Rights;
 import io.canvass.kv.api.TestServer;
-import io.canvass.kv.security.AdminFile;
 import io.canvass.kv.security.AuditLog;
-import io.canvass.kv.security.Security;
 import io.canvass.kv.store.model.AuthState;
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +18,7 @@ class KeysInFlightTest {
 
     private final KeysInFlight keys = new KeysInFlight(
             TestServer.settings("request.max-in-flight=" + BOUND),
-            Security.off(() -> AuthState.EMPTY, AdminFile.none(), new AuditLog(1, false, () -> 0)));
+            Rights.open(() -> AuthState.EMPTY, new AuditLog(1, false, () -> 0)));
 
     private KeysInFlight.Hold hold(String key) {
         return keys.hold(Optional.of(ByteString.copyFromUtf8(key)));

@@ -90,7 +90,7 @@ class MemoryAdmissionTest {
     }
 
     private static MemoryBudget.Hold all(Budgets.Memory memory) throws InterruptedException {
-        return memory.budget().reserve(memory.budget().maxBytes(), Duration.ZERO).orElseThrow();
+        return memory.budget().reserveMore(0, memory.budget().maxBytes(), Duration.ZERO).orElseThrow();
     }
 
     private static void assertOverloaded(JsonNode problem, String limit) {
@@ -178,7 +178,8 @@ class MemoryAdmissionTest {
         String lines = IntStream.range(0, 3000)
                 .mapToObj(n -> "{\"put\":{\"key\":\"k" + n + "\",\"value\":\"" + "v".repeat(1000) + "\"}}\n")
                 .collect(Collectors.joining());
-        try (MemoryBudget.Hold _ = budgets.bodies.budget().reserve(2 * MIB - 256 * 1024, Duration.ZERO).orElseThrow()) {
+        try (MemoryBudget.Hold _ =
+                budgets.bodies.budget().reserveMore(0, 2 * MIB - 256 * 1024, Duration.ZERO).orElseThrow()) {
             assertThat(http.post("/v1/batch", NDJSON, lines).lines())
                     .hasSize(3000)
                     .allSatisfy(line -> assertThat(line.path("status").asInt()).isEqualTo(201));

@@ -90,7 +90,7 @@ class RangeReadsTest extends ServiceTest {
     void aLargeReadWaitsForItsMemoryAndKeepsItUntilTheRequestEnds() throws Exception {
         try (Admitted large = admit(Client.NONE); Admitted smaller = admit(Client.NONE)) {
             CompletableFuture<ReadResult> waiting;
-            try (MemoryBudget.Hold _ = responses.reserve(responses.maxBytes(), Duration.ZERO).orElseThrow()) {
+            try (MemoryBudget.Hold _ = responses.reserveMore(0, responses.maxBytes(), Duration.ZERO).orElseThrow()) {
                 waiting = CompletableFuture.supplyAsync(
                         () -> large.run(() -> reads.read(Txn.newBuilder().addThen(range("a/")).build(), VALUES)), Thread::startVirtualThread);
                 await().until(responses::hasWaiters);
@@ -115,7 +115,7 @@ class RangeReadsTest extends ServiceTest {
     void aStreamWaitsForTheBudgetOfListsAndHoldsNoResultMeanwhile() throws Exception {
         try (Admitted large = admit(Client.NONE); Admitted empty = admit(Client.NONE)) {
             CompletableFuture<?> waiting;
-            try (MemoryBudget.Hold _ = responses.reserve(responses.maxBytes(), Duration.ZERO).orElseThrow()) {
+            try (MemoryBudget.Hold _ = responses.reserveMore(0, responses.maxBytes(), Duration.ZERO).orElseThrow()) {
                 waiting = CompletableFuture.runAsync(() -> admitStream(large, "a/"), Thread::startVirtualThread);
                 await().until(responses::hasWaiters);
                 assertThat(budgets.results.budget().usedBytes()).isZero();
@@ -147,7 +147,7 @@ class RangeReadsTest extends ServiceTest {
     void aPageBorrowsMemoryOnlyWhileItIsPlentiful() throws InterruptedException {
         MemoryBudget results = budgets.results.budget();
         readAPage(() -> assertThat(results.usedBytes()).isBetween(2L * VALUE_BYTES, results.maxBytes() / 2));
-        try (MemoryBudget.Hold _ = results.reserve(results.maxBytes() / 2, Duration.ZERO).orElseThrow()) {
+        try (MemoryBudget.Hold _ = results.reserveMore(0, results.maxBytes() / 2, Duration.ZERO).orElseThrow()) {
             long ofOthers = results.usedBytes();
             readAPage(() -> assertThat(results.usedBytes()).isEqualTo(ofOthers));
         }
@@ -157,7 +157,8 @@ class RangeReadsTest extends ServiceTest {
     void aPageGivesItsLoanToAWaiterAndWaitsBehindIt() {
         MemoryBudget results = budgets.results.budget();
         FutureTask<Boolean> other = new FutureTask<>(() -> {
-            try (MemoryBudget.Hold _ = results.reserve(results.maxBytes(), Duration.ofMinutes(1)).orElseThrow()) {
+            try (MemoryBudget.Hold _ =
+                    results.reserveMore(0, results.maxBytes(), Duration.ofMinutes(1)).orElseThrow()) {
                 await().until(results::hasWaiters);
                 return true;
             }

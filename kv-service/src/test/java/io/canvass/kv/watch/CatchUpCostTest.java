@@ -29,7 +29,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.test.util.ReflectionTestUtils;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.AdditionalAnswers.delegatesTo;
 import static org.mockito.ArgumentMatchers.any;
@@ -114,7 +116,9 @@ class CatchUpCostTest {
     }
 
     private long rows() {
-        return feedRows + scans.stream().mapToLong(ChangeScan::cost).sum();
+        return feedRows + scans.stream()
+                .mapToLong(scan -> (long) requireNonNull(ReflectionTestUtils.getField(scan, "cost")))
+                .sum();
     }
 
     @ParameterizedTest

@@ -21,10 +21,6 @@ final class EnumCounters<E extends Enum<E>> {
         adder(reason).increment();
     }
 
-    long get(E reason) {
-        return adder(reason).sum();
-    }
-
     /** All counts, including zeros, keyed by the constant's lower-case name. */
     Map<String, Long> snapshot() {
         Map<String, Long> snapshot = new LinkedHashMap<>();

@@ -45,10 +45,6 @@ final class Refusals {
         return reason == RefusalReason.NO_CALL ? Level.INFO : Level.WARN;
     }
 
-    long get(RefusalReason reason) {
-        return counters.get(reason);
-    }
-
     Map<String, Long> snapshot() {
         return counters.snapshot();
     }

@@ -28,7 +28,7 @@ class CallWatchTest {
     private final CallWatch calls = new CallWatch(refusals);
 
     private long counted() {
-        return refusals.get(RefusalReason.NO_CALL);
+        return refusals.snapshot().getOrDefault("no_call", -1L);
     }
 
     @Test

@@ -309,7 +309,7 @@ class WatchCallTest {
 
     @Test
     void watchersContinueWhileLargeReadsUseAllMemory() throws Exception {
-        try (MemoryBudget.Hold _ = results.reserve(results.maxBytes(), ZERO).orElseThrow()) {
+        try (MemoryBudget.Hold _ = results.reserveMore(0, results.maxBytes(), ZERO).orElseThrow()) {
             stallInAPage();
             assertThat(transport.read(1).getFirst()).contains(" 1=x", " 12=x");
             put("a", "y".repeat(60_000));
