@@ -108,6 +108,8 @@ public final class ProblemErrorReportValve extends ErrorReportValve {
         }
         String path = ProblemReplies.Occurrence.text(request.getRequestURI());
         Optional<Problem> wrongKey = status == 400 ? KeyPath.problemOf(path) : Optional.empty();
-        return wrongKey.orElseGet(() -> ContainerProblems.ofStatus(status));
+        // Tomcat's status for a request that is too long differs between its releases, and ours must not.
+        boolean tooLong = status == 414 || status == 431;
+        return wrongKey.orElseGet(() -> ContainerProblems.ofStatus(tooLong ? 400 : status));
     }
 }
