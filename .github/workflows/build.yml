@@ -27,7 +27,7 @@ jobs:
         run: |
           {
             .ci/run --list "$TIER"
-            [ "$TIMED" != true ] || .ci/run --list timed
+            [ "$TIMED" != true ] || .ci/run --list timed simulate
           } | jq -Rnr '"parts=\([inputs])"' >>"$GITHUB_OUTPUT"
         env:
           TIMED: ${{ inputs.timed }}

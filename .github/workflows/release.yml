@@ -21,7 +21,7 @@ jobs:
           MAVEN_TOKEN: ${{ secrets.MAVEN_TOKEN != '' || '' }}
           SIGNING_KEY: ${{ secrets.SIGNING_KEY != '' || '' }}
 
-  # All parts but `timed`, which can fail on a busy runner.
+  # All parts but `timed`, which can fail on a busy runner, and the search `simulate`.
   tests:
     needs: settings
     uses: ./.github/workflows/build.yml
