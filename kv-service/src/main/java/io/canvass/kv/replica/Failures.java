@@ -23,6 +23,8 @@ final class Failures {
             return response.setRefusal(Refusal.NOT_LEADER).setEpoch(e.epoch()).build();
         }
         return (switch (failure) {
+            case RaftException.TooManyProposals _ ->
+                response.setRefusal(Refusal.OVERLOADED).setLimit("capacity.proposals");
             case RaftException.Overloaded _ -> response.setRefusal(Refusal.OVERLOADED);
             case RaftException.Superseded _ -> response.setRefusal(Refusal.SUPERSEDED);
             case RaftException.Stopped _ -> response.setRefusal(Refusal.STOPPING);

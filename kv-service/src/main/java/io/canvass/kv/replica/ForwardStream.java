@@ -111,12 +111,10 @@ final class ForwardStream {
 
     private Optional<PeerReply<WriteResponse>> admit(ForwardCall call) {
         if (waiting.size() + sent.size() >= bounds.maxInFlight()) {
-            return Optional.of(overloaded(bounds.maxInFlight() + " writes are in flight to " + peer
-                    + " (kv.forward.max-in-flight); this one was not sent"));
+            return Optional.of(overloaded(bounds.maxInFlight() + " writes", "kv.forward.max-in-flight"));
         }
         if (bytesInFlight.get() > 0 && bytesInFlight.get() + call.command().size() > bounds.maxInFlightBytes()) {
-            return Optional.of(overloaded(bytesInFlight + " bytes of writes are in flight to " + peer
-                    + " (kv.forward.max-in-flight-size); this one was not sent"));
+            return Optional.of(overloaded(bytesInFlight + " bytes of writes", "kv.forward.max-in-flight-size"));
         }
         if (current.isEmpty()) {
             try {
@@ -130,8 +128,9 @@ final class ForwardStream {
         return Optional.empty();
     }
 
-    private static PeerReply<WriteResponse> overloaded(String why) {
-        return new PeerReply.NotSent<>(Status.RESOURCE_EXHAUSTED.withDescription(why));
+    private PeerReply<WriteResponse> overloaded(String what, String limit) {
+        String why = what + " are in flight to " + peer + " (" + limit + "); this one was not sent";
+        return new PeerReply.NotSent<>(Status.RESOURCE_EXHAUSTED.withDescription(why), limit);
     }
 
     private void dial() {

@@ -19,8 +19,16 @@ public sealed interface PeerReply<T> {
         }
     }
 
-    /** The request was definitely not sent, so it is safe to retry. */
-    record NotSent<T>(Status status) implements Failed<T> {
+    /**
+     * The request was definitely not sent, so it is safe to retry.
+     *
+     * @param limit the setting whose limit was reached; empty if there is none
+     */
+    record NotSent<T>(Status status, String limit) implements Failed<T> {
+        public NotSent(Status status) {
+            this(status, "");
+        }
+
         public NotSent(String why) {
             this(Status.UNAVAILABLE.withDescription(why));
         }

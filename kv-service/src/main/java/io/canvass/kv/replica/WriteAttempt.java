@@ -70,7 +70,7 @@ final class WriteAttempt {
     private volatile boolean tagRefused;
 
     private final AtomicReference<Stage> stage =
-            new AtomicReference<>(new Waiting(Reason.NO_QUORUM, "no leader was asked yet"));
+            new AtomicReference<>(new Waiting(Reason.NO_QUORUM, "no leader was asked yet", ""));
 
     /**
      * The dependencies shared by all writes and reads on a node.
@@ -116,11 +116,13 @@ final class WriteAttempt {
     private static final class Waiting implements Stage {
         private final Reason reason;
         private final String lastRefusal;
+        private final String limit;
 
         /** @param reason the failure to report if the deadline passes in this stage */
-        Waiting(Reason reason, String lastRefusal) {
+        Waiting(Reason reason, String lastRefusal, String limit) {
             this.reason = reason;
             this.lastRefusal = lastRefusal;
+            this.limit = limit;
         }
 
         String said(String waited) {
@@ -311,7 +313,7 @@ final class WriteAttempt {
                         attempt -> answeredTagged(handedOver, attempt, response), () -> answered(handedOver, response));
             }
             case PeerReply.NotSent<WriteResponse> full when full.status().getCode() == Status.Code.RESOURCE_EXHAUSTED ->
-                overloaded(handedOver, full.why());
+                overloaded(handedOver, full.why(), full.limit());
             case PeerReply.NotSent<WriteResponse> notSent -> tryAgain(handedOver, notSent.why());
             case PeerReply.Lost<WriteResponse> lost ->
                 handedOver.tagged.ifPresentOrElse(attempt -> attempt.answerLost(), () -> lost(handedOver, lost.why()));
@@ -336,7 +338,7 @@ final class WriteAttempt {
     private void answeredTagged(HandedOver handedOver, WriteFates<Result>.Attempt attempt, WriteResponse response) {
         switch (response.getRefusal()) {
             case OUTCOME_UNKNOWN, UNRECOGNIZED -> attempt.answerLost();
-            case OVERLOADED -> overloaded(handedOver, response.getDetail());
+            case OVERLOADED -> overloaded(handedOver, response.getDetail(), response.getLimit());
             case TOO_NEW, VERSIONS_UNKNOWN -> {
                 tagRefused = true;
                 tryAgain(handedOver, response.getDetail());
@@ -354,11 +356,11 @@ final class WriteAttempt {
         }
     }
 
-    private void overloaded(HandedOver handedOver, String why) {
+    private void overloaded(HandedOver handedOver, String why, String limit) {
         if (handedOver.tagged.isPresent() && context.patience().waitsForQueue() && hasTimeToWait()) {
-            again(handedOver, Reason.OVERLOADED, why);
+            again(handedOver, new Waiting(Reason.OVERLOADED, why, limit));
         } else {
-            fail(handedOver, Reason.OVERLOADED, why);
+            fail(handedOver, new ReplicationException(Reason.OVERLOADED, why, limit));
         }
     }
 
@@ -394,7 +396,7 @@ final class WriteAttempt {
         if (action.retries()) {
             again(handedOver, action.reason(), response.getDetail());
         } else {
-            fail(handedOver, action.reason(), response.getDetail());
+            fail(handedOver, new ReplicationException(action.reason(), response.getDetail(), response.getLimit()));
         }
     }
 
@@ -412,8 +414,12 @@ final class WriteAttempt {
     }
 
     private void again(Stage expected, Reason reason, String why) {
-        if (leave(expected, new Waiting(reason, why))) {
-            LOG.debug("Retrying the write: {}", why);
+        again(expected, new Waiting(reason, why, ""));
+    }
+
+    private void again(Stage expected, Waiting next) {
+        if (leave(expected, next)) {
+            LOG.debug("Retrying the write: {}", next.lastRefusal);
             context.leaders().retry(leadersSeen, retries++, this::propose);
         }
     }
@@ -433,7 +439,7 @@ final class WriteAttempt {
             Stage now = stage.get();
             ended = switch (now) {
                 case Waiting waiting ->
-                    fail(waiting, waiting.reason, waiting.said(waited));
+                    fail(waiting, new ReplicationException(waiting.reason, waiting.said(waited), waiting.limit));
                 case HandedOver handedOver when handedOver.withdraw() ->
                     fail(handedOver, Reason.NO_QUORUM, "The leader could not be reached " + waited + "; the write was not sent");
                 case HandedOver handedOver ->

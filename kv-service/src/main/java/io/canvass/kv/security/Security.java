@@ -17,7 +17,6 @@ import io.canvass.kv.store.model.AuthState;
 import io.canvass.kv.store.model.AuthValidity;
 import io.canvass.kv.store.model.CommandNeeds;
 import io.canvass.kv.store.model.Commands;
-import io.canvass.kv.store.model.EndedLogins;
 import io.canvass.kv.store.model.Principal;
 import io.canvass.kv.store.model.RequiredPermission;
 import io.canvass.kv.store.model.Right;
@@ -324,8 +323,8 @@ public final class Security {
     }
 
     /** Denies the current request for a reason found during its execution. */
-    public DeniedException forbidden(String detail) {
-        return denied(current(), EndedLogins.isOne(detail) ? Why.UNAUTHENTICATED : Why.FORBIDDEN, detail);
+    public DeniedException deny(Why why, String detail) {
+        return denied(current(), why, detail);
     }
 
     /** Denies a path that has no access rule, even to admins. */

@@ -42,16 +42,8 @@ final class ClusterRefusals {
         if (refusal.kind() != Kind.OVERLOADED || attempt == Attempt.ADMIN) {
             return refusal;
         }
-        return refusal.ofLimit(failure.limit().isEmpty() ? queueOf(attempt, refusal.detail()) : failure.limit());
-    }
-
-    /** Names the full queue. The peer protocol carries only the text of such a refusal. */
-    private static String queueOf(Attempt attempt, String detail) {
-        if (attempt == Attempt.READ) {
-            return "kv.raft.max-pending-reads";
-        }
-        return Stream.of("kv.forward.max-in-flight-size", "kv.forward.max-in-flight").filter(detail::contains).findFirst()
-                .orElse(detail.contains("commands are already pending") ? "capacity.proposals" : Budgets.LOG);
+        String usual = attempt == Attempt.READ ? "kv.raft.max-pending-reads" : Budgets.LOG;
+        return refusal.ofLimit(failure.limit().isEmpty() ? usual : failure.limit());
     }
 
     /** @param message details from the component that failed; may be empty or lack its full stop */

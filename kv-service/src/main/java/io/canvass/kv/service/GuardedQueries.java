@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 import io.canvass.kv.security.Caller;
+import io.canvass.kv.security.DeniedException.Why;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.KvQueries.FeedPage;
@@ -184,7 +185,7 @@ public final class GuardedQueries implements KvQueries {
         if (security.isOn()
                 && !keys.stream().allMatch(key -> security.may(caller, RequiredPermission.on(Right.READ, key))
                         || (own && security.may(caller, RequiredPermission.on(Right.WRITE, key))))) {
-            throw security.forbidden("The lease has keys that the principal may neither read nor write.");
+            throw security.deny(Why.FORBIDDEN, "The lease has keys that the principal may neither read nor write.");
         }
         return keys;
     }

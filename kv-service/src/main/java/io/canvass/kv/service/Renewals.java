@@ -23,7 +23,6 @@ import io.canvass.kv.replica.ReplicationException.Reason;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.service.ClusterRefusals.Attempt;
 import io.canvass.kv.store.model.ApplyLimits;
-import io.canvass.kv.store.model.EndedLogins;
 import io.canvass.kv.tasks.GuardedScheduler;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.LeaseKeepAlives;
@@ -177,10 +176,10 @@ public final class Renewals {
         proceed(lane);
         if (!result.hasLeasesRenewed()) {
             // The command is valid, so either a migration is running or the principal has lost its right.
-            boolean migrating = result.getRefused().getReason() == Refused.Reason.MIGRATING;
-            String detail = result.getRefused().getDetail();
-            Refusal.Kind denial = EndedLogins.isOne(detail) ? Refusal.Kind.UNAUTHENTICATED : Refusal.Kind.FORBIDDEN;
-            fail(batch, Refusal.of(migrating ? Refusal.Kind.MIGRATING : denial, detail));
+            Refused refused = result.getRefused();
+            boolean migrating = refused.getReason() == Refused.Reason.MIGRATING;
+            Refusal.Kind denial = refused.getLoginEnded() ? Refusal.Kind.UNAUTHENTICATED : Refusal.Kind.FORBIDDEN;
+            fail(batch, Refusal.of(migrating ? Refusal.Kind.MIGRATING : denial, refused.getDetail()));
             return;
         }
         unanswered.addAndGet(-batch.size());

@@ -14,6 +14,7 @@ import io.canvass.kv.replica.ReplicationException;
 import io.canvass.kv.replica.ReplicationException.Reason;
 import io.canvass.kv.security.Caller;
 import io.canvass.kv.security.DeniedException;
+import io.canvass.kv.security.DeniedException.Why;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.security.WrittenKeys;
 import io.canvass.kv.service.ClusterRefusals.Attempt;
@@ -259,7 +260,8 @@ public final class Writes {
         reads.awaitFreshness(Consistency.LINEARIZABLE);
         Caller caller = security.current().caller();
         if (queries.lease(lease).isPresent() && !queries.mayEnd(lease, need -> security.may(caller, need))) {
-            throw forbidden("Revoking the lease would delete keys or locks that the principal may not change.");
+            throw denied(Why.FORBIDDEN,
+                    "Revoking the lease would delete keys or locks that the principal may not change.");
         }
     }
 
@@ -328,13 +330,14 @@ public final class Writes {
                     .with("revision", result.getRevision());
             case SINCE_UNKNOWN -> throw Refusal.of(Refusal.Kind.SINCE_UNKNOWN, detail + " Nothing was changed.");
             case PART_TOO_EARLY -> throw Refusal.of(Refusal.Kind.EARLIER_LINE_FAILED, detail + " Send the whole request again.");
-            case FORBIDDEN -> throw forbidden(detail);
+            case FORBIDDEN ->
+                throw denied(result.getRefused().getLoginEnded() ? Why.UNAUTHENTICATED : Why.FORBIDDEN, detail);
             case MIGRATING -> throw Refusal.of(Refusal.Kind.MIGRATING, detail);
             default -> result;
         };
     }
 
-    private Refusal forbidden(String detail) {
-        return Refusal.from(security.forbidden(detail)).orElseThrow();
+    private Refusal denied(Why why, String detail) {
+        return Refusal.from(security.deny(why, detail)).orElseThrow();
     }
 }

@@ -14,7 +14,6 @@ import io.canvass.kv.store.model.AuthState;
 import io.canvass.kv.store.model.Branches;
 import io.canvass.kv.store.model.CommandNeeds;
 import io.canvass.kv.store.model.CommandRefusals;
-import io.canvass.kv.store.model.EndedLogins;
 import io.canvass.kv.store.model.Principal;
 import io.canvass.kv.store.model.Principal.Credential;
 import io.canvass.kv.store.model.RequiredPermission;
@@ -56,11 +55,12 @@ final class Auth {
             // A node that is behind may not know yet that authentication is required.
             return !state.isRequired() || command.getTrusted() || isUpkeep(command)
                     ? Optional.empty()
-                    : Optional.of(forbidden(EndedLogins.NOW_REQUIRED));
+                    : Optional.of(loginEnded("Authentication is now required."));
         }
         Optional<Principal> author = state.author(command.getAuthority());
         if (author.isEmpty()) {
-            return Optional.of(forbidden(EndedLogins.replaced(command.getAuthority().getPrincipal())));
+            String name = command.getAuthority().getPrincipal();
+            return Optional.of(loginEnded("The principal '" + name + "' was deleted or replaced."));
         }
         boolean joins = command.getAuthority().getJoinsGrants();
         for (RequiredPermission need : CommandNeeds.of(command)) {
@@ -122,6 +122,11 @@ final class Auth {
         }
         return state.grants(author, RequiredPermission.LEASES)
                 && (author.owns(lease.owner()) || (lease.attached() > 0 && new AttachmentRights(batch, state, author).coverAll(id)));
+    }
+
+    /** Followers of earlier releases recognize these refusals by their exact details. */
+    private static Refused loginEnded(String detail) {
+        return forbidden(detail).toBuilder().setLoginEnded(true).build();
     }
 
     private static Refused forbidden(String detail) {

@@ -284,14 +284,27 @@ class ForwardingTest {
                 ended(write("b")),
                 Reason.OVERLOADED,
                 "3 writes are in flight to kv-0 (kv.forward.max-in-flight); this one was not sent");
+        assertOverloaded(write("c"), "kv.forward.max-in-flight");
         assertThat(writes).noneMatch(CompletableFuture::isDone);
+    }
+
+    private void assertOverloaded(CompletableFuture<Result> write, String limit) {
+        assertThat(reasonOf(ended(write))).isEqualTo(Reason.OVERLOADED);
+        assertThat(((ReplicationException) Failures.causeOf(write.exceptionNow())).limit()).isEqualTo(limit);
+    }
+
+    @Test
+    void theLeaderNamesItsFullQueueWhateverItsWords() {
+        kv0.fails(new RaftException.TooManyProposals(5)).fails(new RaftException.Overloaded("commands are pending"));
+        assertOverloaded(write("a"), "capacity.proposals");
+        assertOverloaded(write("b"), "");
     }
 
     @Test
     void writesOverTheByteLimitAreRefusedImmediately() {
         CompletableFuture<Applied<Result>> _ = kv0.answersLater();
         CompletableFuture<Result> large = write("a".repeat(MAX_BYTES / 2));
-        assertThat(reasonOf(ended(write("b".repeat(MAX_BYTES / 2))))).isEqualTo(Reason.OVERLOADED);
+        assertOverloaded(write("b".repeat(MAX_BYTES / 2)), "kv.forward.max-in-flight-size");
         assertThat(large).isNotDone();
     }
 

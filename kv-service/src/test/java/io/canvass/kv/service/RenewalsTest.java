@@ -110,6 +110,17 @@ class RenewalsTest extends ServiceTest {
     }
 
     @Test
+    void aRenewalWhoseLoginEndedInTheLogIsUnauthenticatedWhateverTheWords() {
+        Refused.Builder refused = Refused.newBuilder().setReason(Refused.Reason.FORBIDDEN).setDetail("No.");
+        store.answerWritesBy(() -> CompletableFuture.completedFuture(Result.newBuilder().setRefused(refused).build()));
+        for (Refusal.Kind kind : List.of(Refusal.Kind.FORBIDDEN, Refusal.Kind.UNAUTHENTICATED)) {
+            refused.setLoginEnded(kind == Refusal.Kind.UNAUTHENTICATED);
+            assertThat(renew(admin(), List.of(1L)).getFirst().handle((_, failure) -> failure).join())
+                    .isInstanceOfSatisfying(Refusal.class, refusal -> assertThat(refusal.kind()).isEqualTo(kind));
+        }
+    }
+
+    @Test
     void noRenewalWaitsForATimer() {
         timers.close();
         for (long lease = 1; lease <= 3; lease++) {

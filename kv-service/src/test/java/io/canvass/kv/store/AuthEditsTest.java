@@ -66,6 +66,12 @@ class AuthEditsTest extends StoreTest {
         assertThat(whyRefused(ofOldLogin)).isEqualTo(Refused.Reason.FORBIDDEN);
         assertThat(whyRefused(command("put { key: 'b' }"))).isEqualTo(Refused.Reason.FORBIDDEN);
         assertThat(whyRefused(command("auth_edit { require: false }"))).isEqualTo(Refused.Reason.FORBIDDEN);
+        assertThat(List.of(apply(ofOldLogin).getRefused(), apply(command("put { key: 'b' }")).getRefused()))
+                .allMatch(Refused::getLoginEnded)
+                .extracting(Refused::getDetail).as("followers of earlier releases compare these texts")
+                .containsExactly("The principal 'app' was deleted or replaced.", "Authentication is now required.");
+        assertThat(apply(as("app", "auth_edit { require: false }")).getRefused())
+                .returns(Refused.Reason.FORBIDDEN, Refused::getReason).returns(false, Refused::getLoginEnded);
         for (String allowed : List.of("put { key: 'b' } trusted: true", "lease_expire {}", "compact {}")) {
             assertThat(apply(command(allowed)).hasRefused()).as(allowed).isFalse();
         }

@@ -45,9 +45,13 @@ final class AuthModel {
             return true;
         }
         String who = command.getAuthority().getPrincipal();
+        return isLoggedIn(command) && (isAdmin(who) || mayDo(who, command));
+    }
+
+    boolean isLoggedIn(Command command) {
+        String who = command.getAuthority().getPrincipal();
         return principals.containsKey(who)
-                && requireNonNull(since.get(who)) <= command.getAuthority().getAuthRevision()
-                && (isAdmin(who) || mayDo(who, command));
+                && requireNonNull(since.get(who)) <= command.getAuthority().getAuthRevision();
     }
 
     String leaseOwner(String who) {

@@ -123,7 +123,9 @@ public final class StoreModel {
             return refused(problem.get().getReason()).setRevision(revision()).build();
         }
         if (!auth.allows(command)) {
-            return refused(Refused.Reason.FORBIDDEN).setRevision(revision()).build();
+            Result.Builder denial = refused(Refused.Reason.FORBIDDEN).setRevision(revision());
+            denial.getRefusedBuilder().setLoginEnded(!auth.isLoggedIn(command));
+            return denial.build();
         }
         leases.actFor(command, auth);
         if (command.getLeaseRevoke().getCheckRights() && !leases.mayRevoke(command, auth)) {

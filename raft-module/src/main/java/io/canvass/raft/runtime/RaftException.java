@@ -56,7 +56,7 @@ public abstract sealed class RaftException extends RuntimeException {
     }
 
     /** The limit named in the message was reached. Retry later. */
-    public static final class Overloaded extends RaftException {
+    public static sealed class Overloaded extends RaftException {
         private static final long serialVersionUID = 1L;
 
         public Overloaded(String bound) {
@@ -66,6 +66,15 @@ public abstract sealed class RaftException extends RuntimeException {
         @Override
         public Outcome outcome() {
             return Outcome.NOT_APPLIED;
+        }
+    }
+
+    /** The limit on the number of pending proposals was reached. */
+    public static final class TooManyProposals extends Overloaded {
+        private static final long serialVersionUID = 1L;
+
+        public TooManyProposals(int limit) {
+            super(limit + " commands are already pending");
         }
     }
 

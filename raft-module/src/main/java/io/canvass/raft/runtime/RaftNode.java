@@ -243,8 +243,7 @@ public final class RaftNode<R> implements AutoCloseable {
         }
         if (pendingProposals.incrementAndGet() > config.maxPendingProposals()) {
             pendingProposals.decrementAndGet();
-            future.completeExceptionally(new RaftException.Overloaded(
-                    config.maxPendingProposals() + " commands are already pending"));
+            future.completeExceptionally(new RaftException.TooManyProposals(config.maxPendingProposals()));
             return future;
         }
         inbox.offer(new Event.Proposed(command, epoch, awaiting(future)));

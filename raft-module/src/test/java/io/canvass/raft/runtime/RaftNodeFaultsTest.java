@@ -150,7 +150,7 @@ class RaftNodeFaultsTest {
             Throwable thrown = catchThrowable(() -> node.propose(Bytes.ofUtf8("three")).get(1, TimeUnit.MINUTES));
             disk.release();
 
-            assertThat(thrown.getCause()).isInstanceOf(RaftException.Overloaded.class);
+            assertThat(thrown.getCause()).isInstanceOf(RaftException.TooManyProposals.class);
             assertThat(one.get(1, TimeUnit.MINUTES).result()).isEqualTo(2);
             assertThat(two.get(1, TimeUnit.MINUTES).result()).isEqualTo(3);
             assertThat(group.machine("n1").commands()).containsExactly("zero", "one", "two");

@@ -144,6 +144,14 @@ class BatchRetryTest extends ApiTest {
     }
 
     @Test
+    void aLineWhoseLoginEndedInTheLogIsUnauthenticated() {
+        Refused ended = Refused.newBuilder().setReason(Refused.Reason.FORBIDDEN).setLoginEnded(true).build();
+        answerWrites(_ -> CompletableFuture.completedFuture(Result.newBuilder().setRefused(ended).build()));
+
+        assertThat(statuses(DEPLOY, KEY)).startsWith(401);
+    }
+
+    @Test
     void withoutAKeyOnlyLinesThatDependOnTheFailedLineAreHeldBack() {
         fail(Set.of(0), Reason.OUTCOME_UNKNOWN);
 
