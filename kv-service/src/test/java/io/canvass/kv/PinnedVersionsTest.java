@@ -59,7 +59,8 @@ class PinnedVersionsTest {
     /** Spring Boot names Tomcat's version itself, and imports Netty's. */
     @ParameterizedTest
     @CsvSource({
-        "org.apache.tomcat.embed, tomcat-embed-core, 11.0.9, 1", "org.apache.tomcat.embed, tomcat-embed-core, 100.0.0, 0",
+        "org.apache.tomcat.embed, tomcat-embed-core, 11.0.9, 1",
+        "org.apache.tomcat.embed, tomcat-embed-core, 100.0.0, 0",
         "io.netty, netty-codec-http2, 4.2.9.Final, 1", "org.example, unknown, 1.0, 0"
     })
     void onlyAnOlderVersionIsFound(String group, String name, String version, int found, @TempDir Path folder)
@@ -121,8 +122,10 @@ class PinnedVersionsTest {
     }
 
     private static String expand(String text, Map<String, String> properties) {
-        return PROPERTY.matcher(text).replaceAll(found -> Matcher.quoteReplacement(
-                properties.containsKey(found.group(1)) ? expand(properties.get(found.group(1)), properties) : found.group()));
+        return PROPERTY.matcher(text).replaceAll(found -> {
+            String value = properties.get(found.group(1));
+            return Matcher.quoteReplacement(value == null ? found.group() : expand(value, properties));
+        });
     }
 
     private Path inRepository(String group, String name, String version) {
