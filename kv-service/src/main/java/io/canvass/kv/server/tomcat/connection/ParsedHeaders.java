@@ -38,7 +38,7 @@ final class ParsedHeaders {
         if (reads && !chunked && request.getHeader("Content-Length") == null) {
             return false;
         }
-        String text = new String(input.array(), 0, input.position(), StandardCharsets.ISO_8859_1).stripLeading();
+        String text = StandardCharsets.ISO_8859_1.decode(input.duplicate().flip()).toString().stripLeading();
         return BARE_LINE_FEED.matcher(text).find() || (chunked && LENGTH.matcher(text).find());
     }
 
