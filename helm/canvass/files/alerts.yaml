@@ -63,7 +63,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Two running voters of {{ $labels.job }} cannot reach each other"
+          summary: "Two running members of {{ $labels.job }} cannot reach each other"
           description: "The cluster may survive fewer failures. kvctl alarms names both ends."
           runbook: docs/runbooks/alerts.md#canvasslinkbroken
       # The first term names a cluster whose metrics disappeared within the last day. The second fires if there is no

@@ -4,48 +4,91 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 import io.canvass.kv.overview.Tolerance.Link;
 import io.canvass.kv.replica.Alarms;
 import io.canvass.kv.replica.RaftAccess;
 import io.canvass.proto.kv.v1.Alarm;
 import io.canvass.raft.progress.Impairment;
+import io.canvass.raft.progress.internal.Links;
+import io.canvass.raft.runtime.RaftStatus;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import static java.util.stream.Collectors.toUnmodifiableSet;
 
 /**
- * Finds the broken links between voters in their own reports. A link is judged only while this node hears both ends, so
- * a voter that is down, paused or of a release without reports breaks none. One thread calls {@link #observe}; any may
- * ask.
+ * Follows the replica's {@link Links} over time: how long each has been broken, and whether it keeps failing. One
+ * thread calls {@link #observe}; any may ask.
  */
 public final class BrokenLinks implements Alarms {
     private static final Logger LOG = LoggerFactory.getLogger(BrokenLinks.class);
+    private static final long NEVER = Long.MIN_VALUE / 2;
 
     /** A voter that has just started or been promoted is reached within this many election timeouts. */
     private static final int GRACE_TIMEOUTS = 3;
     private static final int ALARM_TIMEOUTS = 15;
+    /** A link that loses packets works for moments. After two failures within this time, it must prove itself. */
+    private static final int RELAPSE_TIMEOUTS = 30;
+    private static final int PROBATION_TIMEOUTS = 10;
 
-    /** Such a voter may not know the current members, and is not counted on anyway. */
+    /** Such a member may not know the current members, and is not counted on anyway. */
     private static final Set<Impairment> OUTDATED = EnumSet.of(Impairment.LOG_STALLED, Impairment.BEHIND);
+
+    private final class History {
+        /** How long the link was seen missing since it last counted. A restart of one end does not reset it. */
+        long missingNanos;
+        /** The part of that time in which this node was a witness. Otherwise an end was at fault. */
+        long witnessedNanos;
+        /** Whether it has worked since an end was last lost to all members. Only then is a failure its own. */
+        boolean proven;
+        long outageNanos;
+        long failedNanos = NEVER;
+        boolean relapsed;
+        /** The time of the last look, if the link was missing then. */
+        long missedNanos = NEVER;
+
+        /** Returns whether the link cannot be relied on. */
+        boolean observe(Link link, Links links, long now) {
+            long elapsedNanos = missedNanos == NEVER ? 0 : now - missedNanos;
+            boolean broken = links.isBroken(link.one(), link.other());
+            boolean reported = links.reports().containsKey(link.one()) && links.reports().containsKey(link.other());
+            proven = (reported && !broken) || (proven && links.isReached(link.one()) && links.isReached(link.other()));
+            long beforeNanos = outageNanos;
+            outageNanos = broken ? outageNanos + elapsedNanos : reported ? 0 : outageNanos;
+            // The members notice the pause of an end at different times, but within an election timeout.
+            if (proven && broken && outageNanos >= timeoutNanos) {
+                relapsed = beforeNanos < timeoutNanos ? now - failedNanos < RELAPSE_TIMEOUTS * timeoutNanos : relapsed;
+                failedNanos = now;
+            }
+            boolean missing = broken || (reported && isOnProbation(now));
+            boolean witnessed = missing && links.witnesses(link.one(), link.other()).contains(self);
+            missingNanos = missing ? missingNanos + elapsedNanos : reported ? 0 : missingNanos;
+            witnessedNanos = missingNanos == 0 ? 0 : witnessedNanos + (witnessed ? elapsedNanos : 0);
+            missedNanos = missing ? now : NEVER;
+            return missing;
+        }
+
+        boolean isOnProbation(long now) {
+            return relapsed && now - failedNanos < PROBATION_TIMEOUTS * timeoutNanos;
+        }
+    }
 
     private final RaftAccess raft;
     private final long timeoutNanos;
+    private final Map<Link, History> histories = new HashMap<>();
+    /** The peers that have reported on their current connection. Those of early releases never do. */
+    private final Set<String> reporters = ConcurrentHashMap.newKeySet();
 
-    /** How long each link was seen missing since it last worked. A restart of one end does not reset it. */
-    private final Map<Link, Long> missingNanos = new HashMap<>();
-    /** The part of that time in which this node reached both ends. Otherwise an end was at fault. */
-    private final Map<Link, Long> witnessedNanos = new HashMap<>();
-    private long observedNanos;
-
+    private volatile String self = "";
+    private volatile Set<Link> onProbation = Set.of();
     private volatile Set<Link> lasting = Set.of();
     private volatile List<Alarm> alarms = List.of();
 
@@ -57,27 +100,28 @@ public final class BrokenLinks implements Alarms {
 
     /** @param nowNanos the time in which this node could listen */
     public void observe(long nowNanos) {
-        long elapsedNanos = nowNanos - observedNanos;
-        observedNanos = nowNanos;
-        Map<String, Set<String>> reports = reports();
-        Set<Link> missing = missing(reports);
-        List<String> voters = voters();
-        missingNanos.keySet().removeIf(link -> {
-            List<String> ends = List.of(link.one(), link.other());
-            return !voters.containsAll(ends) || (reports.keySet().containsAll(ends) && !missing.contains(link));
-        });
-        missing.forEach(link -> missingNanos.merge(link, 0L, (nanos, _) -> nanos + elapsedNanos));
-        witnessedNanos.keySet().retainAll(missingNanos.keySet());
-        Set<String> reached = reports.getOrDefault(raft.status().self().nodeId(), Set.of());
-        List<Link> witnessed =
-                missing.stream().filter(link -> reached.containsAll(List.of(link.one(), link.other()))).toList();
-        witnessed.forEach(link -> witnessedNanos.merge(link, 0L, (nanos, _) -> nanos + elapsedNanos));
-        lasting = missing.stream()
-                .filter(link -> missingNanos.getOrDefault(link, 0L) >= GRACE_TIMEOUTS * timeoutNanos)
-                .collect(toUnmodifiableSet());
-        List<Alarm> raised = witnessed.stream()
-                .filter(link -> witnessedNanos.getOrDefault(link, 0L) >= ALARM_TIMEOUTS * timeoutNanos)
-                .filter(link -> isFirstWitness(link, reports))
+        RaftStatus status = raft.status();
+        self = status.self().nodeId();
+        Links links = table(status);
+        reporters.addAll(links.reports().keySet());
+        reporters.retainAll(status.peers().stream()
+                .filter(peer -> peer.connected() && (peer.voter() || status.voter()))
+                .map(peer -> peer.key().nodeId())
+                .toList());
+        Set<Link> all = all(status);
+        histories.keySet().retainAll(all);
+        Map<Link, History> missing = new HashMap<>();
+        for (Link link : all) {
+            History history = histories.computeIfAbsent(link, _ -> new History());
+            if (history.observe(link, links, nowNanos)) {
+                missing.put(link, history);
+            }
+        }
+        onProbation = those(missing, history -> history.isOnProbation(nowNanos));
+        lasting = those(missing, history -> history.missingNanos >= GRACE_TIMEOUTS * timeoutNanos);
+        List<Alarm> raised = those(missing, history -> history.witnessedNanos >= ALARM_TIMEOUTS * timeoutNanos).stream()
+                .filter(link -> links.witnesses(link.one(), link.other()).indexOf(self) == 0)
+                .sorted(Comparator.comparing(Link::describe))
                 .map(link -> Alarms.of("LINK_BROKEN", link.describe() + ", although both reach this node")
                         .toBuilder().setAboutOthers(true).build())
                 .toList();
@@ -87,39 +131,34 @@ public final class BrokenLinks implements Alarms {
         alarms = raised;
     }
 
-    /** Of the voters that both ends reach, one raises the alarm. Without any, an end is at fault, and not the link. */
-    private boolean isFirstWitness(Link link, Map<String, Set<String>> reports) {
-        return reports.getOrDefault(link.one(), Set.of()).stream()
-                .filter(reports.getOrDefault(link.other(), Set.of())::contains)
-                .min(Comparator.naturalOrder())
-                .equals(Optional.of(raft.status().self().nodeId()));
+    private static Set<Link> those(Map<Link, History> links, Predicate<History> which) {
+        return links.keySet().stream().filter(link -> which.test(links.get(link))).collect(toUnmodifiableSet());
     }
 
-    private List<String> voters() {
-        return raft.status().configuration().voters().stream().map(voter -> voter.key().nodeId()).toList();
+    private static Set<Link> all(RaftStatus status) {
+        Set<Link> all = new HashSet<>();
+        status.configuration().voters().forEach(voter -> status.configuration().members().stream()
+                .filter(member -> !member.equals(voter))
+                .forEach(member -> all.add(new Link(voter.key().nodeId(), member.key().nodeId()))));
+        return all;
     }
 
-    private Map<String, Set<String>> reports() {
-        // A halted replica keeps its last reports.
-        Map<String, Set<String>> reports =
-                new TreeMap<>(raft.status().halted().isEmpty() ? raft.reachedVoters() : Map.of());
-        Map<String, Impairment> impaired = raft.impairments();
-        reports.keySet().retainAll(voters());
-        reports.keySet().removeIf(id -> OUTDATED.contains(impaired.get(id)));
-        return reports;
+    private Links table(RaftStatus status) {
+        // A halted replica keeps its last table.
+        Links links = status.halted().isEmpty() ? raft.links() : Links.NONE;
+        for (Map.Entry<String, Impairment> member : raft.impairments().entrySet()) {
+            links = OUTDATED.contains(member.getValue()) ? links.without(member.getKey()) : links;
+        }
+        return links;
     }
 
-    private static Set<Link> missing(Map<String, Set<String>> reports) {
-        Set<Link> missing = new LinkedHashSet<>();
-        reports.forEach((id, reached) -> reports.keySet().stream()
-                .filter(other -> !other.equals(id) && !reached.contains(other))
-                .forEach(other -> missing.add(new Link(id, other))));
-        return missing;
-    }
-
-    /** The links that do not work in both directions now. Some may be about to connect. */
+    /** The links that cannot be relied on now. Some may be about to connect. */
     Set<Link> missing() {
-        return missing(reports());
+        RaftStatus status = raft.status();
+        Links links = table(status);
+        return all(status).stream()
+                .filter(link -> links.isBroken(link.one(), link.other()) || onProbation.contains(link))
+                .collect(toUnmodifiableSet());
     }
 
     /** The links that have been missing for the {@link #grace}. */
@@ -127,8 +166,10 @@ public final class BrokenLinks implements Alarms {
         return lasting;
     }
 
-    long lastingAt(String voter) {
-        return lasting.stream().filter(link -> link.one().equals(voter) || link.other().equals(voter)).count();
+    /** Whether this peer's reports have ceased on an open connection, or the link to it is one of the lasting. */
+    public boolean isSilent(String peer) {
+        return lasting.contains(new Link(self, peer))
+                || (reporters.contains(peer) && !raft.links().reports().containsKey(peer));
     }
 
     Duration grace() {

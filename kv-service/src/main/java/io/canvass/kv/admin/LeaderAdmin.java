@@ -1,7 +1,6 @@
 package io.canvass.kv.admin;
 
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -283,13 +282,9 @@ final class LeaderAdmin {
         return all;
     }
 
-    /** The most up-to-date of the other healthy voters that have the fewest broken links. */
+    /** Only the voters themselves know whether they are stopping or have an alarm. */
     private Optional<ReplicaKey> successor(Tolerance voters) {
-        return raft.status().peers().stream()
-                .filter(peer -> voters.healthy().contains(peer.key().nodeId()))
-                .max(Comparator.<RaftStatus.Peer>comparingLong(peer -> -links.lastingAt(peer.key().nodeId()))
-                        .thenComparingLong(RaftStatus.Peer::matchIndex))
-                .map(RaftStatus.Peer::key);
+        return raft.successors().stream().filter(voters.healthy()::contains).findFirst().map(ReplicaKey::ofNode);
     }
 
     private ReplicaKey requireSuccessor() throws InterruptedException {

@@ -65,17 +65,7 @@ final class NodeReporter implements Reporter {
         }
         disk().ifPresent(report::setDisk);
         backups.flatMap(ScheduledBackups::report).ifPresent(report::setBackup);
-        for (RaftStatus.Peer peer : status.peers()) {
-            StatusReport.Link link = link(node, peer);
-            // A link that loses only large packets stays connected.
-            boolean broken = tolerance.broken().contains(new Tolerance.Link(status.self().nodeId(), link.getTo()));
-            String relay = raft.relays().get(link.getTo());
-            if (relay != null && link.getState().equals("up")) {
-                report.addLinks(link.toBuilder().setState("down").setRelay(relay));
-            } else {
-                report.addLinks(broken && peer.connected() ? link.toBuilder().setState("silent").build() : link);
-            }
-        }
+        status.peers().forEach(peer -> report.addLinks(link(status, peer)));
         return report.build();
     }
 
@@ -111,29 +101,22 @@ final class NodeReporter implements Reporter {
                         .build());
     }
 
-    static StatusReport.Link link(NodeStatus node, RaftStatus.Peer peer) {
+    private StatusReport.Link link(RaftStatus status, RaftStatus.Peer peer) {
+        String id = peer.key().nodeId();
+        String relay = peer.connected() ? raft.relays().getOrDefault(id, "") : "";
+        boolean direct = peer.connected() && relay.isEmpty();
         StatusReport.Link.Builder link = StatusReport.Link.newBuilder()
-                .setTo(peer.key().nodeId())
-                .setState(!peer.connected() ? "down" : isSilent(node, peer) ? "silent" : "up")
+                .setTo(id)
+                .setState(!direct ? "down" : health.links().isSilent(id) ? "silent" : "up")
+                .setRelay(relay)
                 .setSinceMillis(peer.stableMillis())
                 .setDetail(peer.detail());
         if (peer.contactAgeMillis() >= 0) {
             link.setContactMillis(peer.contactAgeMillis());
         }
         if (peer.matchIndex() >= 0) {
-            link.setLag(RaftReport.lag(node.status(), peer));
+            link.setLag(RaftReport.lag(status, peer));
         }
         return link.build();
-    }
-
-    /** Followers send each other nothing, so silence counts only where a heartbeat or an answer to a pre-vote is due. */
-    private static boolean isSilent(NodeStatus node, RaftStatus.Peer peer) {
-        RaftStatus status = node.status();
-        long quietMillis = peer.contactAgeMillis() < 0 ? peer.stableMillis() : Math.min(peer.contactAgeMillis(), peer.stableMillis());
-        if (status.leads() || status.leader().matches(peer.key())) {
-            return quietMillis > node.electionTimeoutMillis();
-        }
-        boolean campaigns = status.voter() && !node.hasFreshLeader() && !node.isElecting();
-        return campaigns && peer.voter() && quietMillis > node.graceMillis();
     }
 }

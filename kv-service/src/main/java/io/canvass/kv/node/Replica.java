@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -39,6 +38,7 @@ import io.canvass.raft.core.RaftConfig;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.progress.HandoverSettings;
 import io.canvass.raft.progress.Impairment;
+import io.canvass.raft.progress.internal.Links;
 import io.canvass.raft.runtime.Applied;
 import io.canvass.raft.runtime.Election;
 import io.canvass.raft.runtime.Host;
@@ -354,8 +354,13 @@ public final class Replica implements RaftAccess, PeerAccess {
     }
 
     @Override
-    public Map<String, Set<String>> reachedVoters() {
-        return node.reachedVoters();
+    public Links links() {
+        return node.links();
+    }
+
+    @Override
+    public List<String> successors() {
+        return node.successors();
     }
 
     @Override

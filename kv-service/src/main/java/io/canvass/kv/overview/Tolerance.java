@@ -43,7 +43,7 @@ public record Tolerance(List<String> voters, Map<String, Fault> faults, Set<Link
         }
     }
 
-    /** The link between two voters. The order of its ends does not matter. */
+    /** The link between two members. The order of its ends does not matter. */
     public record Link(String one, String other) {
         public Link {
             if (one.compareTo(other) > 0) {

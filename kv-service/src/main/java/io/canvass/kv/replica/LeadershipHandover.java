@@ -70,7 +70,7 @@ public final class LeadershipHandover implements SmartLifecycle {
             return CompletableFuture.completedFuture(null);
         }
         long begun = timers.host().nanoTime();
-        // Let the core pick the target. It knows which voter can take over fastest, and writes pause until then.
+        // Let the replica pick the target. It knows which voter can take over fastest, and writes pause until then.
         return within(() -> raft.transfer(ReplicaKey.NONE, limit))
                 .thenRun(() -> LOG.info("Leadership was handed over in {} ms; {} leads epoch {}", millisSince(begun),
                         raft.leadership().leader().nodeId(), raft.leadership().epoch()))

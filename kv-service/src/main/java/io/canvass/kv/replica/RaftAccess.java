@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 import io.canvass.proto.kv.v1.Result;
@@ -13,6 +12,7 @@ import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.MemberChange;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.progress.Impairment;
+import io.canvass.raft.progress.internal.Links;
 import io.canvass.raft.runtime.Applied;
 import io.canvass.raft.runtime.Election;
 import io.canvass.raft.runtime.Leadership;
@@ -84,9 +84,9 @@ public interface RaftAccess extends AutoCloseable {
         return Map.of();
     }
 
-    /** The voters that each member reaches, by node ID, if it has recently reported that. Does no I/O. */
-    default Map<String, Set<String>> reachedVoters() {
-        return Map.of();
+    /** Who reaches whom. Cheap. */
+    default Links links() {
+        return Links.NONE;
     }
 
     /** The relay for each member that this node dials through a detour, by node ID. Does no I/O. */
@@ -124,11 +124,14 @@ public interface RaftAccess extends AutoCloseable {
      */
     CompletableFuture<Optional<MemberChange.Refusal>> checkChange(MemberChange change, boolean force);
 
+    /** See {@link io.canvass.raft.runtime.RaftNode#successors}. */
+    List<String> successors();
+
     /**
      * Transfers leadership, and completes when a new leader is known. Fails with {@code NotLeader} or
      * {@code TransferFailed}.
      *
-     * @param target a voter, or {@link ReplicaKey#NONE} for the most up-to-date voter that is responding
+     * @param target a voter, or {@link ReplicaKey#NONE} for the first of the {@link #successors}
      * @param timeout positive and at most {@link io.canvass.raft.runtime.RaftNode#MAX_TRANSFER_TIMEOUT}
      */
     CompletableFuture<Void> transfer(ReplicaKey target, Duration timeout);

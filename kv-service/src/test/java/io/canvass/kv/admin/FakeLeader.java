@@ -3,6 +3,7 @@ package io.canvass.kv.admin;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -106,6 +107,16 @@ final class FakeLeader implements RaftAccess {
         return failure == null
                 ? CompletableFuture.completedFuture(Optional.empty())
                 : CompletableFuture.failedFuture(failure);
+    }
+
+    /** The longest log first. */
+    @Override
+    public List<String> successors() {
+        return status().peers().stream()
+                .filter(RaftStatus.Peer::voter)
+                .sorted(Comparator.comparingLong(peer -> -peer.matchIndex()))
+                .map(peer -> peer.key().nodeId())
+                .toList();
     }
 
     @Override

@@ -258,6 +258,11 @@ public final class FakeRaft implements RaftAccess {
     }
 
     @Override
+    public List<String> successors() {
+        return List.of();
+    }
+
+    @Override
     public synchronized CompletableFuture<Void> transfer(ReplicaKey target, Duration timeout) {
         transfers.add(target);
         return handedOver;

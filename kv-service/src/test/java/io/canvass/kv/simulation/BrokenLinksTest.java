@@ -15,6 +15,7 @@ import io.canvass.proto.kv.v1.DescribeCluster;
 import io.canvass.proto.kv.v1.RemoveMember;
 import io.canvass.proto.kv.v1.SafeToStop;
 import io.canvass.proto.kv.v1.TransferLeadership;
+import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.simulation.ClusterRun;
 import io.canvass.raft.simulation.ServerFault;
 import org.junit.jupiter.api.AfterEach;
@@ -88,6 +89,52 @@ class BrokenLinksTest {
         assertThat(tolerance()).isEqualTo(tolerance);
     }
 
+    @ParameterizedTest
+    @CsvSource({"100,1", "900,1", "1100,0", "1500,0", "2000,0"})
+    void theLeaderMayStopOnlyIfTheOthersCanElectOverTheirLink(long roundTripMillis, int tolerance) {
+        start(3);
+        slowDown(one, roundTripMillis);
+        runWithoutAlarm(35);
+
+        assertThat(tolerance()).isEqualTo(tolerance);
+        assertThat(stop(leader).getRefusal()).isEqualTo(tolerance == 1 ? Refusal.NONE : Refusal.NOT_SAFE);
+        assertThat(stop(one).getRefusal()).isEqualTo(Refusal.NONE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLinkThatKeepsFailingDoesNotCountWhileItWorksForAMoment(boolean detours) {
+        start(3, detours ? new int[0] : new int[] {0, 1, 2});
+        for (int failures = 1; failures <= 2; failures++) {
+            run.silence((from, to) -> from == one && to == other);
+            runFor(3);
+            run.repair(one);
+            runFor(detours ? 3 * failures + 2 : 2);
+            assertThat(replica(one).relays()).isEmpty();
+            assertThat(stop(leader).getRefusal()).isEqualTo(failures == 1 ? Refusal.NONE : Refusal.NOT_SAFE);
+        }
+        assertThat(tolerance()).isZero();
+        runFor(10);
+
+        assertThat(tolerance()).isOne();
+        assertThat(alarms()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"KILLED", "PAUSED", "ISOLATED"})
+    void repeatedFaultsOfTheEndsDoNotCountAgainstTheirLink(ServerFault fault) {
+        start(3);
+        for (int timeouts : List.of(1, 2, 4, 1, 3, 2)) {
+            int end = timeouts % 2 == 0 ? one : other;
+            run.strike(end, fault);
+            runFor(timeouts);
+            run.repair(end);
+            runWithoutAlarm(3);
+
+            assertThat(stop(leader).getRefusal()).isEqualTo(Refusal.NONE);
+        }
+    }
+
     @Test
     void safeToStopWaitsForALinkThatConnects() {
         start(3, 0, 1, 2);
@@ -142,15 +189,44 @@ class BrokenLinksTest {
     }
 
     @Test
-    void anObserverIsReachedThroughAVoter() {
+    void anObserverGetsItsDetourAndItsAlarmAsAVoterDoes() {
         start(3);
-        ask(AdminRequest.newBuilder().setForce(true).setDemote(DemoteMember.newBuilder().setId("n" + one)));
-        runFor(2);
+        demote(one);
         run.cut(leader, one);
+        run.runUntil(() -> false, 5 * ClusterRun.ELECTION_TIMEOUT_NANOS / 2);
+        assertThat(replica(leader).relays()).containsOnlyKeys("n" + one);
+        assertThat(replica(one).relays()).containsOnlyKeys("n" + leader);
         runFor(20);
 
-        assertThat(replica(one).status().voter()).isFalse();
         assertThat(cluster.isReady(one)).isTrue();
+        assertThat(alarms()).singleElement().asString().startsWith(broken(leader, one));
+    }
+
+    @Test
+    void aLinkBetweenObserversNeedsNoDetourAndAFailedObserverBreaksNoLink() {
+        start(5);
+        demote(one);
+        demote(other);
+        run.cut(one, other);
+        runWithoutAlarmOrDetour(20);
+        run.strike(one, ServerFault.PAUSED);
+        runWithoutAlarmOrDetour(20);
+
+        assertThat(tolerance()).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void theNearestMemberIsTheRelay(int place) {
+        start(5);
+        int[] relays = IntStream.range(0, 5).filter(voter -> voter != leader && voter != one).toArray();
+        IntStream.of(relays).filter(relay -> relay != relays[place]).forEach(relay -> slowDown(relay, 150));
+        runFor(6);
+        run.cut(leader, one);
+        runFor(3);
+
+        assertThat(replica(one).relays()).containsValue("n" + relays[place]);
+        assertThat(replica(leader).relays()).containsValue("n" + relays[place]);
     }
 
     @ParameterizedTest
@@ -177,6 +253,23 @@ class BrokenLinksTest {
         runFor(1);
 
         assertThat(run.leader().orElseThrow()).isNotIn(leader, first);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true,1", "true,2", "false,1", "false,2"})
+    void anOperatorAndAShutdownPassOverASlowVoterAsThePolicyDoes(boolean byOperator, int placesAfterLeader) {
+        start(5);
+        int fast = (leader + placesAfterLeader) % 5;
+        IntStream.range(0, 5).filter(voter -> voter != leader && voter != fast).forEach(voter -> slowDown(voter, 20));
+        runFor(6);
+        if (byOperator) {
+            ask(AdminRequest.newBuilder().setTransfer(TransferLeadership.getDefaultInstance()));
+        } else {
+            var _ = replica(leader).transfer(ReplicaKey.NONE, Duration.ofSeconds(1));
+        }
+        runFor(1);
+
+        assertThat(run.leader()).hasValue(fast);
     }
 
     /** The links break in turn, so that detours can keep the leader n0. Without any, the hub n1 is elected. */
@@ -215,14 +308,25 @@ class BrokenLinksTest {
         start(5, 4);
         ask(AdminRequest.newBuilder().setTransfer(TransferLeadership.newBuilder().setTo("n0")));
         runFor(2);
-        long begunNanos = run.now();
-        long oneWayNanos = Duration.ofMillis(roundTripMillis).toNanos() / 2;
-        run.delayLinks(1, () -> Math.min(oneWayNanos, (run.now() - begunNanos) / 20));
+        slowDown(1, roundTripMillis);
         runFor(20);
         cutAllButTheHub();
 
         assertThat(run.leader()).hasValue(leaderAfterwards);
         assertThat(IntStream.range(0, leaderAfterwards == 1 ? 5 : 4)).allMatch(cluster::isReady);
+    }
+
+    /** The delay grows slowly, so that no answer is overdue. */
+    private void slowDown(int server, long roundTripMillis) {
+        long begunNanos = run.now();
+        long oneWayNanos = Duration.ofMillis(roundTripMillis).toNanos() / 2;
+        run.delayLinks(server, () -> Math.min(oneWayNanos, (run.now() - begunNanos) / 20));
+    }
+
+    private void demote(int server) {
+        ask(AdminRequest.newBuilder().setForce(true).setDemote(DemoteMember.newBuilder().setId("n" + server)));
+        runFor(2);
+        assertThat(replica(server).status().voter()).isFalse();
     }
 
     private void cutAllButTheHub() {

@@ -1,13 +1,14 @@
 package io.canvass.raft.progress;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
 import io.canvass.raft.core.Configuration;
+import io.canvass.raft.progress.internal.Links;
 
 /**
  * Chooses the way to each member: direct, or through one other. A detour needs a relay that keeps reporting a working
@@ -56,13 +57,29 @@ public final class Detours {
     }
 
     /**
+     * For a replica that probes only the voters, and so takes no detours to observers.
+     *
+     * @param connected is not used
+     * @deprecated the replica passes its table of links
+     */
+    @Deprecated
+    public Map<String, String> review(String self, Configuration members, Predicate<String> connected, long now) {
+        Vitals.Stage none = new Vitals.Stage(0, 0, Latency.UNKNOWN);
+        Map<String, Vitals> reports = new HashMap<>(peers.recent(now));
+        reports.put(self,
+                new Vitals(0, 0, 0, none, none, peers.roundTrips(now), 0, 0, Optional.empty(), Optional.empty()));
+        return review(self, members, now, Links.of(members, reports, "", timing.timeoutNanos()));
+    }
+
+    /**
      * Call this once per {@link Timing#intervalNanos}.
      *
-     * @param connected judges the observers, which get no probes
      * @return the relay of each peer that has one, by node ID
      */
-    public Map<String, String> review(String self, Configuration members, Predicate<String> connected, long now) {
-        List<Configuration.Member> all = members.members();
+    public Map<String, String> review(String self, Configuration members, long now, Links links) {
+        List<Configuration.Member> all = members.members().stream()
+                .filter(member -> !member.key().nodeId().equals(self) && links.probes(self, member.key().nodeId()))
+                .toList();
         byPeer.forEach((id, way) -> {
             if (all.stream().noneMatch(way::leadsTo) && way.relay.isPresent()) {
                 ways.route(id, Optional.empty());
@@ -72,16 +89,14 @@ public final class Detours {
         Map<String, String> relays = new TreeMap<>();
         for (Configuration.Member member : all) {
             String id = member.key().nodeId();
-            if (id.equals(self)) {
-                continue;
-            }
             Way way = byPeer.computeIfAbsent(id, _ -> new Way(member));
-            boolean voter = members.isVoter(member.key());
-            boolean works = voter ? peers.answers(member.key(), now) : connected.test(id);
+            boolean works = peers.answers(member.key(), now);
             way.workedNanos = works ? now : way.workedNanos;
-            List<String> offers = works ? List.of() : offers(id, voter, now);
+            List<String> offers = works && way.relay.isEmpty()
+                    ? List.of()
+                    : links.relaysBetween(self, id).stream().filter(ways::isRelay).toList();
             if (way.relay.isEmpty()) {
-                way.broke = voter && (works || (way.broke && !offers.isEmpty()));
+                way.broke = works || (way.broke && !offers.isEmpty());
                 reviewDirect(id, way, offers, now);
             } else {
                 reviewDetour(id, way, works, offers, now);
@@ -89,17 +104,6 @@ public final class Detours {
             way.relay.ifPresent(relay -> relays.put(id, relay));
         }
         return relays;
-    }
-
-    /** The members with direct links to both ends. Only an observer itself reports its links. */
-    private List<String> offers(String peer, boolean voter, long now) {
-        Map<String, Vitals> reports = peers.recent(now);
-        return byPeer.keySet().stream().filter(id -> {
-            Way way = Objects.requireNonNull(byPeer.get(id));
-            Vitals report = reports.get(voter ? id : peer);
-            return way.relay.isEmpty() && now - way.workedNanos < 2 * timing.intervalNanos() && ways.isRelay(id)
-                    && report != null && report.roundTrips().containsKey(voter ? peer : id);
-        }).toList();
     }
 
     /** A link that has not worked lately gets a trial first. An end may be starting, or may refuse the other. */
@@ -120,9 +124,11 @@ public final class Detours {
     private void reviewDetour(String peer, Way way, boolean works, List<String> offers, long now) {
         boolean answers = answersDirectly(peer, way, now);
         way.overdueNanos = answers ? way.overdueNanos : now;
-        if (works ? now - way.overdueNanos >= timing.returnNanos() << way.relapses : answers || offers.isEmpty()) {
+        // A link that loses packets answers some trials.
+        boolean steady = now - way.overdueNanos >= timing.returnNanos() << (works ? way.relapses : 0);
+        if (steady || (!works && offers.isEmpty())) {
             move(peer, way, Optional.empty(), now);
-        } else if (!works) {
+        } else if (!works || (!offers.isEmpty() && !byPeer.containsKey(way.relay.orElseThrow()))) {
             // A relay may refuse, for example at its limit.
             int place = offers.indexOf(way.relay.orElseThrow());
             if (place < 0 || now - Math.max(way.changedNanos, way.workedNanos) >= timing.returnNanos()) {

@@ -6,8 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
+import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.ReplicaKey;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,7 @@ public final class PeerVitals {
     private final class Peer {
         final ReplicaKey key;
         final Samples roundTrips = new Samples(timing.windowNanos());
+        boolean votes = true;
         @Nullable Vitals vitals;
         long heardNanos = NEVER;
         /** The last report of a handover. An older report on the other connection may arrive after it. */
@@ -50,6 +53,15 @@ public final class PeerVitals {
     public synchronized void track(List<ReplicaKey> members) {
         peers.values().removeIf(peer -> !members.contains(peer.key));
         members.forEach(member -> peers.computeIfAbsent(member.nodeId(), _ -> new Peer(member)));
+    }
+
+    /** Like {@link #track(List)}, if some may be observers. They get no large probes, because they send their own. */
+    public synchronized void track(List<ReplicaKey> members, Configuration roles) {
+        track(members);
+        for (Peer peer : peers.values()) {
+            peer.votes = roles.isVoter(peer.key);
+            peer.awaitsLargeNanos = peer.votes ? peer.awaitsLargeNanos : NEVER;
+        }
     }
 
     /** Records that a probe is sent. */
@@ -136,15 +148,23 @@ public final class PeerVitals {
         return detoured.contains(nodeId);
     }
 
-    synchronized boolean answers(ReplicaKey voter, long now) {
-        return find(voter).filter(peer -> isRecent(peer.answeredNanos, now)).isPresent();
+    synchronized boolean answers(ReplicaKey member, long now) {
+        return find(member).filter(peer -> isRecent(peer.answeredNanos, now)).isPresent();
     }
 
     synchronized Map<String, Latency> roundTrips(long now) {
+        return roundTrips(peer -> peer.votes, now);
+    }
+
+    synchronized Map<String, Latency> observerRoundTrips(long now) {
+        return roundTrips(peer -> !peer.votes, now);
+    }
+
+    private Map<String, Latency> roundTrips(Predicate<Peer> which, long now) {
         Map<String, Latency> answering = new LinkedHashMap<>();
         peers.forEach((id, peer) -> {
             if (isRecent(peer.answeredNanos, now) && onlySmallNanos(peer, now) < timing.onlySmallNanos()
-                    && !detoured.contains(id)) {
+                    && !detoured.contains(id) && which.test(peer)) {
                 answering.put(id, peer.roundTrips.latency(now));
             }
         });

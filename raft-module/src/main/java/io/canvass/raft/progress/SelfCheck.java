@@ -92,7 +92,8 @@ public final class SelfCheck {
         long unanswered = unansweredNanos(core, measured, now);
         Optional<Impairment> impairment = impairment(core, log, state, unanswered, voters, now).or(() -> ofApplication(measured));
         return new Vitals(starts, core.hardState().epoch(), priority, log, state, peers.roundTrips(now), unanswered,
-                cpuPermille(measured, realNanos), impairment, Optional.empty());
+                cpuPermille(measured, realNanos), impairment, Optional.empty(),
+                core.voter() ? Optional.of(peers.observerRoundTrips(now)) : Optional.empty());
     }
 
     /** How long any voter's calls to the leader, or this leader's entries, had been stuck at the last check. */
@@ -119,7 +120,7 @@ public final class SelfCheck {
             return Optional.of(Impairment.APPLY_STALLED);
         } else if (uncommitted >= timing.stuckNanos()) {
             return Optional.of(Impairment.COMMIT_STALLED);
-        } else if (leads && (voters.size() - complaints < voters.majority() || leavesOutAVoter(voters, now))) {
+        } else if (leads && (voters.size() - complaints < voters.majority() || leavesOutAVoter(voters))) {
             return Optional.of(Impairment.UNREACHABLE);
         } else if (unanswered >= timing.cutOffNanos()) {
             return Optional.of(Impairment.CUT_OFF);
@@ -137,11 +138,10 @@ public final class SelfCheck {
      * voter may take no detours itself, and without any, a leader with a direct majority would be elected. If the
      * others have no such successor, this replica must keep serving.
      */
-    private boolean leavesOutAVoter(Voters voters, long now) {
+    private boolean leavesOutAVoter(Voters voters) {
         return voters.reports().entrySet().stream()
                         .filter(voter -> peers.isDetoured(voter.getKey()))
                         .anyMatch(voter -> voter.getValue().unansweredNanos() >= timing.stuckNanos())
-                && peers.roundTrips(now).size() + 1 < voters.majority()
                 && replaceable.getAsBoolean();
     }
 

@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param unansweredNanos how long its calls to the leader of {@code epoch} have been unanswered
  * @param cpuPermille the CPU time that its process uses, in thousandths of a core, or {@link #UNKNOWN_CPU}
  * @param handover why it is giving up the leadership of {@code epoch}
+ * @param observerRoundTrips like {@code roundTrips}, for the observers; empty if it sends them no probes
  */
 public record Vitals(
         long starts,
@@ -25,7 +26,8 @@ public record Vitals(
         long unansweredNanos,
         long cpuPermille,
         Optional<Impairment> impairment,
-        Optional<HandoverReason> handover) {
+        Optional<HandoverReason> handover,
+        Optional<Map<String, Latency>> observerRoundTrips) {
     public static final long UNKNOWN_CPU = -1;
 
     /**
@@ -37,10 +39,21 @@ public record Vitals(
 
     public Vitals {
         roundTrips = Map.copyOf(roundTrips);
+        observerRoundTrips = observerRoundTrips.map(Map::copyOf);
+    }
+
+    /** For a replica that probes no observers. */
+    public Vitals(
+            long starts, long epoch, int priority, Stage log, Stage state, Map<String, Latency> roundTrips,
+            long unansweredNanos, long cpuPermille, Optional<Impairment> impairment,
+            Optional<HandoverReason> handover) {
+        this(starts, epoch, priority, log, state, roundTrips, unansweredNanos, cpuPermille, impairment, handover,
+                Optional.empty());
     }
 
     /** Returns a copy that announces a handover. */
     public Vitals with(HandoverReason reason) {
-        return new Vitals(starts, epoch, priority, log, state, roundTrips, unansweredNanos, cpuPermille, impairment, Optional.of(reason));
+        return new Vitals(starts, epoch, priority, log, state, roundTrips, unansweredNanos, cpuPermille, impairment,
+                Optional.of(reason), observerRoundTrips);
     }
 }

@@ -34,7 +34,12 @@ public record Voters(Map<String, Vitals> reports, int size) {
         return waiting > 0 && size - 1 - waiting < majority();
     }
 
-    /** If a voter is impaired or has no direct majority, returns the one with the longest log among the others. */
+    /**
+     * If a voter is impaired or has no direct majority, returns the one with the longest log among the others.
+     *
+     * @deprecated the replica chooses by {@link HandoverPolicy#successors}
+     */
+    @Deprecated
     public Optional<String> bestUnlessAllAreWell() {
         Predicate<Vitals> well = voter -> voter.impairment().isEmpty() && voter.roundTrips().size() + 1 >= majority();
         return count(well.negate()) == 0 ? Optional.empty() : reports.entrySet().stream()

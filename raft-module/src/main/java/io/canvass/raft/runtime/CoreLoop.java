@@ -235,7 +235,7 @@ final class CoreLoop {
             case Event.PeerGone gone -> step(new Input.PeerGone(now(), gone.peer(), clock.fromHost(gone.seenAtNanos())));
             case Event.ChangeAsked asked -> step(operators.begin(asked, now()));
             case Event.CheckAsked asked -> step(operators.begin(asked, now()));
-            case Event.TransferAsked asked -> step(operators.begin(progress.aimed(asked), now(), clock.listened()));
+            case Event.TransferAsked asked -> step(operators.begin(asked, now(), clock.listened()));
             case Event.ResignAsked resign -> {
                 operators.await(resign, clock.listened() + raft.electionTimeoutNanos());
                 step(new Input.Resign(now(), resign.reason()));

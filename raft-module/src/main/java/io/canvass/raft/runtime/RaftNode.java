@@ -27,6 +27,7 @@ import io.canvass.raft.core.StoredState;
 import io.canvass.raft.progress.HandoverSettings;
 import io.canvass.raft.progress.Impairment;
 import io.canvass.raft.progress.Vitals;
+import io.canvass.raft.progress.internal.Links;
 import io.canvass.raft.storage.RaftStore;
 import io.canvass.raft.transport.Transport;
 import org.jspecify.annotations.Nullable;
@@ -340,8 +341,8 @@ public final class RaftNode<R> implements AutoCloseable {
      * <p>Fails with {@link RaftException.NotLeader}, {@link RaftException.TransferFailed},
      * {@link RaftException.Overloaded} or {@link RaftException.Stopped}.
      *
-     * @param target a voter, or {@link ReplicaKey#NONE} for the most up-to-date voter that is connected and has
-     *     responded within the election timeout. If there is no such voter, the transfer fails immediately
+     * @param target a voter, or {@link ReplicaKey#NONE} for the first of the {@link #successors}. If no voter has
+     *     responded within the election timeout, the transfer fails immediately
      * @param timeout positive and at most {@link #MAX_TRANSFER_TIMEOUT}
      * @throws IllegalArgumentException if the timeout is out of range
      */
@@ -351,7 +352,17 @@ public final class RaftNode<R> implements AutoCloseable {
                     "The transfer timeout must be above zero and at most " + MAX_TRANSFER_TIMEOUT + ", not " + timeout);
         }
         CompletableFuture<Void> handedOver = new CompletableFuture<>();
-        return askAsOperator(handedOver, new Event.TransferAsked(target, timeout.toNanos(), handedOver));
+        ReplicaKey chosen =
+                target.isNone() ? successors().stream().findFirst().map(ReplicaKey::ofNode).orElse(target) : target;
+        return askAsOperator(handedOver, new Event.TransferAsked(chosen, timeout.toNanos(), handedOver));
+    }
+
+    /**
+     * Returns the node IDs of the other voters that are connected and have responded within the election timeout, with
+     * the best successor first. The list is empty unless this replica leads. Does no I/O.
+     */
+    public List<String> successors() {
+        return progress.successors(status());
     }
 
     private <T> CompletableFuture<T> askAsOperator(CompletableFuture<T> answer, Event asked) {
@@ -427,11 +438,19 @@ public final class RaftNode<R> implements AutoCloseable {
     }
 
     /**
-     * Returns the voters that answer each member's probes, by node ID. It covers this replica, and the members that
-     * have reported within about an election timeout. Does no I/O.
+     * Returns the voters that answer each member's probes within the election timeout, by node ID. It covers this
+     * replica, and the members that have reported within about an election timeout. Does no I/O.
      */
     public Map<String, Set<String>> reachedVoters() {
-        return progress.reachedVoters();
+        Links links = links();
+        Map<String, Set<String>> reached = new HashMap<>();
+        links.reports().keySet().forEach(id -> reached.put(id, links.reachedInTime(id)));
+        return reached;
+    }
+
+    /** Returns the table of the last check. Its type is internal, so other programs use {@link #reachedVoters}. */
+    public Links links() {
+        return progress.links();
     }
 
     /** Returns the relay for each member that this replica dials through a detour, by node ID. Does no I/O. */

@@ -41,6 +41,10 @@ final class ProbeCodec {
                 .setImpairment(vitals.impairment().map(Enum::name).orElse(""))
                 .setHandover(vitals.handover().map(Enum::name).orElse(""));
         vitals.roundTrips().forEach((nodeId, latency) -> probe.putRoundTrips(nodeId, encode(latency)));
+        vitals.observerRoundTrips().ifPresent(roundTrips -> {
+            Probe.Observers.Builder observers = probe.getObserversBuilder();
+            roundTrips.forEach((nodeId, latency) -> observers.putRoundTrips(nodeId, encode(latency)));
+        });
         return Frame.newBuilder().setProbe(probe).build();
     }
 
@@ -57,19 +61,24 @@ final class ProbeCodec {
     }
 
     static Vitals decode(Probe probe) {
-        Map<String, Latency> roundTrips = new HashMap<>();
-        probe.getRoundTripsMap().forEach((nodeId, latency) -> roundTrips.put(nodeId, decode(latency)));
         return new Vitals(
                 probe.getStarts(),
                 probe.getEpoch(),
                 Math.clamp(probe.getPriority(), 0, HandoverSettings.MAX_PRIORITY),
                 decode(probe.getLog()),
                 decode(probe.getState()),
-                roundTrips,
+                decode(probe.getRoundTripsMap()),
                 nanos(probe.getUnansweredNanos()),
                 Math.max(Vitals.UNKNOWN_CPU, probe.getCpuPermille()),
                 named(probe.getImpairment(), Impairment.values(), Impairment.DECLARED),
-                named(probe.getHandover(), HandoverReason.values(), HandoverReason.DECLARED));
+                named(probe.getHandover(), HandoverReason.values(), HandoverReason.DECLARED),
+                probe.hasObservers() ? Optional.of(decode(probe.getObservers().getRoundTripsMap())) : Optional.empty());
+    }
+
+    private static Map<String, Latency> decode(Map<String, Probe.Latency> byNodeId) {
+        Map<String, Latency> roundTrips = new HashMap<>();
+        byNodeId.forEach((nodeId, latency) -> roundTrips.put(nodeId, decode(latency)));
+        return roundTrips;
     }
 
     private static Vitals.Stage decode(Probe.Stage stage) {

@@ -1,6 +1,7 @@
 package io.canvass.raft.transport;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -34,6 +35,18 @@ class ProbesTest {
 
             assertThat(probe.getSentAtNanos()).isEqualTo(42);
             assertThat(ProbeCodec.decode(probe)).isEqualTo(VITALS);
+        }
+    }
+
+    @Test
+    void observersStayOutOfTheRoundTripsThatEarlierReleasesCount() {
+        for (Map<String, Latency> observers : List.of(Map.<String, Latency>of(), Map.of("n4", new Latency(1, 2)))) {
+            Vitals vitals = new Vitals(1, 2, 3, VITALS.log(), VITALS.state(), VITALS.roundTrips(), 0, 0,
+                    Optional.empty(), Optional.empty(), Optional.of(observers));
+            Probe probe = ProbeCodec.encode(0, vitals).getProbe();
+
+            assertThat(probe.getRoundTripsMap()).containsOnlyKeys("n3");
+            assertThat(ProbeCodec.decode(probe)).isEqualTo(vitals);
         }
     }
 

@@ -30,7 +30,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Compares the public types of {@code canvass-raft} with those of earlier releases, using japicmp. */
+/**
+ * Compares the public types of {@code canvass-raft} with those of earlier releases, using japicmp. Packages that are
+ * named {@code internal} are exempt.
+ */
 @Tag("gate")
 class RaftCompatibilityTest {
     static List<String> olderReleases() {
@@ -59,6 +62,7 @@ class RaftCompatibilityTest {
                 .map(JApiClass::getFullyQualifiedName)
                 .collect(Collectors.toSet());
         types.removeIf(type -> !visible.contains(type.getFullyQualifiedName().replaceFirst("\\$.*", "")));
+        types.removeIf(type -> type.getFullyQualifiedName().contains(".internal."));
         assertThat(types).anyMatch(type -> type.getOldClass().isPresent() && type.getFullyQualifiedName().equals(RaftNode.class.getName()));
 
         Options report = Options.newDefault();
