@@ -74,7 +74,7 @@ public record RaftStatus(
      * @param matchIndex the last index that the peer has acknowledged; -1 if unknown or this replica is not the leader
      * @param contactAgeMillis time in which this replica has listened since the peer's last message; -1 if there was none
      * @param stableMillis time since the connection state last changed. Without a connection, only listening time counts
-     * @param detail why the peer is not connected; empty if it is
+     * @param detail why the peer is not connected, or not directly; empty if it is
      * @param seen the replica that last responded at this address; its directory ID is unassigned until a replica
      *     responds. If that directory ID differs from the member's, nothing is sent to that replica
      * @param minVersion the lowest protocol version that {@code seen} supports

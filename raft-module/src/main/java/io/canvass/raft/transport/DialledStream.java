@@ -369,7 +369,7 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
         return message != null && (message.contains("Connection refused") || message.contains("error(-111)"));
     }
 
-    private static String describe(Status status) {
+    static String describe(Status status) {
         return TlsFailures.of(status).orElseGet(() -> describePlainly(status));
     }
 

@@ -3,14 +3,20 @@ package io.canvass.raft.transport;
 import java.util.Optional;
 import java.util.function.IntSupplier;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.canvass.proto.raft.v1.Frame;
 import io.canvass.proto.raft.v1.Hello;
 import io.canvass.proto.raft.v1.HelloAck;
 import io.canvass.raft.core.Lane;
 import io.canvass.raft.core.ReplicaKey;
+import io.grpc.Metadata;
 
 /** Encodes and validates the handshake (Hello and HelloAck), using the rules of {@link StreamTable}. Stateless. */
 final class Handshake {
+    /** Names the replica that answers, for a {@link DirectTrial}. Earlier releases do not send it. */
+    private static final Metadata.Key<byte[]> REPLICA =
+            Metadata.Key.of("canvass-replica-bin", Metadata.BINARY_BYTE_MARSHALLER);
+
     private final TransportConfig config;
     private final StreamTable<?> table;
     private final IntSupplier requiredToSend;
@@ -68,6 +74,30 @@ final class Handshake {
                         .setProcess(greeting.incarnation().process())
                         .setRival(greeting.rival()))
                 .build();
+    }
+
+    /** The response headers of an incoming stream. */
+    Metadata headers() {
+        Metadata headers = new Metadata();
+        headers.put(REPLICA, WireValues.key(config.self()).toByteArray());
+        return headers;
+    }
+
+    /** Why these {@link #headers} are not those of the expected peer; empty if they are, or name no replica. */
+    static Optional<String> objection(Metadata headers, ReplicaKey expected) {
+        byte[] named = headers.get(REPLICA);
+        try {
+            ReplicaKey from = named == null
+                    ? expected
+                    : WireValues.key(io.canvass.proto.raft.v1.ReplicaKey.parseFrom(named), "from");
+            return from.matches(expected) ? Optional.empty() : Optional.of(otherPeer(from, expected));
+        } catch (InvalidProtocolBufferException | MalformedFrameException e) {
+            return Optional.of(e.getMessage() + ", in the response headers");
+        }
+    }
+
+    private static String otherPeer(ReplicaKey from, ReplicaKey expected) {
+        return "The peer at this address is " + from + ", not " + expected;
     }
 
     Frame ack(long session) {
@@ -163,7 +193,7 @@ final class Handshake {
         try {
             ReplicaKey from = WireValues.key(ack.getFrom(), "from");
             if (!from.matches(to) || from.directoryId().equals(ReplicaKey.UNASSIGNED)) {
-                return new AckVerdict.Invalid("The peer at this address is " + from + ", not " + to);
+                return new AckVerdict.Invalid(otherPeer(from, to));
             }
             if (ack.getSession() != session || !table.speaks(ack.getMinVersion(), ack.getMaxVersion())) {
                 return new AckVerdict.Invalid("The handshake response has the wrong session or version");

@@ -42,7 +42,7 @@ final class InboundStream extends ServerCall.Listener<Frame> implements PeerStre
     void begin(Future<?> deadline) {
         greetingDeadline = deadline;
         call.setOnReadyThreshold(StreamBounds.RESPONSE_QUEUE_BYTES);
-        call.sendHeaders(new Metadata());
+        call.sendHeaders(streams.handshake().headers());
         call.request(1);
     }
 

@@ -44,11 +44,11 @@ final class PeerLink implements LaneLink.Watcher {
     private volatile boolean connected;
     private volatile long sinceNanos = System.nanoTime();
     private volatile Transport.@Nullable Seen seen;
+    private volatile @Nullable Detour detour;
 
     // Guarded by this.
     private boolean closed;
     private @Nullable ServiceChannel services;
-    private @Nullable Detour detour;
 
     /** @param peer the expected peer, whose directory ID may be unassigned */
     PeerLink(PeerContext context, ReplicaKey peer, PeerAddress address) {
@@ -59,7 +59,7 @@ final class PeerLink implements LaneLink.Watcher {
         control = new LaneLink(context, address, lookup, Lane.CONTROL, peer, this);
         data = new LaneLink(context, address, lookup, Lane.DATA, peer, this);
         snapshot = new LaneLink(context, address, lookup, Lane.SNAPSHOT, peer, this);
-        trial = new DirectTrial(context, () -> context.channels().forServices(
+        trial = new DirectTrial(context, () -> this.peer, () -> context.channels().forServices(
                 peer.nodeId(), address, then -> context.resolver().resolve(address.host(), then)));
     }
 
@@ -189,10 +189,11 @@ final class PeerLink implements LaneLink.Watcher {
             made = null;
         }
         if (made == null) {
+            Detour way = detour;
             made = new ServiceChannel(
-                    detour == null
+                    way == null
                             ? context.channels().forServices(peer.nodeId(), address, this::locateServices)
-                            : context.channels().through(detour, peer.nodeId(), address),
+                            : context.channels().through(way, peer.nodeId(), address),
                     context.growing(context.config().connectTimeout()));
             services = made;
         }
@@ -279,7 +280,10 @@ final class PeerLink implements LaneLink.Watcher {
         // Check the lanes too: the "connected" flag may be stale just after a loss was reported.
         boolean now = connected && control.isUp() && data.isUp();
         String detail = controlDetail.isEmpty() ? dataDetail : controlDetail;
-        if (now) {
+        if (now && detour != null) {
+            detail = "Connected through a relay. The direct link: " + trial.outcome()
+                    + (snapshotDetail.isEmpty() ? "" : ". Cannot send snapshots: " + snapshotDetail);
+        } else if (now) {
             detail = snapshotDetail.isEmpty() ? "" : "Cannot send snapshots: " + snapshotDetail;
         }
         return new Transport.PeerConnection(peer, address.toString(), now, sinceNanos, detail, Optional.ofNullable(seen));

@@ -173,7 +173,7 @@ public interface Transport extends AutoCloseable {
     /**
      * @param connected whether the control and data lanes are up
      * @param sinceNanos the {@link System#nanoTime} at which {@code connected} last changed
-     * @param detail why the peer is disconnected or cannot receive snapshots; otherwise empty
+     * @param detail why the peer is disconnected, is dialled through a relay or cannot receive snapshots, or empty
      * @param seen the replica that last responded at this address, if any
      */
     record PeerConnection(

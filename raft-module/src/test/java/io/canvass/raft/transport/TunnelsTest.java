@@ -132,6 +132,37 @@ class TunnelsTest {
         assertThat(target.transport.duplicates()).isEmpty();
     }
 
+    @Test
+    void anotherMemberAtThePeersAddressDoesNotPassTheTrial() throws IOException {
+        start(false);
+        ways.route("n2", Optional.of("n3"));
+        caller.awaitConnectedTo(target);
+        direct.retarget(relay.port());
+        direct.plug();
+
+        await().until(() -> {
+            assertThat(ways.tryDirect("n2")).isFalse();
+            return caller.detail("n2").endsWith("is " + relay.key + ", not " + target.key);
+        });
+        direct.retarget(target.port());
+        await().until(() -> ways.tryDirect("n2"));
+    }
+
+    @Test
+    void aDetourSaysWhyTheDirectLinkFails() throws IOException {
+        start(true);
+        ways.route("n2", Optional.of("n3"));
+        caller.awaitConnectedTo(target);
+        assertThat(caller.detail("n2")).isEqualTo("Connected through a relay. The direct link: No answer");
+        direct.retarget(relay.port());
+        direct.plug();
+        await().until(() -> !ways.tryDirect("n2") && caller.detail("n2").contains("certificate"));
+
+        direct.retarget(target.port());
+        ways.route("n2", Optional.empty());
+        await().until(() -> caller.isConnectedTo("n2") && caller.detail("n2").isEmpty());
+    }
+
     private void requireService() {
         await().until(() -> Stream.of(Lane.values()).allMatch(lane -> caller.transport.prepare(target.key, lane)));
         target.received.clear();
