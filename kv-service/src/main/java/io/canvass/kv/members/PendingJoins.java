@@ -349,7 +349,9 @@ final class PendingJoins {
 
     /** Removes the request that this change fulfilled. */
     synchronized void done(MemberChange change) {
-        if (change instanceof MemberChange.Replace replace && joins.containsKey(replace.by().key())) {
+        // A member that an operator added without a directory ID has had no disk to lose.
+        if (change instanceof MemberChange.Replace replace && joins.containsKey(replace.by().key())
+                && !replace.lost().matches(replace.by().key())) {
             alarms.replaced(replace.lost(), replace.by().key());
         }
         keyOf(change).ifPresent(joins::remove);

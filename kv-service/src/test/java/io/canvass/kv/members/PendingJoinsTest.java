@@ -135,6 +135,23 @@ class PendingJoinsTest {
     }
 
     @Test
+    void theFirstDiskOfAMemberThatWasAddedByHandReplacesNone() {
+        Member added = new Member(ReplicaKey.ofNode(NEW_DISK.nodeId()), LOST.address());
+        RaftStatus status = Statuses.leader()
+                .configuration(new Configuration(List.of(described(replica(1))), List.of(added)), 5, true)
+                .peers(gone(added, 0, NEW_DISK))
+                .get();
+        told.says(joined(NEW_DISK));
+        assertThat(joins.join(request(NEW_DISK), status).getAnswer()).isEqualTo(Answer.ACCEPTED);
+        joins.verify();
+        MemberChange replace = new MemberChange.Replace(added.key(), described(NEW_DISK));
+        assertThat(joins.wanted(status, false)).containsExactly(replace);
+        joins.done(replace);
+
+        assertThat(joins.alarms()).isEmpty();
+    }
+
+    @Test
     void aDirectoryRunningAtTwoAddressesIsReportedAsCopied() {
         JoinRequest copy = request(replica(2)).toBuilder().setAddress("kv-9:9080").build();
         told.says("kv-2:9080", process(1)).says("kv-9:9080", process(2));
