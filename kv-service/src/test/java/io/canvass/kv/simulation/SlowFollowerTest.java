@@ -70,6 +70,28 @@ class SlowFollowerTest {
         }
     }
 
+    /** Heartbeats have their own connection, so they can arrive before the entries. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aNodeThatReturnsIsStaleUntilItHasAppliedWhatItMissed(boolean ledBefore) {
+        int victim = ledBefore ? leader : follower;
+        run.strike(victim, ServerFault.APPENDS_LOST);
+        run.strike(victim, ServerFault.PAUSED);
+        pass(4000);
+        leader = run.leader().orElseThrow();
+        write(Command.newBuilder().setPut(Put.newBuilder().setKey(ByteString.copyFromUtf8("key"))));
+        long revision = node(leader).store.revision();
+        pass(6000);
+        run.repair(victim);
+        run.strike(victim, ServerFault.APPENDS_LOST);
+
+        assertThat(run.runUntil(() -> ageMillis(victim) < 2000, 2000 * MILLI)).as("fresh without entries").isFalse();
+
+        run.repair(victim);
+        assertThat(run.runUntil(() -> ageMillis(victim) < 2000, 5000 * MILLI)).as("fresh again").isTrue();
+        assertThat(node(victim).store.revision()).isEqualTo(revision);
+    }
+
     @ParameterizedTest
     @ValueSource(longs = {0, 150, 750, 2500})
     void theTimeOnALinkCountsAsStaleness(long oneWayMillis) {

@@ -256,7 +256,8 @@ final class CoreLoop {
         if (in.message() instanceof Message.AppendRequest append && append.epoch() == core.hardState().epoch()
                 && core.role() instanceof Role.Follower follower && follower.leader().matches(in.from())) {
             long commitIndex = Math.max(append.commitIndex(), append.leaderCommitIndex());
-            board.news().heard(in.from().nodeId(), append.epoch(), append.sentAtNanos(), commitIndex, now);
+            board.news().heard(in.from().nodeId(), append.epoch(), append.sentAtNanos(), commitIndex,
+                    applier.appliedIndex(), now);
         }
         board.heard(in.from(), clock.listened());
         if (in.message() instanceof Message.SnapshotResponse response) {

@@ -9,6 +9,9 @@ import io.canvass.raft.core.CoreStatus;
  * <p>An append carries its send time by the leader's clock. The quickest one shows the offset between the two clocks,
  * and so how long each later one has waited. Each answered probe sets the offset again, because clocks drift or stop,
  * and because even the quickest append may have waited.
+ *
+ * <p>After a gap of an election timeout, a heartbeat can arrive long before the entries that the replica has missed.
+ * It therefore counts only once they are applied.
  */
 final class LeaderNews {
     private static final long NEVER = -1;
@@ -28,6 +31,10 @@ final class LeaderNews {
     private long resumedNanos;
     private volatile long sentNanos = NEVER;
     private volatile long commitIndex;
+    private volatile Gap gap = new Gap(NEVER, 0);
+
+    /** The send time of the last message before the gap, and the leader's commit index after it. */
+    private record Gap(long beganNanos, long missedIndex) {}
 
     LeaderNews(long electionTimeoutNanos) {
         timeoutNanos = electionTimeoutNanos;
@@ -45,7 +52,8 @@ final class LeaderNews {
     }
 
     /** Records an append or heartbeat of the leader that this replica follows. */
-    synchronized void heard(String from, long leaderEpoch, long stamp, long leaderCommitIndex, long now) {
+    synchronized void heard(
+            String from, long leaderEpoch, long stamp, long leaderCommitIndex, long appliedIndex, long now) {
         if (leaderEpoch != epoch) {
             leader = from;
             epoch = leaderEpoch;
@@ -57,7 +65,11 @@ final class LeaderNews {
         }
         stampNanos = stamp;
         commitIndex = Math.max(commitIndex, leaderCommitIndex);
-        sentNanos = Math.max(sentNanos, Math.min(stamp + offsetNanos, now - recentPauseNanos(now)));
+        long sent = Math.min(stamp + offsetNanos, now - recentPauseNanos(now));
+        if (sentNanos == NEVER || sent - sentNanos > timeoutNanos) {
+            gap = new Gap(countedNanos(appliedIndex), commitIndex);
+        }
+        sentNanos = Math.max(sentNanos, sent);
     }
 
     /** An answer can overtake waiting appends, so it counts only if it reports no more than they did. */
@@ -78,9 +90,16 @@ final class LeaderNews {
         }
     }
 
-    /** Returns -1 if there was no message. */
-    long ageMillis(long now) {
+    private long countedNanos(long appliedIndex) {
+        // The time comes first, so that the gap is at least as new.
         long sent = sentNanos;
+        Gap last = gap;
+        return appliedIndex < last.missedIndex() ? last.beganNanos() : sent;
+    }
+
+    /** Returns -1 if no message counts. */
+    long ageMillis(long appliedIndex, long now) {
+        long sent = countedNanos(appliedIndex);
         return sent == NEVER ? NEVER : Math.max(0, now - sent) / 1_000_000;
     }
 

@@ -406,10 +406,11 @@ public final class RaftNode<R> implements AutoCloseable {
     /**
      * Estimates how long ago a leader sent the newest message that this replica has read, or returns -1 if there was
      * none. Unlike {@link RaftStatus#leaderContactAgeMillis}, this includes the time that the message waited on its
-     * way. On the leader, it is the age of the newest request that a majority has answered.
+     * way. After a gap, a message counts only once the replica has applied what it missed. On the leader, it is the
+     * age of the newest request that a majority has answered, and 0 if there is no other voter.
      */
     public long stalenessMillis() {
-        return board.news().ageMillis(clock.now());
+        return board.leadsAlone() ? 0 : board.news().ageMillis(applier.appliedIndex(), clock.now());
     }
 
     /** The highest commit index that a leader has reported to this replica, or 0. Its own log may end before it. */

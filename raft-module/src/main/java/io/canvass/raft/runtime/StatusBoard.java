@@ -139,6 +139,11 @@ final class StatusBoard {
         return latest().leadership();
     }
 
+    boolean leadsAlone() {
+        CoreStatus core = latest().core();
+        return core.role() == RoleName.LEADER && core.voter() && core.configuration().majority() == 1;
+    }
+
     boolean isDamaged() {
         Halt halt = halted;
         return halt != null && halt.damaged();

@@ -14,8 +14,8 @@ class LeaderNewsTest {
 
     /** Returns the age just after the heartbeat. */
     private long hear(long stampMillis, long nowMillis) {
-        news.heard("a", 1, stampMillis * MILLI, COMMIT, nowMillis * MILLI);
-        return news.ageMillis(nowMillis * MILLI);
+        news.heard("a", 1, stampMillis * MILLI, COMMIT, COMMIT, nowMillis * MILLI);
+        return news.ageMillis(COMMIT, nowMillis * MILLI);
     }
 
     @ParameterizedTest
@@ -44,5 +44,19 @@ class LeaderNewsTest {
 
         assertThat(hear(100, 30_000)).isEqualTo(20_000);
         assertThat(hear(9000, 31_000)).isZero();
+    }
+
+    @Test
+    void onlyTheEntriesThatWereMissedInAGapHoldTheAgeBack() {
+        news.heard("a", 1, 0, 5, 5, 0);
+        news.heard("a", 1, 100 * MILLI, 6, 5, 100 * MILLI);
+        assertThat(news.ageMillis(5, 100 * MILLI)).as("an ordinary lag").isZero();
+
+        news.heard("a", 1, 5100 * MILLI, 8, 6, 5100 * MILLI);
+        news.heard("a", 1, 9100 * MILLI, 9, 7, 9100 * MILLI);
+        news.heard("a", 1, 9200 * MILLI, 20, 8, 9200 * MILLI);
+
+        assertThat(news.ageMillis(8, 9200 * MILLI)).as("since before the first gap").isEqualTo(9100);
+        assertThat(news.ageMillis(9, 9200 * MILLI)).isZero();
     }
 }
