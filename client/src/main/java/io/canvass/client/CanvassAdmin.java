@@ -82,7 +82,7 @@ public final class CanvassAdmin {
         return Results.await(() -> async.safeToStop(id));
     }
 
-    /** Transfers leadership to the voter with the longest log, and returns the leader's ID. */
+    /** Transfers leadership to the best successor, and returns the leader's ID. */
     public Optional<String> transferLeadership(MemberOption... options) {
         return Results.await(() -> async.transferLeadership(options));
     }

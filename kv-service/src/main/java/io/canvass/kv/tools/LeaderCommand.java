@@ -27,7 +27,7 @@ final class LeaderCommand {
             @Mixin ClusterOptions.WithJson cluster,
             @Option(names = "--dry-run", description = "Check whether the transfer is possible, without starting it.") boolean dryRun,
             @Parameters(arity = "0..1", paramLabel = "ID", defaultValue = "",
-                            description = "The new leader. Default: the voter with the longest log.")
+                            description = "The new leader. Default: the best successor.")
                     String id) {
         try (ClusterClient client = cluster.client()) {
             Map<String, String> body = id.isEmpty() ? Map.of() : Map.of("to", id);
