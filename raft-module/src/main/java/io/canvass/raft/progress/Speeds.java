@@ -10,8 +10,11 @@ import java.util.function.ToLongFunction;
  * @param voters by node ID, the leader and the other voters that can store entries
  * @param mostCpuPermille the most CPU that any voter was seen to use
  * @param turnNanos how long the leader's busiest I/O thread usually needs to serve its sockets once
+ * @param queueNanos the part of each round trip with the leader that never counts
  */
-record Speeds(String leader, Map<String, Vitals> voters, int majority, long mostCpuPermille, long turnNanos) {
+record Speeds(
+        String leader, Map<String, Vitals> voters, int majority, long mostCpuPermille, long turnNanos,
+        long queueNanos) {
     /** A probe can wait for one turn of the I/O thread to be written, one to be flushed, and one for its answer. */
     private static final int TURNS_PER_ROUND_TRIP = 3;
 
@@ -36,6 +39,10 @@ record Speeds(String leader, Map<String, Vitals> voters, int majority, long most
         boolean separates(long slowNanos, long fastNanos) {
             return slowNanos > factor * fastNanos && slowNanos - fastNanos > nanos;
         }
+    }
+
+    Speeds withoutTheLeadersLinks() {
+        return new Speeds(leader, voters, majority, mostCpuPermille, turnNanos, Long.MAX_VALUE);
     }
 
     /** Load raises the medians, and would follow the leadership. They therefore count only for a starved voter. */
@@ -92,7 +99,8 @@ record Speeds(String leader, Map<String, Vitals> voters, int majority, long most
         long nanos = Math.max(
                 statistic.applyAsLong(of(one).roundTrips().getOrDefault(other, Latency.UNKNOWN)),
                 statistic.applyAsLong(of(other).roundTrips().getOrDefault(one, Latency.UNKNOWN)));
-        return one.equals(leader) || other.equals(leader) ? Math.max(0, nanos - loadNanos) : nanos;
+        boolean atLeader = one.equals(leader) || other.equals(leader);
+        return atLeader ? Math.max(0, nanos - Math.max(loadNanos, queueNanos)) : nanos;
     }
 
     /** A disk that has finished no write recently is taken to be like the leader's. */

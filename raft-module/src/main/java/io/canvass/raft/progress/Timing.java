@@ -92,6 +92,16 @@ public record Timing(long timeoutNanos, long diskStallNanos) {
         return seconds(10);
     }
 
+    /** Slowness has followed the leadership if the successor finds it within this time. */
+    long followsNanos() {
+        return seconds(7);
+    }
+
+    /** A slow leader's traffic is averaged over at most this time, and slowness that has followed is kept as long. */
+    long loadNanos() {
+        return seconds(60);
+    }
+
     /** An operator's transfer stands this long against speed and priority. */
     long operatorNanos() {
         return seconds(300);

@@ -3,6 +3,8 @@ package io.canvass.raft.progress;
 import java.util.Map;
 import java.util.Optional;
 
+import io.canvass.raft.progress.internal.SpeedReport;
+
 /**
  * What a replica reports about itself to the other members.
  *
@@ -15,6 +17,7 @@ import java.util.Optional;
  * @param cpuPermille the CPU time that its process uses, in thousandths of a core, or {@link #UNKNOWN_CPU}
  * @param handover why it is giving up the leadership of {@code epoch}
  * @param observerRoundTrips like {@code roundTrips}, for the observers; empty if it sends them no probes
+ * @param speed for the library's own use
  */
 public record Vitals(
         long starts,
@@ -27,7 +30,8 @@ public record Vitals(
         long cpuPermille,
         Optional<Impairment> impairment,
         Optional<HandoverReason> handover,
-        Optional<Map<String, Latency>> observerRoundTrips) {
+        Optional<Map<String, Latency>> observerRoundTrips,
+        SpeedReport speed) {
     public static final long UNKNOWN_CPU = -1;
 
     /**
@@ -51,9 +55,24 @@ public record Vitals(
                 Optional.empty());
     }
 
+    /** For a replica that reports nothing about load. */
+    public Vitals(
+            long starts, long epoch, int priority, Stage log, Stage state, Map<String, Latency> roundTrips,
+            long unansweredNanos, long cpuPermille, Optional<Impairment> impairment,
+            Optional<HandoverReason> handover, Optional<Map<String, Latency>> observerRoundTrips) {
+        this(starts, epoch, priority, log, state, roundTrips, unansweredNanos, cpuPermille, impairment, handover,
+                observerRoundTrips, SpeedReport.ABSENT);
+    }
+
+    /** Returns a copy with this report. */
+    public Vitals with(SpeedReport report) {
+        return new Vitals(starts, epoch, priority, log, state, roundTrips, unansweredNanos, cpuPermille, impairment,
+                handover, observerRoundTrips, report);
+    }
+
     /** Returns a copy that announces a handover. */
     public Vitals with(HandoverReason reason) {
         return new Vitals(starts, epoch, priority, log, state, roundTrips, unansweredNanos, cpuPermille, impairment,
-                Optional.of(reason), observerRoundTrips);
+                Optional.of(reason), observerRoundTrips, speed);
     }
 }

@@ -3,6 +3,7 @@ package io.canvass.raft.runtime;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.canvass.raft.core.CoreStatus;
 import io.canvass.raft.core.Effect;
 import io.canvass.raft.core.Entry;
 import io.canvass.raft.core.HardState;
@@ -425,7 +426,9 @@ final class CoreLoop {
 
     private void watch() {
         if (now() >= progress.dueNanos()) {
-            progress.check(core.status(), applier.appliedIndex(), writer.stalledNanos()).ifPresent(this::take);
+            CoreStatus status = core.status();
+            progress.check(status, applier.appliedIndex(), writer.stalledNanos(), outbox.traffic(status))
+                    .ifPresent(this::take);
             compactIfDue();
             flush();
         }

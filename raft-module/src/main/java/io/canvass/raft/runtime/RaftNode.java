@@ -106,7 +106,8 @@ public final class RaftNode<R> implements AutoCloseable {
         this.upkeep = new LogUpkeep(core, store, applier, inbox, config, host);
         this.snapshots = config.log() == null
                 ? null
-                : new Snapshots(config.log(), config, transport, applier, inbox, clock, listener, host);
+                : new Snapshots(config.log(), config, transport, applier, inbox, clock, listener, host,
+                        progress::pausesSnapshots);
         this.loop = new CoreLoop(
                 core, inbox, writer, applier, upkeep, transport, connections, snapshots, board, progress, listener, config, host,
                 clock);

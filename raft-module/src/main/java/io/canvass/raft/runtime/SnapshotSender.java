@@ -43,6 +43,7 @@ final class SnapshotSender {
     // Guarded by lock.
     private @Nullable Ended ended;
     private int underWay;
+    private boolean installing;
     private long progressNanos;
     private long received;
 
@@ -61,6 +62,11 @@ final class SnapshotSender {
     interface Line {
         /** Whether a chunk can be sent now. This method is polled, and must open the stream if necessary. */
         boolean isReady();
+
+        /** Whether the data must wait. This method is polled. */
+        default boolean isPaused() {
+            return false;
+        }
 
         /** Does not block. The chunk may be lost. */
         void send(SnapshotRequest part);
@@ -177,6 +183,13 @@ final class SnapshotSender {
 
     Progress progress() {
         return progress;
+    }
+
+    /** Whether data is on its way. The last chunk does not count, because its response waits for the installation. */
+    boolean awaitsChunks() {
+        synchronized (lock) {
+            return underWay > 0 && !installing;
+        }
     }
 
     /** Handles a response from the peer. Responses for other sessions are ignored. */
@@ -312,6 +325,7 @@ final class SnapshotSender {
                 now);
         synchronized (lock) {
             throwIfEnded();
+            installing = last;
             if (underWay++ == 0) {
                 progressNanos = listened.getAsLong();
             }
@@ -350,13 +364,17 @@ final class SnapshotSender {
         }
     }
 
-    private long receivedByPeer() {
+    long receivedByPeer() {
         synchronized (lock) {
             return received;
         }
     }
 
     private void awaitTurn(long bytes) throws EndedException, InterruptedException {
+        while (line.isPaused()) {
+            awaitAnswers(1, limits.answerTimeout());
+            pause(this::isOver, LINE_POLL_NANOS);
+        }
         long due = clock.getAsLong();
         due += rate.waitNanos(due, bytes);
         requireNotEnded();

@@ -55,13 +55,17 @@ final class Snapshots implements AutoCloseable {
     private final Map<String, Long> sessions = new HashMap<>();
     private final Map<String, Refusals> refusals = new HashMap<>();
     private final AtomicLong correlation = new AtomicLong();
+    private final BooleanSupplier yields;
     private final String name;
+    private long arrivedBytes;
 
     /** The transfers in a row that a peer has refused. */
     private record Refusals(int count, long lastNanos) {}
 
+    /** @param yields whether the senders must pause */
     Snapshots(LogPolicy policy, RaftNodeConfig config, Transport transport, Applier<?> applier, Inbox inbox, ReplicaClock clock,
-            RaftListener listener, Host host) {
+            RaftListener listener, Host host, BooleanSupplier yields) {
+        this.yields = yields;
         this.host = host;
         this.clusterId = config.raft().clusterId();
         this.transport = transport;
@@ -162,6 +166,11 @@ final class Snapshots implements AutoCloseable {
             }
 
             @Override
+            public boolean isPaused() {
+                return yields.getAsBoolean();
+            }
+
+            @Override
             public void send(Message.SnapshotRequest part) {
                 transport.send(peer, Lane.SNAPSHOT, correlation.incrementAndGet(), part);
             }
@@ -230,7 +239,10 @@ final class Snapshots implements AutoCloseable {
     void answered(ReplicaKey from, Message.SnapshotResponse response) {
         SnapshotSender sender = senders.get(from.nodeId());
         if (sender != null) {
+            long before = sender.receivedByPeer();
             sender.answered(response);
+            // The first answer also counts what an earlier transfer has left.
+            arrivedBytes += Math.clamp(sender.receivedByPeer() - before, 0, limits.maxPartBytes());
         }
     }
 
@@ -296,6 +308,15 @@ final class Snapshots implements AutoCloseable {
     void installed() {
         listener.snapshotTaken(SnapshotEnding.INSTALLED);
         clear();
+    }
+
+    long arrivedBytes() {
+        return arrivedBytes;
+    }
+
+    /** The most bytes that may have arrived besides, in unfinished chunks. */
+    long chunkBytes() {
+        return senders.values().stream().filter(SnapshotSender::awaitsChunks).count() * limits.maxPartBytes();
     }
 
     /** The number of outgoing transfers. May be called from any thread. */

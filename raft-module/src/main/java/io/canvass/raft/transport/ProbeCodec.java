@@ -13,6 +13,7 @@ import io.canvass.raft.progress.HandoverSettings;
 import io.canvass.raft.progress.Impairment;
 import io.canvass.raft.progress.Latency;
 import io.canvass.raft.progress.Vitals;
+import io.canvass.raft.progress.internal.SpeedReport;
 
 /** Converts between {@link Vitals} and the frames of probes and their answers. Vitals only advise, so odd values are clamped. */
 final class ProbeCodec {
@@ -20,12 +21,13 @@ final class ProbeCodec {
     private static final long MAX_NANOS = 1L << 46;
 
     /** More than a jumbo frame holds, and less than TCP sends without waiting for an acknowledgement. */
-    private static final ByteString PADDING = ByteString.copyFrom(new byte[9500]);
+    static final int LARGE_BYTES = 9500;
 
     private ProbeCodec() {}
 
-    static Frame encodeLarge(Vitals vitals) {
-        return Frame.newBuilder().setProbe(encode(0, vitals).getProbe().toBuilder().setPadding(PADDING)).build();
+    static Frame encodeLarge(Vitals vitals, int bytes) {
+        ByteString padding = ByteString.copyFrom(new byte[bytes]);
+        return Frame.newBuilder().setProbe(encode(0, vitals).getProbe().toBuilder().setPadding(padding)).build();
     }
 
     static Frame encode(long sentAtNanos, Vitals vitals) {
@@ -45,6 +47,14 @@ final class ProbeCodec {
             Probe.Observers.Builder observers = probe.getObserversBuilder();
             roundTrips.forEach((nodeId, latency) -> observers.putRoundTrips(nodeId, encode(latency)));
         });
+        SpeedReport speed = vitals.speed();
+        if (!speed.equals(SpeedReport.ABSENT)) {
+            probe.getSpeedBuilder()
+                    .setLoadBytesPerSecond(speed.loadBytesPerSecond())
+                    .setCarriedBytesPerSecond(speed.carriedBytesPerSecond())
+                    .setTrialFormerLeader(speed.trial().formerLeader())
+                    .setTrialWriteNanos(speed.trial().writeNanos());
+        }
         return Frame.newBuilder().setProbe(probe).build();
     }
 
@@ -72,7 +82,15 @@ final class ProbeCodec {
                 Math.max(Vitals.UNKNOWN_CPU, probe.getCpuPermille()),
                 named(probe.getImpairment(), Impairment.values(), Impairment.DECLARED),
                 named(probe.getHandover(), HandoverReason.values(), HandoverReason.DECLARED),
-                probe.hasObservers() ? Optional.of(decode(probe.getObservers().getRoundTripsMap())) : Optional.empty());
+                probe.hasObservers() ? Optional.of(decode(probe.getObservers().getRoundTripsMap())) : Optional.empty(),
+                probe.hasSpeed() ? decode(probe.getSpeed()) : SpeedReport.ABSENT);
+    }
+
+    private static SpeedReport decode(Probe.Speed speed) {
+        return new SpeedReport(
+                Math.max(0, speed.getLoadBytesPerSecond()),
+                Math.max(0, speed.getCarriedBytesPerSecond()),
+                new SpeedReport.Trial(speed.getTrialFormerLeader(), nanos(speed.getTrialWriteNanos())));
     }
 
     private static Map<String, Latency> decode(Map<String, Probe.Latency> byNodeId) {

@@ -4,6 +4,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
+import io.canvass.raft.progress.internal.OwnTraffic;
+import io.canvass.raft.progress.internal.SpeedReport;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -95,6 +97,33 @@ class HandoverPolicyTest {
         }
 
         assertThat(decision.map(made -> made.means().name()).orElse("NONE")).isEqualTo(means);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "a light load needs no test,         10000,       0, TRANSFER_OR_RESIGN",
+        "no follower has measured yet,     1000000,       0, NONE",
+        "the followers carry as much,      1000000, 1000000, NONE",
+        "the followers carry a bit more,   1000000, 1900000, NONE",
+        "the followers carry twice as much, 1000000, 2100000, TRANSFER_OR_RESIGN",
+    })
+    void longRoundTripsCountOnlyIfAnotherVoterCarriesTheLoad(String situation, long load, long carried, String means) {
+        Latency slow = new Latency(200 * MILLI, 200 * MILLI);
+        SpeedReport tested = new SpeedReport(0, carried, SpeedReport.Trial.NONE);
+        Vitals leader = vitals(Map.of("b", slow, "c", slow), 500);
+        Voters voters = new Voters(Map.of(
+                "b", vitals(Map.of("a", slow, "c", QUICK), 500).with(tested),
+                "c", vitals(Map.of("a", slow, "b", QUICK), 500).with(tested)), 3);
+        HandoverPolicy policy = new HandoverPolicy("a", TIMING);
+        policy.elected(0);
+
+        Optional<HandoverPolicy.Decision> decision = Optional.empty();
+        for (long now = 0; now < 60_000 * MILLI && decision.isEmpty(); now += TIMING.intervalNanos()) {
+            policy.observeTraffic(new OwnTraffic(now / MILLI * load / 1000, 1, 1, 0, 0), now);
+            decision = policy.review(leader, voters, 1, HandoverSettings.DEFAULT, now);
+        }
+
+        assertThat(decision.map(made -> made.means().name()).orElse("NONE")).as(situation).isEqualTo(means);
     }
 
     private static Voters followers(long cpuPermille) {

@@ -25,7 +25,7 @@ final class Links {
     static final long DEAD_LINK_NANOS = 3 * RunOptions.TIMEOUT_NANOS;
     private static final int NARROW_BYTES = 1400;
     private static final int HEADER_BYTES = 100;
-    private static final int LARGE_PROBE_BYTES = 9500;
+    static final int LARGE_PROBE_BYTES = 9500;
 
     /** A link with one queue for each direction. */
     private final class Bottleneck {
@@ -54,6 +54,9 @@ final class Links {
     private final List<Predicate<Connection>> silenced = new ArrayList<>();
     private final Map<Integer, LongSupplier> delays = new HashMap<>();
     private final Map<Integer, Bottleneck> bottlenecks = new HashMap<>();
+    private final Map<SimulatedReplica, Uplink> uplinks = new HashMap<>();
+    /** As on a real stream, only one large probe at a time is sent over an uplink. */
+    private final Set<Connection> awaitingLarge = new HashSet<>();
 
     private final Set<SimulatedReplica> narrow = new HashSet<>();
     private boolean carriesLargeProbes;
@@ -76,6 +79,33 @@ final class Links {
     /** Limits this server's bandwidth. Other traffic keeps its queues filled for the given time. */
     void congest(SimulatedReplica server, long bytesPerSecond, LongSupplier foreignNanos) {
         bottlenecks.put(server.number(), new Bottleneck(bytesPerSecond, foreignNanos));
+    }
+
+    /** Returns this server's uplink, which gets this shape if it is new. */
+    Uplink uplink(SimulatedReplica server, Uplink.Shape shape) {
+        return uplinks.computeIfAbsent(server, _ -> new Uplink(simulation.agenda(), random, shape));
+    }
+
+    boolean hasUplinks() {
+        return !uplinks.isEmpty();
+    }
+
+    /** Runs the task when the message has passed its sender's uplink, or at once if there is none. */
+    void upload(Network.Envelope envelope, Runnable passed) {
+        upload(connectionOf(envelope), envelope.from(), !hasUplinks() ? 0 : switch (envelope.message()) {
+            case Message.AppendRequest append -> append.entries().stream().mapToLong(Entry::sizeBytes).sum();
+            case Message.SnapshotRequest part -> part.data().size();
+            default -> 0;
+        }, passed);
+    }
+
+    private void upload(Connection connection, SimulatedReplica from, long bytes, Runnable passed) {
+        Uplink uplink = uplinks.get(from);
+        if (uplink == null) {
+            passed.run();
+        } else {
+            uplink.send(connection, HEADER_BYTES + bytes, passed);
+        }
     }
 
     /** Puts a message into the queues on its way, and returns how long it waits there. */
@@ -118,9 +148,13 @@ final class Links {
     }
 
     boolean drops(Network.Envelope envelope) {
-        return isSilent(envelope.message() instanceof Message.Request
+        return isSilent(connectionOf(envelope));
+    }
+
+    private static Connection connectionOf(Network.Envelope envelope) {
+        return envelope.message() instanceof Message.Request
                 ? new Connection(envelope.from(), envelope.to(), envelope.lane())
-                : new Connection(envelope.to(), envelope.from(), envelope.lane()));
+                : new Connection(envelope.to(), envelope.from(), envelope.lane());
     }
 
     long delayNanos(SimulatedReplica from, SimulatedReplica to) {
@@ -138,9 +172,10 @@ final class Links {
         ReplicaKey receiver = to.key();
         SimulatedTransport asking = from.transport();
         // On a stream, the probe that announces a handover arrives before the order that follows it.
-        carry(connection, to, vitals.handover().isPresent() ? 0 : drawDelay(connection), () -> to.transport()
+        carry(connection, to, 0, vitals.handover().isPresent() ? 0 : drawDelay(connection), () -> to.transport()
                 .probed(sender, vitals)
-                .ifPresent(answer -> carry(connection, from, drawDelay(connection), () -> asking.probeAnswered(receiver, sentAtNanos, answer))));
+                .ifPresent(answer -> carry(connection, from, 0, drawDelay(connection),
+                        () -> asking.probeAnswered(receiver, sentAtNanos, answer))));
     }
 
     /** They are off by default, so that they do not change the other runs' draws. */
@@ -148,12 +183,18 @@ final class Links {
         carriesLargeProbes = true;
     }
 
-    boolean probeLarge(SimulatedReplica from, ReplicaKey key) {
+    boolean probeLarge(SimulatedReplica from, ReplicaKey key, int bytes) {
         if (carriesLargeProbes && !isTooLarge(from, simulation.replica(key.nodeId()), Long.MAX_VALUE)) {
             Connection connection = new Connection(from, simulation.replica(key.nodeId()), Lane.SNAPSHOT);
             SimulatedTransport asking = from.transport();
-            carry(connection, connection.acceptor(), drawDelay(connection),
-                    () -> carry(connection, from, drawDelay(connection), () -> asking.largeProbeAnswered(key)));
+            if (hasUplinks() && (!connection.acceptor().isUp() || !awaitingLarge.add(connection))) {
+                return true;
+            }
+            carry(connection, connection.acceptor(), bytes, drawDelay(connection),
+                    () -> carry(connection, from, bytes, drawDelay(connection), () -> {
+                        awaitingLarge.remove(connection);
+                        asking.largeProbeAnswered(key);
+                    }));
         }
         return carriesLargeProbes;
     }
@@ -164,18 +205,18 @@ final class Links {
         return 1 + random.nextLong(most) + delayNanos(connection.dialler(), connection.acceptor());
     }
 
-    private void carry(Connection connection, SimulatedReplica to, long delayNanos, Runnable arrival) {
+    private void carry(Connection connection, SimulatedReplica to, int bytes, long delayNanos, Runnable arrival) {
         if (isSilent(connection) || !simulation.network().isOpen(connection.dialler(), connection.acceptor())
                 || random.nextDouble() < simulation.network().weather().lost()) {
             return;
         }
         SimulatedReplica from = to == connection.dialler() ? connection.acceptor() : connection.dialler();
-        long queuedNanos = enqueue(from, to, connection.lane() == Lane.SNAPSHOT ? LARGE_PROBE_BYTES : 0);
-        simulation.agenda().in(delayNanos + queuedNanos, () -> {
+        long queuedNanos = enqueue(from, to, bytes);
+        upload(connection, from, bytes, () -> simulation.agenda().in(delayNanos + queuedNanos, () -> {
             if (to.isUp()) {
                 to.run(arrival);
             }
-        });
+        }));
     }
 
     boolean isSilent(Connection connection) {

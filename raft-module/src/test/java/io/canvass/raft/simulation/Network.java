@@ -240,6 +240,10 @@ final class Network {
     }
 
     private void deliverLater(Envelope envelope) {
+        simulation.links().upload(envelope, () -> propagate(envelope));
+    }
+
+    private void propagate(Envelope envelope) {
         boolean spike = random.nextDouble() < weather.spikes();
         if (spike) {
             simulation.tally().count(Tally.Count.DELAYED_FOR_LONG);
@@ -247,7 +251,7 @@ final class Network {
         long most = spike ? weather.spikeNanos() : weather.delayNanos();
         long at = simulation.now() + 1 + random.nextLong(most) + simulation.links().delayNanos(envelope.from(), envelope.to());
         at += simulation.links().enqueue(envelope);
-        if (weather.inOrder() || envelope.lane() == Lane.SNAPSHOT) {
+        if (weather.inOrder() || envelope.lane() == Lane.SNAPSHOT || simulation.links().hasUplinks()) {
             Way way = new Way(envelope.from().number(), envelope.to().number(), envelope.lane());
             at = Math.max(at, lastOnWay.getOrDefault(way, 0L));
             lastOnWay.put(way, at);

@@ -12,17 +12,21 @@ import io.canvass.raft.runtime.Election;
 /** A healthy cluster of three or five voters under light load, and the checks of its progress. */
 final class ProgressScenario {
     private static final long T = RunOptions.TIMEOUT_NANOS;
+    static final RunOptions.Pace PACE =
+            new RunOptions.Pace(T / 10, T / 500, T / 500, RunOptions.QUICK_READ_NANOS, T / 1000, T / 4, 5);
 
     final Simulation simulation;
     final SimulatedReplica first;
     private long epoch;
 
     ProgressScenario(RandomGenerator random, boolean traced) {
-        RunOptions calm = RunOptions.calm(3);
-        RunOptions options = calm
-                .with(new RunOptions.Cluster(random.nextInt(4) == 0 ? 5 : 3, 0, 0, Set.of(), random.nextInt(4) == 0, Set.of(), true))
-                .with(new RunOptions.Pace(T / 10, T / 500, T / 500, RunOptions.QUICK_READ_NANOS, T / 1000, T / 4, 5))
-                .with(Network.Weather.steady(T / 1000));
+        this(RunOptions.calm(3).with(new RunOptions.Cluster(
+                random.nextInt(4) == 0 ? 5 : 3, 0, 0, Set.of(), random.nextInt(4) == 0, Set.of(), true)),
+                PACE, random, traced);
+    }
+
+    ProgressScenario(RunOptions cluster, RunOptions.Pace pace, RandomGenerator random, boolean traced) {
+        RunOptions options = cluster.with(pace).with(Network.Weather.steady(T / 1000));
         simulation = new Simulation(options, random.nextLong(), traced);
         simulation.diskStallLimit(5 * T);
         simulation.startAll();

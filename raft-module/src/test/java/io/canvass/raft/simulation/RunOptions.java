@@ -120,6 +120,11 @@ record RunOptions(
     record Bounds(
             int maxTailBytes, int maxAppendBytes, int maxUncommittedBytes, int maxPendingReads, int keptEntries) {
         static final Bounds PLENTY = new Bounds(PLENTY_BYTES, PLENTY_BYTES, PLENTY_BYTES, MANY, KEEPS_ALL);
+
+        /** The further entries to retain for a peer that gets a snapshot. */
+        int heldEntries() {
+            return keptEntries < 100 ? 100 : 100 * keptEntries;
+        }
     }
 
     RunOptions {
@@ -166,6 +171,10 @@ record RunOptions(
 
     RunOptions with(Pace other) {
         return new RunOptions(cluster, other, bounds, weather, harm, faultyNanos);
+    }
+
+    RunOptions with(Bounds other) {
+        return new RunOptions(cluster, pace, other, weather, harm, faultyNanos);
     }
 
     RunOptions withFaultsFor(long nanos) {

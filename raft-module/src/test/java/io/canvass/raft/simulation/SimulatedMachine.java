@@ -94,6 +94,9 @@ final class SimulatedMachine<R> implements StateMachine<R> {
             for (int i = random.nextInt(MOST_OTHER_FILES + 1); i > 0; i--) {
                 Files.write(directory.resolve("more-" + i), new byte[i]);
             }
+            if (simulation.stateBytes() > 0) {
+                Files.write(directory.resolve("state"), new byte[Math.toIntExact(simulation.stateBytes())]);
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

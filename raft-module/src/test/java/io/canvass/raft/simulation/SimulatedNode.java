@@ -26,8 +26,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A production node that runs on a simulated process, store, transport and state machine. */
 final class SimulatedNode implements SimulatedProcess.Steps, RaftListener {
-    private static final int HELD_ENTRIES = 100;
-
     private final Simulation simulation;
     private final SimulatedReplica replica;
     private final RandomGenerator random;
@@ -81,6 +79,7 @@ final class SimulatedNode implements SimulatedProcess.Steps, RaftListener {
     <R> RaftNode<R> start(Application.State<R> initial, RaftListener listener) {
         state = initial;
         int kept = simulation.options().bounds().keptEntries();
+        int held = simulation.options().bounds().heldEntries();
         LogPolicy policy = kept == RunOptions.KEEPS_ALL
                 ? null
                 : new LogPolicy(
@@ -90,7 +89,7 @@ final class SimulatedNode implements SimulatedProcess.Steps, RaftListener {
                         Long.MAX_VALUE,
                         kept,
                         Long.MAX_VALUE,
-                        kept + (simulation.hasApplication() ? simulation.application().heldEntries() : HELD_ENTRIES),
+                        kept + (simulation.hasApplication() ? simulation.application().heldEntries() : held),
                         0);
         RaftNodeConfig config = new RaftNodeConfig(
                 replica.config(),

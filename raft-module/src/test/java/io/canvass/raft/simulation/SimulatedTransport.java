@@ -80,7 +80,12 @@ final class SimulatedTransport extends TransportModel {
 
     @Override
     public boolean probeLarge(ReplicaKey to, Vitals vitals) {
-        return !isClosed() && simulation.links().probeLarge(replica, to);
+        return probeLarge(to, vitals, Links.LARGE_PROBE_BYTES);
+    }
+
+    @Override
+    public boolean probeLarge(ReplicaKey to, Vitals vitals, int bytes) {
+        return !isClosed() && simulation.links().probeLarge(replica, to, bytes);
     }
 
     @Override

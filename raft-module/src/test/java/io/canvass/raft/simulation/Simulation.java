@@ -46,6 +46,7 @@ final class Simulation {
     private @Nullable FileSystem files;
     private volatile @Nullable InvariantViolation found;
     private long skippedNanos;
+    private long stateBytes;
     private double threadLagShare;
     private final Tally tally = new Tally();
     private final SplittableRandom leadersPace;
@@ -151,6 +152,15 @@ final class Simulation {
             throw new InvariantViolation("SoundSnapshots", "nobody took a snapshot up to " + position);
         }
         return kept;
+    }
+
+    /** The bytes that a snapshot has besides its position. */
+    long stateBytes() {
+        return stateBytes;
+    }
+
+    void stateBytes(long bytes) {
+        stateBytes = bytes;
     }
 
     /** A server's snapshot directory, on an in-memory file system. */

@@ -15,6 +15,7 @@ import io.canvass.raft.progress.HandoverSettings;
 import io.canvass.raft.progress.Impairment;
 import io.canvass.raft.progress.Latency;
 import io.canvass.raft.progress.Vitals;
+import io.canvass.raft.progress.internal.SpeedReport;
 import org.junit.jupiter.api.Test;
 
 import static io.canvass.proto.raft.v1.Lane.CONTROL;
@@ -36,6 +37,15 @@ class ProbesTest {
             assertThat(probe.getSentAtNanos()).isEqualTo(42);
             assertThat(ProbeCodec.decode(probe)).isEqualTo(VITALS);
         }
+    }
+
+    @Test
+    void theReportOnSpeedArrivesAndAnEarlierReleaseHasNone() {
+        Vitals vitals = VITALS.with(new SpeedReport(1, 2, new SpeedReport.Trial("n1", 3)));
+        Probe probe = ProbeCodec.encode(0, vitals).getProbe();
+
+        assertThat(ProbeCodec.decode(probe)).isEqualTo(vitals);
+        assertThat(ProbeCodec.decode(probe.toBuilder().clearSpeed().build()).speed()).isEqualTo(SpeedReport.ABSENT);
     }
 
     @Test
@@ -97,14 +107,16 @@ class ProbesTest {
             assertThat(one.transport.probeLarge(PEER, VITALS)).isTrue();
 
             await().until(() -> stream.received.size() == 2);
-            assertThat(stream.received).containsExactly(ProbeCodec.encodeLarge(VITALS), IdentityChecks.ignored());
+            assertThat(stream.received).containsExactly(
+                    ProbeCodec.encodeLarge(VITALS, ProbeCodec.LARGE_BYTES), IdentityChecks.ignored());
         }
     }
 
     /** Such a release takes it for an ordinary probe. */
     @Test
     void aLargeProbeHasTrueVitalsForAnEarlierRelease() {
-        assertThat(ProbeCodec.decode(ProbeCodec.encodeLarge(VITALS).getProbe())).isEqualTo(VITALS);
+        assertThat(ProbeCodec.decode(ProbeCodec.encodeLarge(VITALS, ProbeCodec.LARGE_BYTES).getProbe()))
+                .isEqualTo(VITALS);
     }
 
     @Test
