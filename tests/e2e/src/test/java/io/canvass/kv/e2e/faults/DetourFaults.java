@@ -34,8 +34,21 @@ final class DetourFaults {
         });
     }
 
-    /** By default, the first compaction comes after 64 MB of entries, and drops the first half. */
+    /** Writes that end after the detour has begun prove nothing, so the step is then repeated. */
     private void writeMuchWhileALinkBreaks() {
+        for (int attempt = 1; !writeBeforeTheDetour(); attempt++) {
+            assertThat(attempt).as("attempts whose detour began before the last write").isLessThan(5);
+            NamespacedNode leader = cluster.awaitWhole();
+            long first = leader.logIndex("firstIndex");
+            for (int values = 0; leader.logIndex("firstIndex") == first; values++) {
+                assertThat(values * VALUE_BYTES).as("bytes without a compaction").isLessThan(SNAPSHOT_BYTES);
+                store(leader, VALUE_BYTES);
+            }
+        }
+    }
+
+    /** By default, a compaction comes 64 MB of entries after the previous one, and drops the first half. */
+    private boolean writeBeforeTheDetour() {
         NamespacedNode leader = cluster.awaitWhole();
         Victim victim = new Victim(cluster, cluster.after(leader));
         store(leader, 22_000_000);
@@ -52,6 +65,7 @@ final class DetourFaults {
         System.out.println("No snapshot was needed. All writes came before the detour: " + beforeTheDetour);
         cluster.endFaults(victim.node());
         awaitDirectLinks();
+        return beforeTheDetour;
     }
 
     /** Without its relay the leader has no majority, so requests may fail. */
