@@ -2,7 +2,7 @@ package io.canvass.kv.backup;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
+import java.io.SequenceInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.FutureTask;
 
 import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.config.DataPaths;
@@ -27,8 +26,6 @@ import io.canvass.raft.storage.RaftStore;
 import io.canvass.raft.storage.RocksRaftStore;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -162,21 +159,26 @@ class RestoreTest {
     }
 
     @Test
-    @EnabledOnOs({OS.LINUX, OS.MAC})
     void aRestoreThatFailsHalfwayStaysMarkedAsUnfinished() throws Exception {
-        byte[] snapshot = Files.readAllBytes(file);
-        Files.delete(file);
         Files.createDirectory(dataDir("n1"));
-        assertThat(new ProcessBuilder("mkfifo", file.toString()).start().waitFor()).isZero();
-        FutureTask<Restore.Restored> restoring = new FutureTask<>(() -> restore("n1", VOTERS, RAISE));
-        Thread.ofPlatform().start(restoring);
-        // Opening the pipe waits until the restore has checked that the directory is empty.
-        try (OutputStream pipe = Files.newOutputStream(file)) {
-            Files.createDirectories(DataPaths.state(dataDir("n1")).resolve("in-the-way"));
-            pipe.write(snapshot);
-        }
+        // The first read comes after the restore has checked that the directory is empty.
+        InputStream obstacle = new InputStream() {
+            @Override
+            public int read() throws IOException {
+                return read(new byte[1], 0, 1);
+            }
 
-        assertThatThrownBy(restoring::get).hasCauseInstanceOf(IOException.class);
+            @Override
+            public int read(byte[] bytes, int offset, int length) throws IOException {
+                Files.createDirectories(DataPaths.state(dataDir("n1")).resolve("in-the-way"));
+                return -1;
+            }
+        };
+        Restore restore = new Restore(dataDir("n1"), "n1", ClusterPlan.voters("n1", VOTERS), Optional.empty(), RAISE);
+
+        try (InputStream snapshot = new SequenceInputStream(obstacle, Files.newInputStream(file))) {
+            assertThatThrownBy(() -> restore.run(snapshot)).isInstanceOf(IOException.class);
+        }
         assertThat(DataPaths.raft(dataDir("n1"))).isDirectory();
         assertThatThrownBy(() -> DataPaths.requireNoUnfinishedRestore(dataDir("n1").toString()))
                 .hasMessageContaining("a restore into it was not finished");
