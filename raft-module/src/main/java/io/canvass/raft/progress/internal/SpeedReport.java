@@ -4,7 +4,7 @@ package io.canvass.raft.progress.internal;
  * The part of the vitals that tells a slow leader from a loaded one.
  *
  * @param loadBytesPerSecond what a leader sends while its links look slow; otherwise 0
- * @param carriedBytesPerSecond what a follower's link has carried in its {@link BandwidthTest}, or 0
+ * @param carriedBytesPerSecond what a follower's link has carried in its {@link BandwidthMeter}, or 0
  */
 public record SpeedReport(long loadBytesPerSecond, long carriedBytesPerSecond, Trial trial) {
     /** An earlier release tests nothing, so it counts as able to carry any load. */

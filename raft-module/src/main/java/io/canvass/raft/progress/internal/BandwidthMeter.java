@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * Measures what a follower's link carries, while its leader reports a load. It sends one large probe after another to
  * a third voter for a second. Each has an eighth of a second of the load, so that it fills no queue. Thread-safe.
  */
-public final class BandwidthTest {
+public final class BandwidthMeter {
     private static final long SECOND_NANOS = 1_000_000_000;
     private static final long NEVER = Long.MIN_VALUE / 2;
     private static final long RETRY_NANOS = 10 * SECOND_NANOS;
@@ -27,7 +27,7 @@ public final class BandwidthTest {
     private long bytesPerSecond;
 
     /** @param frameBytes a size that the transport is known to carry */
-    public BandwidthTest(int frameBytes) {
+    public BandwidthMeter(int frameBytes) {
         maxBytes = Math.clamp(frameBytes, MIN_BYTES, MAX_BYTES);
     }
 
