@@ -269,6 +269,7 @@ class LocksIT {
     }
 
     @Test
+    @Tag("full")
     void aLeaderThatLosesItsLockIsRevokedAndRunsAgain() throws Exception {
         try (var app = Applications.start(Candidate.class, "canvass.leader.role=" + name, "canvass.lock.ttl=10s")) {
             assertThat(nextEvent(app)).isInstanceOf(OnGrantedEvent.class);

@@ -367,6 +367,7 @@ class WatchStreamsTest {
 
     /** The clients keep their connections open but read nothing. */
     @Test
+    @Tag("full")
     void stalledClientsAreDisconnectedAndDoNotBlockOthers() throws IOException {
         byte[] value = new byte[32_000];
         Arrays.fill(value, (byte) 'v');

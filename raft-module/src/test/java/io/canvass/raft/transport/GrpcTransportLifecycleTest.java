@@ -74,6 +74,7 @@ class GrpcTransportLifecycleTest {
     }
 
     @Test
+    @Tag("full")
     void pingsDetectASilentLink() throws IOException {
         try (TestNode two = TestNode.start("n2");
                 SilentProxy link = new SilentProxy(two.port());

@@ -45,7 +45,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Clients that speak only HTTP/2, frame by frame. Nothing times out during these tests. */
 @Timeout(120)
-@Tag("gate")
+@Tag("full")
 class Http2LimitsTest {
     private static final int GOAWAY = 7;
     private static final int FIRST_WINDOW = 65_535;
