@@ -25,7 +25,7 @@ class ForwardStreamTest {
     private final LoopbackPeers peers = new LoopbackPeers();
     private final ManualDelays delays = new ManualDelays();
     private final ForwardClient client =
-            new ForwardClient(peers, Statuses.CLUSTER, new ForwardClient.Bounds(100, 1 << 30), delays);
+            new ForwardClient(peers, Statuses.CLUSTER, new ForwardClient.Bounds(CALLS, 1 << 30), delays);
 
     ForwardStreamTest() {
         peers.serve("kv-0", new PausedService());
@@ -41,6 +41,8 @@ class ForwardStreamTest {
     void aRequestThatStaysQueuedEndsAsNotSent() {
         List<ForwardCall> calls = sendAll();
         delays.pass(Duration.ofNanos(ForwardStream.MAX_WAIT_NANOS));
+        // A thread of gRPC may be running the stream's tasks, and then runs this one too.
+        await().until(() -> calls.getLast().result().isDone());
         assertThat(calls.getLast().result()).isCompletedWithValueMatching(PeerReply.NotSent.class::isInstance);
         assertThat(calls.getFirst().result()).as("it may have been sent").isNotDone();
     }
@@ -68,13 +70,15 @@ class ForwardStreamTest {
         await().until(() -> calls.stream().allMatch(call -> call.result().isDone()));
     }
 
-    /** Returns when the first request has been sent. */
+    /** Returns when all requests are queued, and the first has been sent. */
     private List<ForwardCall> sendAll() {
         List<ForwardCall> calls = new ArrayList<>();
         for (int i = 0; i < CALLS; i++) {
             calls.add(client.send("kv-0", LARGE, Long.MAX_VALUE));
         }
-        await().until(() -> client.sentTo("kv-0") > 0);
+        // Calls are admitted in order, and this one exceeds the limit.
+        ForwardCall refused = client.send("kv-0", LARGE, Long.MAX_VALUE);
+        await().until(() -> refused.result().isDone() && client.sentTo("kv-0") > 0);
         return calls;
     }
 
