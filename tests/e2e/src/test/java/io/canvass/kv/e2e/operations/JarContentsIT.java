@@ -28,6 +28,8 @@ class JarContentsIT {
             assertThat(libraries(jar, ""))
                     .filteredOn(name -> !name.startsWith("canvass-") && !name.startsWith("spring-boot-jarmode-tools"))
                     .hasSizeGreaterThan(100)
+                    // A library has one entry for the jars of all processors.
+                    .map(name -> name.replaceFirst("-linux-\\w+[.]jar$", ".jar"))
                     .isSubsetOf(listed);
             assertThat(notices).contains("Eclipse Public License - v 2.0", "The LevelDB Authors", "Bouncy Castle Inc");
         }
