@@ -63,6 +63,7 @@ install_tools() {
     has curl || missing+=(curl ca-certificates)
     has age || missing+=(age)
     has gpg || missing+=(gpg gpg-agent)
+    has gpgv || missing+=(gpgv)
     has jq || missing+=(jq)
     has openssl || missing+=(openssl)
     has shellcheck || missing+=(shellcheck)
