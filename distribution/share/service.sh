@@ -53,6 +53,7 @@ repair() {
         command=$1
         shift
         [ "$command" != rejoin ] || command="member rejoin"
+        [ "$command" != restore ] || flags="$flags -XX:TieredStopAtLevel=4"
         umask 077
         # shellcheck disable=SC2086 # lists of words
         exec "$canvass_home/runtime/bin/java" "@$canvass_home/app/kvctl.options" "-XX:AOTCache=$canvass_home/app/kvctl.aot" \

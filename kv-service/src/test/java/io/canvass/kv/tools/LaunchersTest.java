@@ -1,0 +1,60 @@
+package io.canvass.kv.tools;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+
+import io.canvass.kv.Shell;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Runs the launchers of the checkout, the archive and the image with a {@code java} that prints its arguments. */
+@EnabledOnOs(OS.LINUX)
+class LaunchersTest {
+    private static final Path ROOT = Path.of("..").toAbsolutePath();
+
+    @TempDir
+    private Path home;
+
+    @BeforeEach
+    void install() throws IOException {
+        Path java = script("runtime/bin/java", "#!/bin/sh\necho \"$@\"\n");
+        Files.copy(Path.of(System.getProperty("java.home"), "release"), home.resolve("runtime/release"));
+        script("app/canvass.jar", "");
+        script("bin/kvctl", Files.readString(ROOT.resolve("distribution/bin/kvctl")));
+        script("share/cache.sh", Files.readString(ROOT.resolve("distribution/share/cache.sh")));
+        script("image", Files.readString(ROOT.resolve("docker/kvctl")).replace("/app/bin/tool-java", java.toString()));
+    }
+
+    private Path script(String name, String text) throws IOException {
+        Path file = home.resolve(name);
+        Files.createDirectories(file.resolveSibling(""));
+        Files.writeString(file, text);
+        return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "snapshot save file, 4", "--context prod snapshot verify file, 4", "restore file, 4", "export, 4",
+        "import -, 4", "migrate-etcd copy, 4", "undo app/, 4", "get snapshots/import, 1", "status, 1", "--help, 1"
+    })
+    void onlyCommandsThatMoveMuchDataGetTheOptimizingCompiler(String command, int level) {
+        for (Path launcher : List.of(ROOT.resolve("bin/kvctl"), home.resolve("bin/kvctl"), home.resolve("image"))) {
+            Shell.Result result = Shell.run(home, Duration.ofMinutes(1), List.of(
+                    "env", "JAVA_HOME=" + home.resolve("runtime"), "CANVASS_JAR=app/canvass.jar",
+                    "KVCTL_URL=http://127.0.0.1:1", "sh", "-c", "\"$0\" " + command, launcher.toString()));
+            assertThat(result.out()).as("%s: %s", launcher, result)
+                    .contains("/kvctl.options -XX:TieredStopAtLevel=" + level + " ")
+                    .endsWith(" kvctl " + command + "\n");
+        }
+    }
+}
