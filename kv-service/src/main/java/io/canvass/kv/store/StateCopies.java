@@ -5,15 +5,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 
 import io.canvass.kv.store.model.KeySpan;
-import io.canvass.kv.store.model.KeyState;
 import io.canvass.kv.store.model.StoreException;
 import io.canvass.kv.store.model.StoreLimits;
 import io.canvass.kv.store.model.StoreState;
-import io.canvass.kv.store.model.StoredValue;
 import io.canvass.proto.kv.v1.MigrationState;
-import io.canvass.raft.core.Bytes;
 import io.canvass.raft.storage.Directories;
 import org.rocksdb.ReadOptions;
 
@@ -46,6 +44,11 @@ public final class StateCopies {
      * @throws StoreException if a check fails
      */
     public static StoreState check(Path copy) {
+        return check(copy, _ -> {});
+    }
+
+    /** Like {@link #check(Path)}, and passes the number of keys so far to {@code checked}. */
+    public static StoreState check(Path copy, LongConsumer checked) {
         try (RocksDbOptions rocksOptions = new RocksDbOptions(StoreLimits.DEFAULT);
                 Database database = Database.openReadOnly(copy, rocksOptions);
                 ReadOptions once = new ReadOptions().setFillCache(false).setReadaheadSize(READAHEAD_BYTES)) {
@@ -54,45 +57,24 @@ public final class StateCopies {
             long newest = state.migrating()
                     ? Math.max(state.revision(), Math.max(migration.getRevision(), migration.getOpenRevision()))
                     : state.revision();
-            requireKeys(database, once, state, newest);
-            requireVersions(database, once, newest);
+            requireKeys(database, state, newest, checked);
             requireChanges(database, once, newest);
             return state;
         }
     }
 
-    private static void requireKeys(Database database, ReadOptions once, StoreState state, long newest) {
+    private static void requireKeys(Database database, StoreState state, long newest, LongConsumer checked) {
         long keys = 0;
-        try (Cursor index = database.cursor(database.index(), once, KeySpan.ALL)) {
-            for (index.first(); index.isValid(); index.next()) {
-                Bytes key = Bytes.wrap(index.key());
-                KeyState found = KeyState.decode(index.value());
-                requireRevision(found.modRevision(), newest);
-                StoredValue value = Reads.existing(database, once, key, found);
-                if (value.createRevision() != found.createRevision() || value.version() != found.version()) {
-                    throw StoreException.damaged("the index entry and the newest stored version of a key (length " + key.size()
-                            + " bytes) contradict each other");
+        try (CopyScan versions = new CopyScan(database)) {
+            while (versions.next()) {
+                requireRevision(versions.revision(), newest);
+                if (versions.isCurrent()) {
+                    checked.accept(++keys);
                 }
-                keys++;
             }
         }
         if (keys != state.keyCount()) {
             throw StoreException.damaged("it has " + keys + " keys, but its key count is " + state.keyCount());
-        }
-    }
-
-    private static void requireVersions(Database database, ReadOptions once, long newest) {
-        try (Cursor versions = database.cursor(database.versions(), once, KeySpan.ALL)) {
-            for (versions.first(); versions.isValid(); versions.next()) {
-                byte[] row = versions.key();
-                if (row.length < Long.BYTES) {
-                    throw StoreException.damaged("a row key in the 'versions' column family has an invalid length of "
-                            + row.length + " bytes");
-                }
-                long revision = KeyLayout.revisionOf(row);
-                requireRevision(revision, newest);
-                KeyLayout.stored(Bytes.EMPTY, revision, versions.value());
-            }
         }
     }
 

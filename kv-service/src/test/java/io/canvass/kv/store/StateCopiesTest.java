@@ -2,7 +2,10 @@ package io.canvass.kv.store;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
+import java.util.stream.LongStream;
 
 import io.canvass.kv.store.model.Commands;
 import io.canvass.kv.store.model.KeyState;
@@ -69,7 +72,8 @@ class StateCopiesTest {
     /** Each copy has valid checksums, but contains a row that the store would never write. */
     @ParameterizedTest
     @ValueSource(strings = {"a key without its value", "a key of the future", "a key too few", "half a row", "a"
-            + " change of the future"})
+            + " change of the future", "a last key without its value", "a first key without its value", "a deleted key",
+        "another version", "another creation", "half an old row", "half a last row", "an old row of the future"})
     void inconsistentRowsAreDetected(String damage) throws Exception {
         Path copy = copyOfAFewKeys();
         try (RocksDbOptions rocksOptions = new RocksDbOptions(SMALL);
@@ -86,6 +90,7 @@ class StateCopiesTest {
 
     private static void put(WriteBatch batch, Database database, String damage) throws RocksDBException {
         byte[] a = {'a'};
+        byte[] b = {'b'};
         switch (damage) {
             case "a key without its value" -> batch.put(database.index(), a, new KeyState(1, 2, 2, 0).encode());
             case "a key of the future" -> batch.put(database.index(), a, new KeyState(1, 9, 2, 0).encode());
@@ -94,7 +99,40 @@ class StateCopiesTest {
                 batch.put(database.versions(), KeyLayout.versionKey(a, 3), new byte[] {KeyLayout.PUT, 0});
             case "a change of the future" ->
                 batch.put(database.changes(), KeyLayout.number(5), KeyLayout.change(KeyLayout.PUT, a));
+            case "a last key without its value" -> replaceKey(batch, database, new byte[] {'z'}, 3);
+            case "a first key without its value" -> replaceKey(batch, database, new byte[] {'A'}, 3);
+            case "a deleted key" -> replaceKey(batch, database, b, 4);
+            case "another version" -> batch.put(database.index(), a, new KeyState(1, 3, 1, 0).encode());
+            case "another creation" -> batch.put(database.index(), a, new KeyState(2, 3, 2, 0).encode());
+            case "half an old row" -> batch.put(database.versions(), KeyLayout.versionKey(a, 1), new byte[0]);
+            case "half a last row" ->
+                batch.put(database.versions(), KeyLayout.versionKey(b, 2), new byte[] {KeyLayout.PUT, 0});
+            case "an old row of the future" ->
+                batch.put(database.versions(), KeyLayout.versionKey(b, 5), new byte[] {KeyLayout.DELETE});
             default -> throw new IllegalArgumentException(damage);
+        }
+    }
+
+    /** Keeps the number of keys right. */
+    private static void replaceKey(WriteBatch batch, Database database, byte[] key, long revision)
+            throws RocksDBException {
+        batch.delete(database.index(), new byte[] {'a'});
+        batch.put(database.index(), key, new KeyState(1, revision, 2, 0).encode());
+    }
+
+    @Test
+    void keysThatBeginWithEachOtherPassWithAnyHistory() {
+        List<String> keys = List.of("a", "a\0", "a\0\0", "a\0\1", "a\1", "aa", "\0", "\u00ff", "b".repeat(5000));
+        Random random = new Random(1);
+        try (KvStore store = KvStore.open(directory.resolve("store"), SMALL)) {
+            for (int i = 0; i < 300; i++) {
+                String key = keys.get(random.nextInt(keys.size()));
+                String value = "v".repeat(random.nextInt(3) * random.nextInt(500));
+                TestLog.apply(store, random.nextInt(4) == 0 ? TestLog.delete(key) : TestLog.put(key, value));
+            }
+            List<Long> checked = new ArrayList<>();
+            assertThat(StateCopies.check(copyOf(store), checked::add)).isEqualTo(store.state());
+            assertThat(checked).isNotEmpty().isEqualTo(LongStream.rangeClosed(1, store.keyCount()).boxed().toList());
         }
     }
 
