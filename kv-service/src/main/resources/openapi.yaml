@@ -1432,6 +1432,9 @@ paths:
     get:
       tags: [operations]
       summary: Download a consistent snapshot
+      description: >-
+        The node reads the whole state for Repr-Digest before it responds. With the header Want-Repr-Digest: sha-256=0,
+        it responds at once without Repr-Digest. The last 32 bytes of a snapshot are the SHA-256 of the rest.
       operationId: getSnapshot
       parameters:
         - {$ref: '#/components/parameters/consistency'}

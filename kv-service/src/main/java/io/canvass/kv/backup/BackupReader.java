@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.Set;
 import java.util.TreeSet;
 
+import io.canvass.kv.tasks.Progress;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.storage.Directories;
 
@@ -41,6 +42,11 @@ final class BackupReader {
         return contentDigest;
     }
 
+    /** The SHA-256 of the whole snapshot. Available after {@link #extract}. */
+    Bytes sha256() {
+        return Bytes.wrap(SnapshotFormat.soFar(digest));
+    }
+
     /**
      * Reads the whole snapshot and durably writes its files.
      *
@@ -49,19 +55,21 @@ final class BackupReader {
      * @throws SnapshotTooLargeException if the snapshot exceeds the size limit
      * @throws IOException if the stream or the disk fails
      */
-    SnapshotHeader extract(Path directory) throws IOException, InvalidSnapshotException, SnapshotTooLargeException {
+    SnapshotHeader extract(Path directory, Progress progress)
+            throws IOException, InvalidSnapshotException, SnapshotTooLargeException {
         SnapshotHeader header = header();
-        if (header.totalBytes() > maxBytes) {
-            throw new SnapshotTooLargeException(header.totalBytes(), maxBytes);
+        long totalBytes = header.totalBytes();
+        if (totalBytes > maxBytes) {
+            throw new SnapshotTooLargeException(totalBytes, maxBytes);
         }
         Set<Path> directories = new TreeSet<>();
         byte[] chunk = new byte[CHUNK_BYTES];
         for (SnapshotHeader.File file : header.files()) {
             Path target = directory.resolve(file.path());
             makeDirectories(directory, target, directories);
-            extract(file, target, chunk);
+            extract(file, target, chunk, () -> progress.report("Unpacking", position, totalBytes));
         }
-        byte[] expected = soFar();
+        byte[] expected = SnapshotFormat.soFar(digest);
         byte[] found = read(SnapshotFormat.DIGEST_BYTES, "the digest at its end");
         if (!MessageDigest.isEqual(expected, found)) {
             throw new InvalidSnapshotException("its content does not match the digest at its end");
@@ -98,14 +106,14 @@ final class BackupReader {
                     + " bytes; at most " + SnapshotFormat.MAX_HEADER_BYTES + " are allowed");
         }
         byte[] header = read(length, "its header");
-        byte[] expected = soFar();
+        byte[] expected = SnapshotFormat.soFar(digest);
         if (!MessageDigest.isEqual(expected, read(SnapshotFormat.DIGEST_BYTES, "the digest of its header"))) {
             throw new InvalidSnapshotException("its header does not match the digest after it");
         }
         return SnapshotHeader.decode(header);
     }
 
-    private void extract(SnapshotHeader.File file, Path target, byte[] chunk)
+    private void extract(SnapshotHeader.File file, Path target, byte[] chunk, Runnable advanced)
             throws IOException, InvalidSnapshotException {
         String where = "the file " + file.path();
         MessageDigest own = SnapshotFormat.sha256();
@@ -124,6 +132,7 @@ final class BackupReader {
                     channel.write(data);
                 }
                 left -= read;
+                advanced.run();
             }
             channel.force(true);
         }
@@ -148,14 +157,6 @@ final class BackupReader {
     private void took(byte[] bytes, int length) {
         digest.update(bytes, 0, length);
         position += length;
-    }
-
-    private byte[] soFar() {
-        try {
-            return ((MessageDigest) digest.clone()).digest();
-        } catch (CloneNotSupportedException e) {
-            throw new AssertionError("The SHA-256 digest cannot be cloned", e);
-        }
     }
 
     /** The path has been validated and cannot escape the root. */

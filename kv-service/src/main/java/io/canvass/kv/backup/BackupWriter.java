@@ -12,6 +12,8 @@ import java.nio.file.StandardOpenOption;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 
+import io.canvass.raft.core.Bytes;
+
 /** Writes a snapshot (see {@link SnapshotFormat}) from the files of an immutable copy. */
 final class BackupWriter {
     private static final int CHUNK_BYTES = 256 << 10;
@@ -39,8 +41,9 @@ final class BackupWriter {
      *
      * @param filesRead runs after the files are read and before the last bytes are written, so it has finished by the
      *     time the client has the whole snapshot
+     * @return the SHA-256 of all bytes written
      */
-    void write(OutputStream target, Runnable filesRead) throws IOException, InterruptedException {
+    Bytes write(OutputStream target, Runnable filesRead) throws IOException, InterruptedException {
         MessageDigest all = SnapshotFormat.sha256();
         DigestOutputStream out = new DigestOutputStream(target, all);
         byte[] encoded = header.encode();
@@ -54,13 +57,14 @@ final class BackupWriter {
                 .putInt(encoded.length)
                 .array());
         out.write(encoded);
-        out.write(soFar(all));
+        out.write(SnapshotFormat.soFar(all));
         byte[] chunk = new byte[CHUNK_BYTES];
         for (SnapshotHeader.File file : header.files()) {
             writeFile(file, out, chunk);
         }
         filesRead.run();
-        out.write(soFar(all));
+        out.write(SnapshotFormat.soFar(all));
+        return Bytes.wrap(all.digest());
     }
 
     private void writeFile(SnapshotHeader.File file, OutputStream out, byte[] chunk)
@@ -83,13 +87,5 @@ final class BackupWriter {
             }
         }
         out.write(digest.digest());
-    }
-
-    private static byte[] soFar(MessageDigest digest) {
-        try {
-            return ((MessageDigest) digest.clone()).digest();
-        } catch (CloneNotSupportedException e) {
-            throw new AssertionError("The SHA-256 digest cannot be cloned", e);
-        }
     }
 }

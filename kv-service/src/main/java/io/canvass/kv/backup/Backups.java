@@ -7,12 +7,12 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Semaphore;
@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 import io.canvass.kv.store.StateCopies;
 import io.canvass.kv.store.model.StoreException;
 import io.canvass.kv.store.model.StoreState;
+import io.canvass.kv.tasks.Progress;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.runtime.RateBound;
 import io.canvass.raft.runtime.StateCopy;
@@ -75,7 +76,7 @@ public final class Backups {
         this.nodeId = nodeId;
         this.limits = limits;
         this.clock = clock;
-        this.check = new SnapshotCheck(scratch);
+        this.check = new SnapshotCheck(scratch, Progress.NONE);
         this.sorting = scratch.resolveSibling("sorting");
         check.clear();
         FileSystemUtils.deleteRecursively(sorting);
@@ -89,6 +90,19 @@ public final class Backups {
      * @throws IOException if copying or reading fails, the time limit passes, or the node stops
      */
     public Backup begin() throws BackupRunningException, IOException, InterruptedException {
+        return begin(writer -> Optional.of(writer.write(OutputStream.nullOutputStream(), () -> {})));
+    }
+
+    /** Like {@link #begin()}, but does not read the copy. Its time therefore does not grow with the state. */
+    public Backup beginWithoutDigest() throws BackupRunningException, IOException, InterruptedException {
+        return begin(_ -> Optional.empty());
+    }
+
+    private interface Digester {
+        Optional<Bytes> digest(BackupWriter writer) throws IOException, InterruptedException;
+    }
+
+    private Backup begin(Digester digester) throws BackupRunningException, IOException, InterruptedException {
         if (!making.tryAcquire()) {
             throw new BackupRunningException("This node is already creating a snapshot.");
         }
@@ -96,7 +110,7 @@ public final class Backups {
         try {
             YieldingCopy copy = new YieldingCopy(source.copy(() -> closed), source.watchWrites());
             try {
-                return digested(copy, turn);
+                return prepare(copy, turn, digester);
             } catch (IOException | InterruptedException | RuntimeException | Error e) {
                 copy.close();
                 copy.requireKept();
@@ -111,7 +125,7 @@ public final class Backups {
         }
     }
 
-    private Backup digested(YieldingCopy copy, Turn turn) throws IOException, InterruptedException {
+    private Backup prepare(YieldingCopy copy, Turn turn, Digester digester) throws IOException, InterruptedException {
         StoreState state = StateCopies.state(copy.directory());
         List<SnapshotHeader.File> files = copy.files().stream()
                 .map(file -> new SnapshotHeader.File(file.path(), file.size()))
@@ -129,13 +143,21 @@ public final class Backups {
             throw new IOException("The copy of the state ends at log position " + state.appliedIndex() + "@"
                     + state.appliedEpoch() + ", but should end at " + copy.base().position());
         }
-        MessageDigest digest = SnapshotFormat.sha256();
+        requireTimeFor(header.totalBytes());
         BackupWriter writer = new BackupWriter(header, copy.directory(), bytes -> {
             turn.await(bytes);
             copy.requireKept();
         });
-        writer.write(new DigestOutputStream(OutputStream.nullOutputStream(), digest), () -> {});
-        return new Backup(header, Bytes.wrap(digest.digest()), writer, copy, turn);
+        return new Backup(header, digester.digest(writer), writer, copy, turn);
+    }
+
+    /** Once a download has begun, the node can no longer tell the client why it ends. */
+    private void requireTimeFor(long bytes) throws BrokenOffException {
+        long rate = limits.bytesPerSecond();
+        if (rate > 0 && Duration.ofSeconds(bytes / rate).compareTo(limits.maxDuration()) > 0) {
+            throw new BrokenOffException("The snapshot would take longer than " + limits.maxDuration().toSeconds()
+                    + " s (kv.backup.max-duration) at " + rate + " bytes per second");
+        }
     }
 
     /**
@@ -212,13 +234,14 @@ public final class Backups {
     /** A snapshot that is ready to send. Its copy of the state stays on disk until it is closed. */
     public final class Backup implements AutoCloseable {
         private final SnapshotHeader header;
-        private final Bytes sha256;
+        private final Optional<Bytes> sha256;
         private final BackupWriter writer;
         private final YieldingCopy copy;
         private final Turn turn;
         private boolean over;
 
-        private Backup(SnapshotHeader header, Bytes sha256, BackupWriter writer, YieldingCopy copy, Turn turn) {
+        private Backup(
+                SnapshotHeader header, Optional<Bytes> sha256, BackupWriter writer, YieldingCopy copy, Turn turn) {
             this.header = header;
             this.sha256 = sha256;
             this.writer = writer;
@@ -230,8 +253,8 @@ public final class Backups {
             return header;
         }
 
-        /** The digest of all bytes that {@link #writeTo} writes. */
-        public Bytes sha256() {
+        /** The digest of all bytes that {@link #writeTo} writes; empty after {@link #beginWithoutDigest}. */
+        public Optional<Bytes> sha256() {
             return sha256;
         }
 
@@ -270,7 +293,7 @@ public final class Backups {
                 turn.await(read);
                 digest.update(chunk, 0, read);
             }
-            return Bytes.wrap(digest.digest()).equals(sha256);
+            return Bytes.wrap(digest.digest()).equals(sha256.orElseThrow());
         }
 
         /** Removes the copy of the state. A second call does nothing. */

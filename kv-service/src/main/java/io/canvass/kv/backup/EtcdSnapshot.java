@@ -16,6 +16,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.canvass.kv.store.CopyReader;
 import io.canvass.kv.store.CopyReader.Visitor;
 import io.canvass.kv.store.model.StoredValue;
+import io.canvass.kv.tasks.Progress;
 import io.canvass.proto.etcd.KeyValue;
 import io.canvass.proto.kv.v1.LeaseInfo;
 import io.canvass.raft.core.Bytes;
@@ -59,7 +60,7 @@ public final class EtcdSnapshot {
     public static SnapshotHeader convert(InputStream backup, Path scratch, OutputStream out)
             throws IOException, InterruptedException, InvalidSnapshotException, SnapshotTooLargeException {
         Path copy = scratch.resolve("state");
-        SnapshotHeader header = new SnapshotCheck(copy).extract(backup, Long.MAX_VALUE).header();
+        SnapshotHeader header = new SnapshotCheck(copy, Progress.NONE).extract(backup, Long.MAX_VALUE).header();
         write(copy, scratch, _ -> {}, (_, part, _) -> out.write(part));
         return header;
     }

@@ -15,6 +15,7 @@ import io.canvass.kv.config.DataPaths;
 import io.canvass.kv.files.PrivateFiles;
 import io.canvass.kv.store.StateCopies;
 import io.canvass.kv.store.model.StoreException;
+import io.canvass.kv.tasks.Progress;
 import io.canvass.raft.storage.Directories;
 import io.canvass.raft.storage.DirectoryLock;
 import org.jspecify.annotations.Nullable;
@@ -50,16 +51,16 @@ public final class ReplacingRestore {
      * @throws IllegalArgumentException if the old data has revisions that the new cluster would use again
      * @throws IOException if a node uses the directory, the directory is not a node's, or the disk fails
      */
-    public Replaced run(InputStream snapshot) throws IOException, InvalidSnapshotException {
+    public Replaced run(InputStream snapshot, Progress progress) throws IOException, InvalidSnapshotException {
         if (!Files.isDirectory(dataDir)) {
-            return new Replaced(restoreInto.apply(dataDir).run(snapshot), Optional.empty());
+            return new Replaced(restoreInto.apply(dataDir).run(snapshot, progress), Optional.empty());
         }
         requireNodeDirectory();
         Path replacement = dataDir.resolve(REPLACEMENT);
         Restore.Restored restored;
         try (DirectoryLock _ = lockLog()) {
             FileSystemUtils.deleteRecursively(replacement);
-            restored = restoreInto.apply(replacement).run(snapshot);
+            restored = restoreInto.apply(replacement).run(snapshot, progress);
             requireNewRevisions(restored, replacement);
             // From here on the marker keeps the node from starting, so the lock's directory can be moved.
             Files.createDirectories(DataPaths.restoring(dataDir));

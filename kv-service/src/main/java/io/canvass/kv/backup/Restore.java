@@ -20,6 +20,7 @@ import io.canvass.kv.files.DataPermissions;
 import io.canvass.kv.files.PrivateFiles;
 import io.canvass.kv.store.StateCopies;
 import io.canvass.kv.store.model.Commands;
+import io.canvass.kv.tasks.Progress;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.LogBase;
 import io.canvass.raft.storage.Directories;
@@ -71,11 +72,12 @@ public final class Restore {
      * place, the node refuses to start on the directory. Any other failure leaves the directory unchanged.
      *
      * @param snapshot the caller closes it
+     * @param progress receives the steps of a {@link SnapshotCheck}
      * @throws InvalidSnapshotException if the snapshot is corrupt
      * @throws IllegalArgumentException if the revision cannot be raised that far
      * @throws IOException if the directory is not empty or the disk fails
      */
-    public Restored run(InputStream snapshot) throws IOException, InvalidSnapshotException {
+    public Restored run(InputStream snapshot, Progress progress) throws IOException, InvalidSnapshotException {
         requireEmpty();
         boolean existed = Files.exists(dataDir);
         Path restoring = DataPaths.restoring(dataDir);
@@ -87,7 +89,7 @@ public final class Restore {
         PrivateFiles.createDirectory(restoring);
         Restored restored;
         try {
-            restored = build(new BufferedInputStream(snapshot), restoring);
+            restored = build(new BufferedInputStream(snapshot), restoring, progress);
             built = true;
         } finally {
             if (!built) {
@@ -123,11 +125,12 @@ public final class Restore {
         }
     }
 
-    private Restored build(InputStream in, Path restoring) throws IOException, InvalidSnapshotException {
+    private Restored build(InputStream in, Path restoring, Progress progress)
+            throws IOException, InvalidSnapshotException {
         Path copy = restoring.resolve("copy");
         SnapshotCheck.Verified verified;
         try {
-            verified = new SnapshotCheck(copy).extract(in, Long.MAX_VALUE);
+            verified = new SnapshotCheck(copy, progress).extract(in, Long.MAX_VALUE);
         } catch (SnapshotTooLargeException e) {
             throw new AssertionError("Unexpected size error, although no size limit was set", e);
         }

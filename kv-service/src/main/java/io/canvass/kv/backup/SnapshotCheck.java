@@ -5,19 +5,22 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.security.DigestInputStream;
-import java.security.MessageDigest;
 
 import io.canvass.kv.files.PrivateFiles;
 import io.canvass.kv.store.StateCopies;
 import io.canvass.kv.store.model.StoreException;
 import io.canvass.kv.store.model.StoreState;
+import io.canvass.kv.tasks.Progress;
 import io.canvass.raft.core.Bytes;
 import org.springframework.util.FileSystemUtils;
 
 /** Verifies a snapshot: its structure, its checksums and the state in it. Not thread-safe. */
 public final class SnapshotCheck {
+    /** The number of steps that it reports to its {@link Progress}. */
+    public static final int STEPS = 2;
+
     private final Path scratch;
+    private final Progress progress;
 
     /**
      * A verified snapshot.
@@ -28,8 +31,9 @@ public final class SnapshotCheck {
     public record Verified(SnapshotHeader header, Bytes sha256, Bytes contentDigest) {}
 
     /** @param scratch a dedicated directory for the extracted files, created when needed */
-    public SnapshotCheck(Path scratch) {
+    public SnapshotCheck(Path scratch, Progress progress) {
         this.scratch = scratch;
+        this.progress = progress;
     }
 
     /** Removes what was extracted. */
@@ -56,12 +60,11 @@ public final class SnapshotCheck {
         PrivateFiles.createDirectories(scratch);
         boolean sound = false;
         try {
-            MessageDigest digest = SnapshotFormat.sha256();
-            BackupReader reader = new BackupReader(new DigestInputStream(snapshot, digest), maxBytes);
-            SnapshotHeader header = reader.extract(scratch);
+            BackupReader reader = new BackupReader(snapshot, maxBytes);
+            SnapshotHeader header = reader.extract(scratch, progress);
             requireState(header);
             sound = true;
-            return new Verified(header, Bytes.wrap(digest.digest()), reader.contentDigest());
+            return new Verified(header, reader.sha256(), reader.contentDigest());
         } finally {
             if (!sound) {
                 clear();
@@ -72,7 +75,7 @@ public final class SnapshotCheck {
     private void requireState(SnapshotHeader header) throws InvalidSnapshotException {
         StoreState state;
         try {
-            state = StateCopies.check(scratch);
+            state = StateCopies.check(scratch, keys -> progress.report("Checking", keys, header.keyCount()));
         } catch (StoreException e) {
             throw new InvalidSnapshotException("the state in it cannot be used: " + e.getMessage(), e);
         }

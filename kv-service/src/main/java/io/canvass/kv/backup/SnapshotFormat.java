@@ -24,8 +24,8 @@ import java.util.Arrays;
  *   <tr><td>32</td><td>SHA-256 of all preceding bytes</td></tr>
  * </table>
  *
- * <p>Each file's digest follows its content, so one pass over the files computes the digest of the whole snapshot. The
- * HTTP headers need that digest before the body is sent.
+ * <p>Each file's digest follows its content, so a snapshot is written in one pass over the files. The digest at its
+ * end lets a client check a download that has no digest in its headers.
  */
 public final class SnapshotFormat {
     public static final int VERSION = 1;
@@ -52,6 +52,15 @@ public final class SnapshotFormat {
         return start.length > last
                 && start[last] != MAGIC[last]
                 && Arrays.equals(start, 0, last, MAGIC, 0, last);
+    }
+
+    /** The digest of the bytes so far. More bytes may follow. */
+    static byte[] soFar(MessageDigest digest) {
+        try {
+            return ((MessageDigest) digest.clone()).digest();
+        } catch (CloneNotSupportedException e) {
+            throw new AssertionError("The SHA-256 digest cannot be cloned", e);
+        }
     }
 
     public static MessageDigest sha256() {

@@ -1,4 +1,4 @@
-/** Runs background tasks so that no failure goes unnoticed. */
+/** Runs background tasks so that no failure goes unnoticed, and reports the progress of long work. */
 @NullMarked
 package io.canvass.kv.tasks;
 

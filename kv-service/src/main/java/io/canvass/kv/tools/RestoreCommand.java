@@ -15,12 +15,14 @@ import io.canvass.kv.backup.InvalidSnapshotException;
 import io.canvass.kv.backup.ReplacingRestore;
 import io.canvass.kv.backup.Restore;
 import io.canvass.kv.backup.Revisions;
+import io.canvass.kv.backup.SnapshotCheck;
 import io.canvass.kv.backup.SnapshotHeader;
 import io.canvass.kv.backup.archive.OpenBackup;
 import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.tools.backup.BackupOptions;
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.tools.cli.Output;
+import io.canvass.kv.tools.cli.ProgressLine;
 import io.canvass.kv.tools.cli.ToolException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -173,9 +175,11 @@ final class RestoreCommand implements Callable<Integer> {
     }
 
     private ReplacingRestore.Replaced restore(InputStream snapshot) throws IOException, InvalidSnapshotException {
-        return replace
-                ? new ReplacingRestore(node.dataDir(), this::into).run(snapshot)
-                : new ReplacingRestore.Replaced(into(node.dataDir()).run(snapshot), Optional.empty());
+        try (ProgressLine progress = ProgressLine.of(spec, SnapshotCheck.STEPS)) {
+            return replace
+                    ? new ReplacingRestore(node.dataDir(), this::into).run(snapshot, progress)
+                    : new ReplacingRestore.Replaced(into(node.dataDir()).run(snapshot, progress), Optional.empty());
+        }
     }
 
     private Restore into(Path directory) {

@@ -22,6 +22,7 @@ import io.canvass.kv.tools.cli.ClusterClient;
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.tools.cli.NodeOptions;
 import io.canvass.kv.tools.cli.Output;
+import io.canvass.kv.tools.cli.ProgressLine;
 import io.canvass.kv.tools.cli.ToolException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.FileSystemUtils;
@@ -76,9 +77,12 @@ final class SnapshotCommand {
         public Integer call() throws Exception {
             Duration timeout = NodeOptions.timeout(timeoutSeconds);
             try (ClusterClient node = nodes.client(timeout)) {
-                SnapshotDownload download = new SnapshotDownload(node, consistency, timeout);
                 boolean piped = file.toString().equals("-");
-                SnapshotDownload.Saved saved = Offline.call(() -> piped ? download.to(pipe()) : download.to(file));
+                SnapshotDownload.Saved saved;
+                try (ProgressLine progress = ProgressLine.of(spec, 1)) {
+                    SnapshotDownload download = new SnapshotDownload(node, consistency, timeout, progress);
+                    saved = Offline.call(() -> piped ? download.to(pipe()) : download.to(file));
+                }
                 PrintWriter report = piped ? Objects.requireNonNull(spec).commandLine().getErr() : Output.of(spec);
                 report.printf("%s: revision %s, %d bytes, sha-256 %s, by %s%n",
                         file, saved.revision(), saved.bytes(), saved.sha256(), saved.node());
@@ -136,8 +140,8 @@ final class SnapshotCommand {
 
         private SnapshotCheck.Verified verify(InputStream in) throws Exception {
             Path parent = scratch == null ? Files.createTempDirectory("kvctl-verify") : Files.createTempDirectory(scratch, "kvctl-verify");
-            try {
-                return new SnapshotCheck(parent.resolve("snapshot")).run(in, Long.MAX_VALUE);
+            try (ProgressLine progress = ProgressLine.of(spec, SnapshotCheck.STEPS)) {
+                return new SnapshotCheck(parent.resolve("snapshot"), progress).run(in, Long.MAX_VALUE);
             } catch (SnapshotTooLargeException e) {
                 throw new AssertionError("Unexpected size error, although no size limit was set", e);
             } finally {

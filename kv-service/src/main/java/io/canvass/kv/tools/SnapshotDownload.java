@@ -11,16 +11,18 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.security.MessageDigest;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-import io.canvass.kv.backup.SnapshotFormat;
+import io.canvass.kv.backup.SnapshotDigest;
 import io.canvass.kv.files.PrivateFiles;
 import io.canvass.kv.files.TextFile;
+import io.canvass.kv.tasks.Progress;
 import io.canvass.kv.tools.cli.ClusterClient;
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.tools.cli.Output;
@@ -36,12 +38,14 @@ final class SnapshotDownload {
     private final ClusterClient node;
     private final String consistency;
     private final Duration timeout;
+    private final Progress progress;
 
     /** @param timeout the limit for the whole download */
-    SnapshotDownload(ClusterClient node, String consistency, Duration timeout) {
+    SnapshotDownload(ClusterClient node, String consistency, Duration timeout, Progress progress) {
         this.node = node;
         this.consistency = consistency;
         this.timeout = timeout;
+        this.progress = progress;
     }
 
     /** @param sha256 in hexadecimal, as {@code sha256sum} prints it */
@@ -94,8 +98,10 @@ final class SnapshotDownload {
     private Saved download(Sink sink, String outcome) throws InterruptedException {
         CompletableFuture<Boolean> late = new CompletableFuture<Boolean>().completeOnTimeout(true, timeout.toMillis(), TimeUnit.MILLISECONDS);
         try {
-            HttpResponse<InputStream> response =
-                    node.exchange(node.request("/v1/snapshot?consistency=" + consistency), HttpResponse.BodyHandlers.ofInputStream());
+            // For a digest in the headers, the node would be silent until it has read the whole state.
+            HttpResponse<InputStream> response = node.exchange(
+                    node.request("/v1/snapshot?consistency=" + consistency).header("Want-Repr-Digest", "sha-256=0"),
+                    HttpResponse.BodyHandlers.ofInputStream());
             try (InputStream body = response.body()) {
                 // The request's timeout ends with the headers. Only closing the body ends a read from a silent node.
                 var _ = late.thenRun(() -> close(body));
@@ -121,19 +127,26 @@ final class SnapshotDownload {
         }
     }
 
-    private static Saved receive(HttpResponse<InputStream> response, Sink sink, String outcome) throws IOException {
-        MessageDigest digest = SnapshotFormat.sha256();
+    private Saved receive(HttpResponse<InputStream> response, Sink sink, String outcome) throws IOException {
+        long totalBytes = response.headers().firstValueAsLong("Content-Length").orElse(0);
+        SnapshotDigest digest = new SnapshotDigest();
+        InputStream body = response.body();
+        byte[] chunk = new byte[CHUNK_BYTES];
         long bytes = 0;
-        for (byte[] chunk = response.body().readNBytes(CHUNK_BYTES); chunk.length > 0; chunk = response.body().readNBytes(CHUNK_BYTES)) {
-            digest.update(chunk);
-            sink.write(chunk);
-            bytes += chunk.length;
+        for (int read; (read = body.readNBytes(chunk, 0, chunk.length)) > 0; ) {
+            digest.update(chunk, read);
+            sink.write(read == chunk.length ? chunk : Arrays.copyOf(chunk, read));
+            bytes += read;
+            progress.report("Downloading", bytes, totalBytes);
         }
-        byte[] found = digest.digest();
-        String announced = header(response, "Repr-Digest");
-        if (!announced.equals("sha-256=:" + Base64.getEncoder().encodeToString(found) + ":")) {
+        byte[] found = digest.finish().orElseThrow(() -> Offline.refused(
+                "The download does not match the digest at its end. " + outcome + " Try again."));
+        // Earlier releases send the header anyway.
+        Optional<String> announced = response.headers().firstValue("Repr-Digest");
+        String expected = "sha-256=:" + Base64.getEncoder().encodeToString(found) + ":";
+        if (announced.isPresent() && !announced.get().equals(expected)) {
             throw Offline.refused("The download has the SHA-256 " + hex(found) + ", but the node announced "
-                    + announced + ". " + outcome + " Try again.");
+                    + announced.get() + ". " + outcome + " Try again.");
         }
         return new Saved(header(response, "Kv-Revision"), bytes, hex(found), header(response, "Kv-Served-By"));
     }

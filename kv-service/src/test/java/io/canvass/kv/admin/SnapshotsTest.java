@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 import io.canvass.kv.api.ApiTest;
@@ -60,6 +61,24 @@ class SnapshotsTest extends ApiTest {
         assertThat(reply.header("Kv-Consistency")).contains("linearizable");
         assertThat(reply.header("Kv-Served-By")).contains("kv-1");
         assertThat(reply.header("Cache-Control")).contains("no-store");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            sha-256=0            | false
+            sha-512=3, sha-256=0 | false
+            sha-256=0, sha-512=3 | false
+            sha-256=1            | true
+            sha-256=10           | true
+            sha-512=0            | true
+            nonsense             | true
+            """)
+    void onlyAClientThatDeclinesTheDigestGetsNone(String wish, boolean sent) throws Exception {
+        Wire.Reply reply = http.get(GET, "Want-Repr-Digest: " + wish);
+        byte[] body = reply.body().array();
+        assertThat(reply.header("Repr-Digest")).isEqualTo(sent ? Optional.of(digest(body)) : Optional.empty());
+        assertThat(reply.header("Content-Length")).contains(Integer.toString(body.length));
+        assertThat(verify(body).status()).isEqualTo(200);
     }
 
     @Test

@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 import io.canvass.kv.store.KvStore;
+import io.canvass.kv.tasks.Progress;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.runtime.StateCopy;
 import org.junit.jupiter.api.Test;
@@ -110,7 +111,7 @@ class BackupsTest {
                 bytes = out.toByteArray();
                 assertThat(backup.header().totalBytes()).isEqualTo(bytes.length);
                 assertThat(backup.sha256())
-                        .isEqualTo(Bytes.wrap(MessageDigest.getInstance("SHA-256").digest(bytes)));
+                        .contains(Bytes.wrap(MessageDigest.getInstance("SHA-256").digest(bytes)));
             }
             assertThat(copies()).isEmptyDirectory();
             SnapshotCheck.Verified verified = backups.verify(new ByteArrayInputStream(bytes));
@@ -193,7 +194,10 @@ class BackupsTest {
         try (KvStore store = KvStore.open(temporary.resolve("store"))) {
             Copies.fill(store, KEYS);
             Backups slow = backups(store, new Backups.Limits(1, Duration.ofSeconds(1), 1));
-            assertThatThrownBy(slow::begin).hasMessageContaining("took longer than 1 s");
+            assertThatThrownBy(slow::begin).hasMessageContaining("would take longer than 1 s");
+            assertThatThrownBy(slow::beginWithoutDigest).hasMessageContaining("would take longer than 1 s");
+            Backups late = backups(store, new Backups.Limits(0, Duration.ofNanos(1), 1));
+            assertThatThrownBy(late::begin).hasMessageContaining("took longer than 0 s");
             assertThat(copies()).isEmptyDirectory();
 
             Backups stopping = backups(store, Copies.LIMITS);
@@ -203,6 +207,26 @@ class BackupsTest {
                         .hasMessageContaining("the node is stopping");
             }
             assertThat(copies()).isEmptyDirectory();
+        }
+    }
+
+    @Test
+    void aSnapshotWithoutADigestReadsNothingBeforeItIsSentAndHasTheSameFormat() throws Exception {
+        try (KvStore store = KvStore.open(temporary.resolve("store"))) {
+            Copies.fill(store, KEYS);
+            // Any read would exceed this limit.
+            Backups late = backups(store, new Backups.Limits(0, Duration.ofNanos(1), 1));
+            try (Backups.Backup backup = late.beginWithoutDigest()) {
+                assertThat(backup.sha256()).isEmpty();
+                assertThatThrownBy(() -> backup.writeTo(OutputStream.nullOutputStream()))
+                        .hasMessageContaining("took longer than 0 s");
+            }
+            Backups backups = backups(store, Copies.LIMITS);
+            ByteArrayOutputStream out = new ByteArrayOutputStream();
+            try (Backups.Backup backup = backups.beginWithoutDigest()) {
+                backup.writeTo(out);
+            }
+            assertThat(backups.verify(new ByteArrayInputStream(out.toByteArray())).header().keyCount()).isEqualTo(KEYS);
         }
     }
 
@@ -234,7 +258,8 @@ class BackupsTest {
     /** Changes the revision in the header and recomputes the digests. */
     private byte[] relabelled(byte[] snapshot) throws Exception {
         Path files = Files.createDirectory(temporary.resolve("files"));
-        SnapshotHeader header = new BackupReader(new ByteArrayInputStream(snapshot), Long.MAX_VALUE).extract(files);
+        SnapshotHeader header =
+                new BackupReader(new ByteArrayInputStream(snapshot), Long.MAX_VALUE).extract(files, Progress.NONE);
         SnapshotHeader lie = new SnapshotHeader(header.clusterId(), header.createdAt(), header.nodeId(), header.base(),
                 header.revision() + 1, 0, header.keyCount(), header.files());
         ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -246,7 +271,8 @@ class BackupsTest {
     void aMissingStateFileIsDetectedDespiteValidDigests() throws Exception {
         byte[] one = Copies.snapshot(temporary.resolve("one"), KEYS);
         Path files = Files.createDirectory(temporary.resolve("files"));
-        SnapshotHeader header = new BackupReader(new ByteArrayInputStream(one), Long.MAX_VALUE).extract(files);
+        SnapshotHeader header =
+                new BackupReader(new ByteArrayInputStream(one), Long.MAX_VALUE).extract(files, Progress.NONE);
         SnapshotHeader less = new SnapshotHeader(header.clusterId(), header.createdAt(), header.nodeId(), header.base(),
                 header.revision(), 0, header.keyCount(),
                 header.files().stream().filter(file -> !file.path().endsWith(".sst")).toList());

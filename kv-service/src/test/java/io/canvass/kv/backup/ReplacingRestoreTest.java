@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 
 import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.config.DataPaths;
+import io.canvass.kv.tasks.Progress;
 import io.canvass.raft.storage.Formation;
 import io.canvass.raft.storage.OfflineRaftStore;
 import io.canvass.raft.storage.RaftStore;
@@ -44,7 +45,7 @@ class ReplacingRestoreTest {
 
     private ReplacingRestore.Replaced restore(byte[] bytes, long raise) throws Exception {
         return new ReplacingRestore(dataDir, into -> new Restore(into, "n1", ClusterPlan.voters("n1", List.of()), Optional.empty(), raise))
-                .run(new ByteArrayInputStream(bytes));
+                .run(new ByteArrayInputStream(bytes), Progress.NONE);
     }
 
     private static UUID clusterOf(Path directory) {

@@ -6,7 +6,9 @@ import java.io.SequenceInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -15,6 +17,7 @@ import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.config.DataPaths;
 import io.canvass.kv.store.KvStore;
 import io.canvass.kv.store.model.StoreState;
+import io.canvass.kv.tasks.Progress;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.Entry;
@@ -55,7 +58,7 @@ class RestoreTest {
 
     private Restore.Restored run(Restore restore) throws Exception {
         try (InputStream snapshot = Files.newInputStream(file)) {
-            return restore.run(snapshot);
+            return restore.run(snapshot, Progress.NONE);
         }
     }
 
@@ -177,11 +180,22 @@ class RestoreTest {
         Restore restore = new Restore(dataDir("n1"), "n1", ClusterPlan.voters("n1", VOTERS), Optional.empty(), RAISE);
 
         try (InputStream snapshot = new SequenceInputStream(obstacle, Files.newInputStream(file))) {
-            assertThatThrownBy(() -> restore.run(snapshot)).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> restore.run(snapshot, Progress.NONE)).isInstanceOf(IOException.class);
         }
         assertThat(DataPaths.raft(dataDir("n1"))).isDirectory();
         assertThatThrownBy(() -> DataPaths.requireNoUnfinishedRestore(dataDir("n1").toString()))
                 .hasMessageContaining("a restore into it was not finished");
+    }
+
+    @Test
+    void eachStepReportsItsProgressUpToItsEnd() throws Exception {
+        Map<String, Double> reached = new LinkedHashMap<>();
+        Restore restore = new Restore(dataDir("n1"), "n1", ClusterPlan.voters("n1", VOTERS), Optional.empty(), RAISE);
+        try (InputStream snapshot = Files.newInputStream(file)) {
+            restore.run(snapshot, (step, done, total) -> reached.put(step, (double) done / total));
+        }
+        assertThat(reached.keySet()).containsExactly("Unpacking", "Checking").hasSize(SnapshotCheck.STEPS);
+        assertThat(reached.values()).allSatisfy(share -> assertThat(share).isBetween(0.99, 1.0));
     }
 
     @Test

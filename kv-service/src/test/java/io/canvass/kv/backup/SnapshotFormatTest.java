@@ -8,7 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 
+import io.canvass.kv.tasks.Progress;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.Configuration.Member;
 import io.canvass.raft.core.LogBase;
@@ -66,7 +68,7 @@ class SnapshotFormatTest {
     private SnapshotHeader extract(byte[] snapshot, long limit) throws Exception {
         FileSystemUtils.deleteRecursively(target);
         Files.createDirectory(target);
-        return new BackupReader(new ByteArrayInputStream(snapshot), limit).extract(target);
+        return new BackupReader(new ByteArrayInputStream(snapshot), limit).extract(target, Progress.NONE);
     }
 
     @Test
@@ -106,6 +108,29 @@ class SnapshotFormatTest {
         }
         assertThatThrownBy(() -> extract(Arrays.copyOf(snapshot, snapshot.length - 1), NO_LIMIT))
                 .hasMessage("it ends after " + (snapshot.length - 1) + " bytes, in the middle of the digest at its end");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 7, 31, 32, 33, 100, 1000})
+    void aDownloadInChunksOfAnySizeIsAcceptedOnlyIfItIsWholeAndIntact(int chunkBytes) throws Exception {
+        byte[] snapshot = written();
+        assertThat(downloaded(snapshot, chunkBytes).orElseThrow()).isEqualTo(SnapshotFormat.sha256().digest(snapshot));
+        assertThat(downloaded(Arrays.copyOf(snapshot, snapshot.length + 1), chunkBytes)).isEmpty();
+        for (int at = 0; at < snapshot.length; at++) {
+            byte[] broken = snapshot.clone();
+            broken[at] ^= 1;
+            assertThat(downloaded(broken, chunkBytes)).as("a change of byte %d", at).isEmpty();
+            assertThat(downloaded(Arrays.copyOf(snapshot, at), chunkBytes)).as("the first %d bytes", at).isEmpty();
+        }
+    }
+
+    private static Optional<byte[]> downloaded(byte[] snapshot, int chunkBytes) {
+        SnapshotDigest digest = new SnapshotDigest();
+        for (int at = 0; at < snapshot.length; at += chunkBytes) {
+            int length = Math.min(chunkBytes, snapshot.length - at);
+            digest.update(Arrays.copyOfRange(snapshot, at, at + chunkBytes), length);
+        }
+        return digest.finish();
     }
 
     @Test

@@ -12,7 +12,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 import com.sun.net.httpserver.HttpServer;
@@ -130,6 +132,46 @@ class BackupCommandsTest {
             assertThat(err.toString()).contains(snapshot.length + " bytes");
             assertThat(run("snapshot", "save", "-", url, "--consistency=local", "--timeout=1")).isEqualTo(ExitStatus.UNAVAILABLE);
             assertThat(err.toString()).contains("Discard the output");
+        } finally {
+            node.stop(0);
+        }
+    }
+
+    @Test
+    @Timeout(120)
+    void saveDeclinesTheDigestInTheHeadersAndStillRefusesADamagedDownload() throws Exception {
+        byte[] snapshot = Copies.snapshot(root, 5);
+        byte[] damaged = snapshot.clone();
+        damaged[damaged.length / 2] ^= 1;
+        Path saved = root.resolve("saved");
+
+        for (byte[] body : List.of(damaged, Arrays.copyOf(snapshot, snapshot.length - 1), new byte[0])) {
+            assertThat(save(saved, body, Map.of())).isEqualTo(ExitStatus.REFUSED);
+            assertThat(err.toString()).contains("does not match the digest at its end");
+        }
+        assertThat(save(saved, snapshot, Map.of("Repr-Digest", "sha-256=:AAAA:"))).isEqualTo(ExitStatus.REFUSED);
+        assertThat(err.toString()).contains("but the node announced");
+        assertThat(root).isDirectoryNotContaining("glob:**/saved*");
+
+        assertThat(save(saved, snapshot, Map.of())).as("%s", err).isZero();
+        assertThat(saved).hasBinaryContent(snapshot);
+        assertThat(out.toString(UTF_8)).contains(HexFormat.of().formatHex(SnapshotFormat.sha256().digest(snapshot)));
+    }
+
+    /** The response has no length, as from a proxy, so only its content can reveal a cut. */
+    private int save(Path file, byte[] body, Map<String, String> headers) throws IOException {
+        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        HttpServer node = HttpServer.create(address, 0, "/", exchange -> {
+            try (exchange) {
+                headers.forEach(exchange.getResponseHeaders()::add);
+                boolean declined = "sha-256=0".equals(exchange.getRequestHeaders().getFirst("Want-Repr-Digest"));
+                exchange.sendResponseHeaders(declined ? 200 : 504, 0);
+                exchange.getResponseBody().write(body);
+            }
+        });
+        node.start();
+        try {
+            return run("snapshot", "save", file, "--url=http://127.0.0.1:" + node.getAddress().getPort());
         } finally {
             node.stop(0);
         }

@@ -19,7 +19,14 @@ final class Digests {
     private static final Pattern SHA_256 = Pattern.compile("(?:^|,)[ \t]*sha-256=:([A-Za-z0-9+/=]*):["
             + " \t]*(?:;[^,]*)?(?=,|$)");
 
+    private static final Pattern UNWANTED = Pattern.compile("(?:^|,)[ \t]*sha-256=0[ \t]*(?=[,;]|$)");
+
     private Digests() {}
+
+    /** False if the request gives SHA-256 the weight 0, which means "not acceptable". */
+    static boolean isWanted(HttpServletRequest request) {
+        return !UNWANTED.matcher(String.join(",", Collections.list(request.getHeaders("Want-" + HEADER)))).find();
+    }
 
     static String format(Bytes sha256) {
         return "sha-256=:" + Base64.getEncoder().encodeToString(sha256.array()) + ":";

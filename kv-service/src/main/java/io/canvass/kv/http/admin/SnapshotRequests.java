@@ -66,7 +66,7 @@ final class SnapshotRequests implements Endpoints {
                 Endpoint.control("/v1/snapshot/verify", "POST", Access.to(Right.BACKUP), this::verify));
     }
 
-    /** Sends this node's state as one file. The digest is computed first, because it goes in a header. */
+    /** Sends this node's state as one file. A digest in a header must be computed first, so a client may decline it. */
     private void get(HttpServletRequest request, HttpServletResponse response) throws IOException {
         QueryParameters query = QueryParameters.parse(request.getQueryString(), List.of(ReadParameters.CONSISTENCY));
         Consistency consistency = ReadParameters.consistency(query);
@@ -74,8 +74,9 @@ final class SnapshotRequests implements Endpoints {
         Consistency had = reads.awaitFreshness(consistency);
         // Authorize again, because the caller's rights may have changed while this node caught up.
         security.require(Callers.of(request, security), RequiredPermission.of(Right.BACKUP));
+        boolean digested = Digests.isWanted(request);
         LongWork.call("kv-snapshot", () -> {
-            try (Backups.Backup backup = backups.begin()) {
+            try (Backups.Backup backup = digested ? backups.begin() : backups.beginWithoutDigest()) {
                 describe(request, response, had, backup);
                 // Tomcat would drop the body for HEAD, but the whole snapshot would still be read.
                 if (!request.getMethod().equals("HEAD")) {
@@ -109,7 +110,7 @@ final class SnapshotRequests implements Endpoints {
         response.setHeader("Kv-Consistency", consistency.word());
         response.setHeader("Kv-Revision", Long.toString(header.revision()));
         response.setHeader("Kv-Cluster-Id", header.clusterId().toString());
-        response.setHeader(Digests.HEADER, Digests.format(backup.sha256()));
+        backup.sha256().ifPresent(digest -> response.setHeader(Digests.HEADER, Digests.format(digest)));
         response.setHeader("Content-Disposition", "attachment; filename=\"canvass-r" + header.revision() + "-"
                 + FILE_TIME.format(header.createdAt()) + ".snapshot\"");
         response.setHeader("Cache-Control", "no-store");

@@ -2,6 +2,10 @@ package io.canvass.kv.tools.cli;
 
 import java.io.PrintStream;
 import java.io.PrintWriter;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.ValueLayout;
+import java.lang.invoke.MethodHandle;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -37,6 +41,23 @@ public final class Output extends PrintWriter {
     public static void require(PrintWriter out) {
         if (out.checkError()) {
             throw failure();
+        }
+    }
+
+    /** {@link System#console} cannot tell for one stream. The first call takes tens of milliseconds. */
+    @SuppressWarnings({"restricted", "ReferenceEquality"})
+    public static boolean isTerminal(PrintWriter writer) {
+        if (!(writer instanceof Output output) || (output.stream != System.out && output.stream != System.err)) {
+            return false;
+        }
+        try {
+            Linker linker = Linker.nativeLinker();
+            MethodHandle isatty = linker.downcallHandle(linker.defaultLookup().findOrThrow("isatty"),
+                    FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
+            int descriptor = output.stream == System.out ? 1 : 2;
+            return (int) isatty.invokeExact(descriptor) == 1;
+        } catch (Throwable _) {
+            return false;
         }
     }
 

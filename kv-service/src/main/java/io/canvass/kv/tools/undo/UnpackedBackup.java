@@ -16,6 +16,7 @@ import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.MigratingException;
 import io.canvass.kv.store.model.StoreException;
 import io.canvass.kv.store.model.StoredValue;
+import io.canvass.kv.tasks.Progress;
 import org.springframework.util.FileSystemUtils;
 
 /** A private directory for the state in a backup. It is not encrypted, so it is also deleted after Ctrl-C. */
@@ -33,7 +34,7 @@ final class UnpackedBackup implements AutoCloseable {
     /** Reads and verifies the whole backup. */
     SnapshotHeader unpack(InputStream backup) throws IOException {
         try {
-            return new SnapshotCheck(state).extract(backup, Long.MAX_VALUE).header();
+            return new SnapshotCheck(state, Progress.NONE).extract(backup, Long.MAX_VALUE).header();
         } catch (InvalidSnapshotException e) {
             throw new IOException("The backup is invalid: " + e.what(), e);
         } catch (SnapshotTooLargeException e) {
