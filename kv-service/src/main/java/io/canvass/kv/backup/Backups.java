@@ -179,7 +179,7 @@ public final class Backups {
                 turn.await(bytes);
                 copy.requireKept();
                 sorted.count(bytes);
-            }, sink);
+            }, sink, Progress.NONE);
         } finally {
             making.release();
         }

@@ -31,12 +31,16 @@ public final class EtcdSnapshot {
     public static final String LEFT_OUT = "It has no users or roles, so the restored etcd has authentication off. It also lacks the"
             + " history, and the locks and elections of /v1.";
 
+    /** The number of steps that {@link #convert} reports. */
+    public static final int STEPS = SnapshotCheck.STEPS + 2;
+
     private static final int STAMP_BYTES = 2 * Long.BYTES + 1;
     private static final int LEASE_ID_FIELD = 1;
     private static final int LEASE_TTL_FIELD = 2;
 
     private final CopyReader state;
     private final MessageDigest digest = SnapshotFormat.sha256();
+    private long sortedKeys;
     private long sequence;
     private long lastRevision;
     private long remainingBytes;
@@ -57,48 +61,59 @@ public final class EtcdSnapshot {
      *
      * @param scratch an empty directory with space for the backup and its keys, which the caller deletes afterwards
      */
-    public static SnapshotHeader convert(InputStream backup, Path scratch, OutputStream out)
+    public static SnapshotHeader convert(InputStream backup, Path scratch, OutputStream out, Progress progress)
             throws IOException, InterruptedException, InvalidSnapshotException, SnapshotTooLargeException {
         Path copy = scratch.resolve("state");
-        SnapshotHeader header = new SnapshotCheck(copy, Progress.NONE).extract(backup, Long.MAX_VALUE).header();
-        write(copy, scratch, _ -> {}, (_, part, _) -> out.write(part));
+        SnapshotHeader header = new SnapshotCheck(copy, progress).extract(backup, Long.MAX_VALUE).header();
+        write(copy, scratch, _ -> {}, (_, part, _) -> out.write(part), progress);
         return header;
     }
 
     /** @param pace receives the size of each piece of work before the next one begins */
-    static void write(Path copy, Path scratch, Visitor<Integer> pace, Sink sink) throws IOException, InterruptedException {
+    static void write(Path copy, Path scratch, Visitor<Integer> pace, Sink sink, Progress progress)
+            throws IOException, InterruptedException {
         // Only its owner can read a temporary directory.
         Path sorted = Files.createTempDirectory(Files.createDirectories(scratch), "keys");
         try {
-            CopyReader.read(copy, sorted, pace, state -> new EtcdSnapshot(state).write(pace, sink));
+            CopyReader.read(copy, sorted, state -> new EtcdSnapshot(state).write(pace, sink, progress));
         } finally {
             FileSystemUtils.deleteRecursively(sorted);
         }
     }
 
-    /** The first pages point to the last one. So the database is built twice, which needs neither memory nor disk for all of it. */
-    private void write(Visitor<Integer> pace, Sink sink) throws IOException, InterruptedException {
-        BoltWriter trial = new BoltWriter(node -> pace.visit(node.length));
-        byte[] start = fill(trial);
+    /**
+     * The first pages point to the last one. So the database is built twice, which needs neither memory nor disk for
+     * all of it. The first time, zeros stand for the keys and values.
+     */
+    private void write(Visitor<Integer> pace, Sink sink, Progress progress) throws IOException, InterruptedException {
+        state.sort(pace, entry -> {
+            progress.report("Sorting", ++sortedKeys, state.keyCount());
+            return row(entry).getSerializedSize();
+        });
+        BoltWriter trial = new BoltWriter(_ -> pace.visit(0));
+        byte[] start = fill(
+                trial, file -> state.sizes(key -> file.put(nextStamp(key.revision()), new byte[key.bytes()])));
         remainingBytes = trial.bytes();
         Visitor<byte[]> send = part -> {
             pace.visit(part.length);
             digest.update(part);
             remainingBytes -= part.length;
             sink.write(state.revision(), part, remainingBytes);
+            progress.report("Writing", trial.bytes() - remainingBytes, trial.bytes());
         };
         send.visit(start);
-        fill(new BoltWriter(send));
+        fill(new BoltWriter(send),
+                file -> state.keys(entry -> file.put(nextStamp(entry.modRevision()), row(entry).toByteArray())));
         sink.write(state.revision(), digest.digest(), 0);
     }
 
-    private byte[] fill(BoltWriter file) throws IOException, InterruptedException {
+    private byte[] fill(BoltWriter file, Visitor<BoltWriter> putKeys) throws IOException, InterruptedException {
         for (String empty : List.of("alarm", "auth", "authRoles", "authUsers", "cluster")) {
             file.endBucket(empty);
         }
         sequence = 0;
         lastRevision = 0;
-        state.keys(entry -> file.put(nextStamp(entry.modRevision()), row(entry)));
+        putKeys.visit(file);
         // etcd lets a watch start at the compacted revision, and that watch must not miss a deletion.
         state.lastDeletions(key -> file.put(tombstone(nextStamp(state.revision())), named(key).build().toByteArray()));
         if (lastRevision < state.revision()) {
@@ -135,15 +150,14 @@ public final class EtcdSnapshot {
         return KeyValue.newBuilder().setKey(UnsafeByteOperations.unsafeWrap(key.array()));
     }
 
-    private static byte[] row(StoredValue entry) {
+    private static KeyValue row(StoredValue entry) {
         return named(entry.key())
                 .setValue(UnsafeByteOperations.unsafeWrap(entry.value().array()))
                 .setCreateRevision(entry.createRevision())
                 .setModRevision(entry.modRevision())
                 .setVersion(entry.version())
                 .setLease(entry.lease())
-                .build()
-                .toByteArray();
+                .build();
     }
 
     /** A lease that is ending gets the shortest TTL, so that etcd deletes the rest of its keys. */

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.function.ToIntFunction;
 
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.KeyState;
@@ -35,6 +36,9 @@ public final class CopyReader {
         void visit(T item) throws IOException, InterruptedException;
     }
 
+    /** A key's last write, and the size that {@link #sort} measured. */
+    public record Sized(long revision, int bytes) {}
+
     private CopyReader(Database database, RevisionOrder order) {
         this.database = database;
         this.order = order;
@@ -47,16 +51,13 @@ public final class CopyReader {
      * Opens a copy for the duration of {@code work}. A copy that was made during a migration is refused.
      *
      * @param scratch a new directory for the keys without their values, which the caller deletes afterwards
-     * @param pace receives the size of each key that is sorted before the work begins
      */
-    public static void read(Path copy, Path scratch, Visitor<Integer> pace, Visitor<CopyReader> work)
+    public static void read(Path copy, Path scratch, Visitor<CopyReader> work)
             throws IOException, InterruptedException {
         try (RocksDbOptions rocksOptions = new RocksDbOptions(LIMITS);
                 Database database = Database.openReadOnly(copy, rocksOptions);
                 RevisionOrder order = new RevisionOrder(scratch, rocksOptions)) {
-            CopyReader reader = new CopyReader(database, order);
-            reader.sort(pace);
-            work.visit(reader);
+            work.visit(new CopyReader(database, order));
         }
     }
 
@@ -86,17 +87,41 @@ public final class CopyReader {
         }
     }
 
-    private void sort(Visitor<Integer> pace) throws IOException, InterruptedException {
-        try (Cursor index = database.cursor(database.index(), options, KeySpan.ALL)) {
-            for (index.first(); index.isValid(); index.next()) {
-                pace.visit(index.key().length);
-                order.add(KeyState.decode(index.value()).modRevision(), index.key());
+    /**
+     * Call it once, before {@link #keys} and {@link #sizes}.
+     *
+     * @param pace receives the size of each row that is read
+     * @param measure is called once for each existing key
+     */
+    public void sort(Visitor<Integer> pace, ToIntFunction<StoredValue> measure)
+            throws IOException, InterruptedException {
+        try (CopyScan versions = new CopyScan(database)) {
+            while (versions.next()) {
+                pace.visit(versions.bytes());
+                if (versions.isCurrent()) {
+                    StoredValue entry = versions.entry();
+                    order.add(entry.modRevision(), entry.key().array(), measure.applyAsInt(entry));
+                }
             }
         }
     }
 
     public long revision() {
         return state.revision();
+    }
+
+    public long keyCount() {
+        return state.keyCount();
+    }
+
+    /** Like {@link #keys}, but reads no values, and so is many times faster. */
+    public void sizes(Visitor<Sized> visitor) throws IOException, InterruptedException {
+        try (Cursor rows = order.rows()) {
+            for (rows.first(); rows.isValid(); rows.next()) {
+                ByteBuffer row = ByteBuffer.wrap(rows.key());
+                visitor.visit(new Sized(row.getLong(), row.getInt(row.limit() - Integer.BYTES)));
+            }
+        }
     }
 
     /** Visits the existing keys in the order of their last writes. */

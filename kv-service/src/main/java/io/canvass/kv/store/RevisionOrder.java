@@ -34,15 +34,16 @@ final class RevisionOrder implements AutoCloseable {
         }
     }
 
-    void add(long revision, byte[] key) throws IOException {
+    void add(long revision, byte[] key, int size) throws IOException {
+        ByteBuffer row = ByteBuffer.allocate(2 * Long.BYTES + Integer.BYTES);
         try {
-            rocks.put(writes, ByteBuffer.allocate(2 * Long.BYTES).putLong(revision).putLong(added++).array(), key);
+            rocks.put(writes, row.putLong(revision).putLong(added++).putInt(size).array(), key);
         } catch (RocksDBException e) {
             throw failed(e);
         }
     }
 
-    /** A row's key begins with the revision, and its value is the key that was added. */
+    /** A row's key begins with the revision and ends with the size. Its value is the key that was added. */
     Cursor rows() {
         return new Cursor(rocks, rocks.getDefaultColumnFamily(), reads, KeySpan.ALL, null);
     }

@@ -14,6 +14,7 @@ import io.canvass.kv.store.model.MigratingException;
 import io.canvass.kv.tools.backup.BackupOptions;
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.tools.cli.Output;
+import io.canvass.kv.tools.cli.ProgressLine;
 import io.canvass.raft.storage.Directories;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.FileSystemUtils;
@@ -73,8 +74,9 @@ final class ToEtcdCommand implements Callable<Integer> {
             Path part = Files.createTempFile(scratch, "etcd", ".part");
             SnapshotHeader header;
             try (OpenBackup backup = backups.open(snapshot);
-                    FileOutputStream out = new FileOutputStream(part.toFile())) {
-                header = EtcdSnapshot.convert(backup.content(), scratch, out);
+                    FileOutputStream out = new FileOutputStream(part.toFile());
+                    ProgressLine progress = ProgressLine.of(spec, EtcdSnapshot.STEPS)) {
+                header = EtcdSnapshot.convert(backup.content(), scratch, out, progress);
                 out.getFD().sync();
             }
             Files.move(part, file);
