@@ -117,7 +117,7 @@ final class CutOver {
                 }
             }
             compared += page.getKvsCount();
-            text.progress("Compared " + compared + " of " + target.state().getKeys() + " keys.");
+            text.progress("Compared", compared, target.state().getKeys());
         } while (page.getMore());
         List<MigratedKey> extra = target.keysAfter(last);
         if (!extra.isEmpty()) {

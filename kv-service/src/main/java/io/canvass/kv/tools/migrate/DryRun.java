@@ -94,7 +94,7 @@ final class DryRun {
                 keys++;
                 bytes += (long) last.size() + key.getValue().size();
             }
-            text.progress("Checked " + keys + " keys.");
+            text.progress("Checked", keys, keys - page.getKvsCount() + page.getCount());
         } while (page.getMore());
     }
 

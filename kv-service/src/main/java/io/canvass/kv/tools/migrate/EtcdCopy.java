@@ -80,7 +80,7 @@ final class EtcdCopy {
                         .setLast(!page.getMore() && i == parts.size() - 1)));
             }
             if (page.getMore()) {
-                text.progress("Copied " + target.state().getKeys() + " of " + all + " keys.");
+                text.progress("Copied", target.state().getKeys(), all);
             } else {
                 text.report("Copied " + all + " keys.");
             }

@@ -218,7 +218,7 @@ public final class MigrateCommand {
     }
 
     private MigrationText text() {
-        return new MigrationText(Objects.requireNonNull(spec).commandLine().getErr());
+        return new MigrationText(Objects.requireNonNull(spec).commandLine().getErr(), System::nanoTime);
     }
 
     private void print(String line) {

@@ -13,6 +13,7 @@ import io.canvass.kv.tools.cli.ClusterOptions;
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.tools.cli.JsonOutput;
 import io.canvass.kv.tools.cli.Output;
+import io.canvass.kv.tools.cli.ProgressLine;
 import io.canvass.kv.tools.cli.RangeOptions;
 import io.canvass.kv.tools.cli.Session;
 import io.canvass.kv.tools.cli.ToolException;
@@ -22,6 +23,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code kvctl export}. It writes the format of {@code GET /v1/export} from pages, which outlast a slow reader and a failed node. */
 @Command(name = "export", description = "Print the keys that begin with PREFIX, at one revision, as lines of JSON for 'kvctl import'.")
@@ -43,6 +45,8 @@ public final class ExportCommand implements Runnable {
 
     private long revision = -1;
     private long count;
+    /** Negative until the progress is first shown. */
+    private long total = -1;
 
     private interface Sink {
         void write(String lines) throws IOException;
@@ -68,15 +72,35 @@ public final class ExportCommand implements Runnable {
     }
 
     private void export(Session session, Sink sink) throws IOException {
-        for (JsonNode page : session.pages(range.path() + "&limit=" + Session.PAGE_ITEMS)) {
-            if (revision < 0) {
-                revision = page.path("revision").asLong();
-                sink.write(line(ApiJson.put(ApiJson.object().put("export", 1).put("revision", revision), "prefix", range.prefix())));
+        try (ProgressLine progress = ProgressLine.of(spec, 1)) {
+            for (JsonNode page : session.pages(range.path() + "&limit=" + Session.PAGE_ITEMS)) {
+                if (revision < 0) {
+                    revision = page.path("revision").asLong();
+                    ObjectNode first = ApiJson.object().put("export", 1).put("revision", revision);
+                    sink.write(line(ApiJson.put(first, "prefix", range.prefix())));
+                }
+                sink.write(page.path("items").valueStream().map(ExportCommand::line).collect(Collectors.joining()));
+                count += page.path("items").size();
+                if (page.path("more").asBoolean(false) && progress.isDue() && !printsToTerminal()) {
+                    total = total < 0 ? countKeys(session) : total;
+                    progress.report("Exporting", count, total);
+                }
             }
-            sink.write(page.path("items").valueStream().map(ExportCommand::line).collect(Collectors.joining()));
-            count += page.path("items").size();
         }
         sink.write(line(ApiJson.object().put("end", true).put("count", count)));
+    }
+
+    private boolean printsToTerminal() {
+        return output.equals(Output.STANDARD) && Output.isTerminal(Output.of(spec));
+    }
+
+    /** Returns 0 if the count fails, as it may in a large store of an earlier release. */
+    private long countKeys(Session session) {
+        try {
+            return session.call(node -> node.getAnyStatus(range.path() + "&count-only=true")).path("count").asLong(0);
+        } catch (ToolException _) {
+            return 0;
+        }
     }
 
     private static String line(JsonNode json) {

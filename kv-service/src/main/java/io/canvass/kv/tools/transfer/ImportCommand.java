@@ -1,5 +1,6 @@
 package io.canvass.kv.tools.transfer;
 
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
@@ -16,11 +17,13 @@ import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 
 import io.canvass.kv.files.TextFile;
+import io.canvass.kv.tasks.Progress;
 import io.canvass.kv.tools.cli.ApiJson;
 import io.canvass.kv.tools.cli.Arguments;
 import io.canvass.kv.tools.cli.ClusterOptions;
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.tools.cli.Output;
+import io.canvass.kv.tools.cli.ProgressLine;
 import io.canvass.kv.tools.cli.Session;
 import io.canvass.kv.tools.cli.ToolException;
 import org.springframework.util.StreamUtils;
@@ -73,10 +76,14 @@ public final class ImportCommand implements Runnable {
     @Override
     public void run() {
         try (Session session = cluster.session(); FileChannel content = Files.isRegularFile(file) && !isPiped() ? FileChannel.open(file) : copy()) {
-            read(content, this::count);
-            Upload upload = new Upload(session);
-            riskiest.values().stream().distinct().forEach(upload::check);
-            report(dryRun ? 0 : write(content, upload));
+            long revision;
+            try (ProgressLine progress = ProgressLine.of(spec, dryRun ? 1 : 2)) {
+                read(stream(content, "Checking", progress), this::count);
+                Upload upload = new Upload(session);
+                riskiest.values().stream().distinct().forEach(upload::check);
+                revision = dryRun ? 0 : write(stream(content, "Importing", progress), upload);
+            }
+            report(revision);
         } catch (IOException e) {
             throw new ToolException(ExitStatus.REFUSED, "Cannot import " + (isPiped() ? "the standard input" : file) + ": "
                     + TextFile.reason(e) + ". Nothing was written.");
@@ -105,9 +112,25 @@ public final class ImportCommand implements Runnable {
         }
     }
 
-    private void read(FileChannel content, Consumer<Item> items) throws IOException {
+    /** Reads the file from its start, and leaves it open. */
+    private static InputStream stream(FileChannel content, String step, Progress progress) throws IOException {
+        long totalBytes = content.size();
+        return new FilterInputStream(StreamUtils.nonClosing(Channels.newInputStream(content.position(0)))) {
+            private long readBytes;
+
+            @Override
+            public int read(byte[] bytes, int offset, int length) throws IOException {
+                int read = in.read(bytes, offset, length);
+                readBytes += Math.max(0, read);
+                progress.report(step, readBytes, totalBytes);
+                return read;
+            }
+        };
+    }
+
+    private void read(InputStream content, Consumer<Item> items) throws IOException {
         new ExportReader(consul ? ExportReader.Format.CONSUL : ExportReader.Format.DETECT, Arguments.bytes(prefix), items)
-                .read(StreamUtils.nonClosing(Channels.newInputStream(content.position(0))));
+                .read(content);
     }
 
     private boolean isWanted(Item item) {
@@ -123,7 +146,7 @@ public final class ImportCommand implements Runnable {
         }
     }
 
-    private long write(FileChannel content, Upload upload) {
+    private long write(InputStream content, Upload upload) {
         try {
             read(content, item -> {
                 if (isWanted(item)) {

@@ -11,6 +11,7 @@ import java.util.Iterator;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
+import io.canvass.kv.backup.SnapshotCheck;
 import io.canvass.kv.backup.SnapshotHeader;
 import io.canvass.kv.backup.archive.OpenBackup;
 import io.canvass.kv.files.TextFile;
@@ -24,6 +25,7 @@ import io.canvass.kv.tools.cli.ClusterOptions;
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.tools.cli.Output;
 import io.canvass.kv.tools.cli.Printable;
+import io.canvass.kv.tools.cli.ProgressLine;
 import io.canvass.kv.tools.cli.Session;
 import io.canvass.kv.tools.cli.ToolException;
 import io.canvass.kv.tools.undo.Change.Action;
@@ -141,7 +143,10 @@ public final class UndoCommand implements Callable<Integer> {
         } else {
             try (UnpackedBackup unpacked = new UnpackedBackup(workDir);
                     OpenBackup source = backups.open(backup)) {
-                SnapshotHeader header = unpacked.unpack(source.content());
+                SnapshotHeader header;
+                try (ProgressLine progress = ProgressLine.of(spec, SnapshotCheck.STEPS)) {
+                    header = unpacked.unpack(source.content(), progress);
+                }
                 note("The backup " + source.name() + " has revision " + header.revision() + ", and was made at " + header.createdAt()
                         + (header.clusterId().toString().equals(session.clusterId()) ? "." : " by another cluster, " + header.clusterId() + "."));
                 unpacked.read(span, compare);

@@ -32,9 +32,9 @@ final class UnpackedBackup implements AutoCloseable {
     }
 
     /** Reads and verifies the whole backup. */
-    SnapshotHeader unpack(InputStream backup) throws IOException {
+    SnapshotHeader unpack(InputStream backup, Progress progress) throws IOException {
         try {
-            return new SnapshotCheck(state, Progress.NONE).extract(backup, Long.MAX_VALUE).header();
+            return new SnapshotCheck(state, progress).extract(backup, Long.MAX_VALUE).header();
         } catch (InvalidSnapshotException e) {
             throw new IOException("The backup is invalid: " + e.what(), e);
         } catch (SnapshotTooLargeException e) {
