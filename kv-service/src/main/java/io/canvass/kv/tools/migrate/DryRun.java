@@ -82,6 +82,7 @@ final class DryRun {
 
     private void checkKeys(Set<Long> leases) {
         ByteString last = ByteString.EMPTY;
+        long all = source.count(NEWEST);
         RangeResponse page;
         do {
             page = source.page(NEWEST, last);
@@ -94,7 +95,7 @@ final class DryRun {
                 keys++;
                 bytes += (long) last.size() + key.getValue().size();
             }
-            text.progress("Checked", keys, keys - page.getKvsCount() + page.getCount());
+            text.progress("Checked", keys, all);
         } while (page.getMore());
     }
 

@@ -70,9 +70,12 @@ final class EtcdCopy {
     }
 
     private void load() {
+        if (target.state().getPhase() != MigrationState.Phase.COPYING) {
+            return;
+        }
+        long all = source.count(target.state().getCopyRevision());
         while (target.state().getPhase() == MigrationState.Phase.COPYING) {
             RangeResponse page = source.page(target.state().getCopyRevision(), target.state().getLastKey());
-            long all = target.state().getKeys() + page.getCount();
             List<List<MigratedKey>> parts = target.parts(page.getKvsList().stream().map(EtcdSource::migrated).map(target::requireFits).toList());
             for (int i = 0; i < parts.size(); i++) {
                 target.apply(MigrationStep.newBuilder().setLoad(MigrationStep.Load.newBuilder()

@@ -41,6 +41,7 @@ final class EtcdSource {
     private static final long TTL_ERROR_MILLIS = 1250;
 
     private final EtcdConnection connection;
+    private final PageEnds ends = new PageEnds();
     private long clusterId;
     /** etcd limits a page only by its number of keys, so this follows the sizes of the values. */
     private long pageKeys = FIRST_PAGE_KEYS;
@@ -82,9 +83,10 @@ final class EtcdSource {
         return connection.call(channel -> range(channel, from(ZERO, revision).setCountOnly(true))).getCount();
     }
 
-    /** The next keys after {@code after}, which is empty for the first page. The count is that of all keys after it. */
+    /** The next keys after {@code after}, which is empty for the first page. See {@link PageEnds#page}. */
     RangeResponse page(long revision, ByteString after) {
-        RangeResponse page = connection.call(channel -> page(channel, from(after.concat(ZERO), revision)));
+        RangeResponse page = ends.page(after, end -> connection.call(
+                channel -> page(channel, from(after.concat(ZERO), revision).setRangeEnd(end.orElse(ZERO)))));
         long fitting = page.getKvsCount() * PAGE_BYTES / page.getSerializedSize();
         pageKeys = Math.clamp(fitting, 1, Math.min(MAX_PAGE_KEYS, 4 * pageKeys));
         return page;
