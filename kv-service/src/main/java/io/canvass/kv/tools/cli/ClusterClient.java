@@ -107,6 +107,11 @@ public final class ClusterClient implements AutoCloseable {
         return root;
     }
 
+    /** The time limit for one request. */
+    public Duration timeout() {
+        return timeout;
+    }
+
     /** @throws ToolException if the request fails */
     public Answer get(String path) {
         return requireSuccess(send(request(path).GET(), ExitStatus.UNAVAILABLE));

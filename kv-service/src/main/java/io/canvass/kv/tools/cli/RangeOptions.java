@@ -25,8 +25,12 @@ public final class RangeOptions {
 
     /** The path and query that read the range. */
     public String path() {
-        return "/v1/kv?consistency=" + ClusterClient.segment(consistency)
-                + (prefix.isEmpty() ? "" : "&prefix64=" + ApiJson.base64url(prefix()))
-                + revision.map(number -> "&revision=" + number).orElse("");
+        return "/v1/kv" + query() + revision.map(number -> "&revision=" + number).orElse("");
+    }
+
+    /** The query that selects the range, without its revision. */
+    public String query() {
+        return "?consistency=" + ClusterClient.segment(consistency)
+                + (prefix.isEmpty() ? "" : "&prefix64=" + ApiJson.base64url(prefix()));
     }
 }

@@ -43,7 +43,7 @@ public final class Session implements AutoCloseable {
     private ClusterClient.Answer repeat(Function<ClusterClient, ClusterClient.Answer> request) {
         return retries.call(() -> {
             try {
-                return request.apply(client.at(urls.get(current).toString()));
+                return request.apply(node());
             } catch (ToolException e) {
                 uncertain |= e.exitStatus() == ExitStatus.UNKNOWN;
                 current = (current + 1) % urls.size();
@@ -84,6 +84,11 @@ public final class Session implements AutoCloseable {
     /** Whether a failed attempt may have changed something. */
     public boolean isUncertain() {
         return uncertain;
+    }
+
+    /** The node that answered last, for a request that is not repeated. It is closed with this session. */
+    public ClusterClient node() {
+        return client.at(urls.get(current).toString());
     }
 
     public JsonNode get(String path) {

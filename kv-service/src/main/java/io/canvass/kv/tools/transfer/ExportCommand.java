@@ -2,13 +2,14 @@ package io.canvass.kv.tools.transfer;
 
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
+import java.net.http.HttpRequest;
 import java.nio.file.Path;
-import java.util.stream.Collectors;
+import java.util.List;
 
 import io.canvass.kv.files.PrivateFiles;
 import io.canvass.kv.files.TextFile;
 import io.canvass.kv.tools.cli.ApiJson;
+import io.canvass.kv.tools.cli.ClusterClient;
 import io.canvass.kv.tools.cli.ClusterOptions;
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.tools.cli.JsonOutput;
@@ -25,9 +26,16 @@ import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** {@code kvctl export}. It writes the format of {@code GET /v1/export} from pages, which outlast a slow reader and a failed node. */
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/**
+ * {@code kvctl export}. It writes the format of {@code GET /v1/export}. The first page fixes the revision, and an
+ * {@link ExportStream} brings the rest. If that breaks, pages follow, which outlast a slow reader and a failed node.
+ */
 @Command(name = "export", description = "Print the keys that begin with PREFIX, at one revision, as lines of JSON for 'kvctl import'.")
 public final class ExportCommand implements Runnable {
+    private static final int MAX_KEY_BYTES_IN_URL = 1024;
+
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
@@ -43,13 +51,15 @@ public final class ExportCommand implements Runnable {
             description = "Write a file that only you can read. It is created or replaced once the export is complete.")
     private Path output = Output.STANDARD;
 
-    private long revision = -1;
+    private long revision;
     private long count;
     /** Negative until the progress is first shown. */
     private long total = -1;
+    /** What was written last. */
+    private byte[] newestLines = new byte[0];
 
     private interface Sink {
-        void write(String lines) throws IOException;
+        void write(byte[] lines) throws IOException;
     }
 
     @Override
@@ -58,11 +68,15 @@ public final class ExportCommand implements Runnable {
         try (Session session = cluster.session()) {
             if (output.equals(Output.STANDARD)) {
                 export(session, lines -> {
-                    out.print(lines);
+                    if (out instanceof Output bytes) {
+                        bytes.writeBytes(lines);
+                    } else {
+                        out.print(new String(lines, UTF_8));
+                    }
                     Output.require(out);
                 });
             } else {
-                PrivateFiles.replace(output, file -> export(session, lines -> file.write(lines.getBytes(StandardCharsets.UTF_8))));
+                PrivateFiles.replace(output, file -> export(session, file::write));
                 cluster.print(out, ApiJson.object().put("exported", count).put("revision", revision),
                         "Exported " + ImportCommand.keys(count) + " at revision " + revision + " to " + output + ".");
             }
@@ -73,21 +87,51 @@ public final class ExportCommand implements Runnable {
 
     private void export(Session session, Sink sink) throws IOException {
         try (ProgressLine progress = ProgressLine.of(spec, 1)) {
-            for (JsonNode page : session.pages(range.path() + "&limit=" + Session.PAGE_ITEMS)) {
-                if (revision < 0) {
-                    revision = page.path("revision").asLong();
-                    ObjectNode first = ApiJson.object().put("export", 1).put("revision", revision);
-                    sink.write(line(ApiJson.put(first, "prefix", range.prefix())));
-                }
-                sink.write(page.path("items").valueStream().map(ExportCommand::line).collect(Collectors.joining()));
-                count += page.path("items").size();
-                if (page.path("more").asBoolean(false) && progress.isDue() && !printsToTerminal()) {
+            ExportStream.Receiver receiver = (lines, keys) -> {
+                sink.write(lines);
+                newestLines = lines;
+                count += keys;
+                if (count > keys && progress.isDue() && !printsToTerminal()) {
                     total = total < 0 ? countKeys(session) : total;
                     progress.report("Exporting", count, total);
                 }
+            };
+            JsonNode first = session.get(range.path() + "&limit=" + Session.PAGE_ITEMS);
+            revision = first.path("revision").asLong();
+            ObjectNode header = ApiJson.object().put("export", 1).put("revision", revision);
+            sink.write(line(ApiJson.put(header, "prefix", range.prefix())).getBytes(UTF_8));
+            write(first, 0, receiver);
+            if (first.path("more").asBoolean(false)
+                    && !new ExportStream(session.node(), count, receiver).copy(range.query(), revision)) {
+                writeRest(session, receiver);
             }
         }
-        sink.write(line(ApiJson.object().put("end", true).put("count", count)));
+        sink.write(line(ApiJson.object().put("end", true).put("count", count)).getBytes(UTF_8));
+    }
+
+    /** A long key does not fit into a URL, and the oldest releases know no "after". The pages then start over. */
+    private void writeRest(Session session, ExportStream.Receiver receiver) throws IOException {
+        String path = "/v1/kv" + range.query() + "&revision=" + revision;
+        String lastLine = new String(newestLines, UTF_8).lines().reduce((_, later) -> later).orElse("{}");
+        byte[] last = ApiJson.bytes(ClusterClient.Answer.of(200, lastLine.getBytes(UTF_8)).json(), "key");
+        String after = "&after64=" + ApiJson.base64url(last);
+        boolean continues = last.length > 0 && last.length <= MAX_KEY_BYTES_IN_URL && accepts(session, path + after);
+        long repeated = continues ? 0 : count;
+        for (JsonNode page : session.pages(path + (continues ? after : "") + "&limit=" + Session.PAGE_ITEMS)) {
+            write(page, repeated, receiver);
+            repeated = Math.max(0, repeated - page.path("items").size());
+        }
+    }
+
+    private static boolean accepts(Session session, String path) {
+        return session.send(path + "&limit=1", HttpRequest.Builder::GET, answer -> answer).status() == 200;
+    }
+
+    private static void write(JsonNode page, long skipped, ExportStream.Receiver receiver) throws IOException {
+        List<String> lines = page.path("items").valueStream().skip(skipped).map(ExportCommand::line).toList();
+        if (!lines.isEmpty()) {
+            receiver.accept(String.join("", lines).getBytes(UTF_8), lines.size());
+        }
     }
 
     private boolean printsToTerminal() {
