@@ -18,6 +18,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -28,6 +29,8 @@ import io.canvass.kv.tasks.Progress;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.runtime.RateBound;
 import io.canvass.raft.runtime.StateCopy;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.util.FileSystemUtils;
 
 /**
@@ -35,6 +38,7 @@ import org.springframework.util.FileSystemUtils;
  * make them on a shared thread. Thread-safe.
  */
 public final class Backups {
+    private static final Logger LOG = LoggerFactory.getLogger(Backups.class);
     private static final long STOP_CHECK_MILLIS = 100;
     private static final int CHUNK_BYTES = 256 << 10;
 
@@ -45,6 +49,7 @@ public final class Backups {
     private final SnapshotCheck check;
     private final Path sorting;
     private final Clock clock;
+    private final LongSupplier nanos;
     private final Semaphore making = new Semaphore(1);
     private final Semaphore checking = new Semaphore(1);
     private volatile boolean closed;
@@ -71,6 +76,13 @@ public final class Backups {
     public Backups(
             Source source, Supplier<UUID> clusterId, String nodeId, Limits limits, Path scratch, Clock clock)
             throws IOException {
+        this(source, clusterId, nodeId, limits, scratch, clock, System::nanoTime);
+    }
+
+    /** @param nanos measures the time limit and the rate */
+    Backups(Source source, Supplier<UUID> clusterId, String nodeId, Limits limits, Path scratch, Clock clock,
+            LongSupplier nanos) throws IOException {
+        this.nanos = nanos;
         this.source = source;
         this.clusterId = clusterId;
         this.nodeId = nodeId;
@@ -313,14 +325,20 @@ public final class Backups {
     /** Enforces the rate and time limits of one snapshot. Not thread-safe. */
     private final class Turn {
         private final RateBound rate = new RateBound(limits.bytesPerSecond());
-        private final long startNanos = System.nanoTime();
+        private final long startNanos = nanos.getAsLong();
+        private boolean warned;
 
         void await(int bytes) throws IOException, InterruptedException {
-            long now = System.nanoTime();
+            long now = nanos.getAsLong();
             long wait = rate.waitNanos(now, bytes);
             if (now + wait - startNanos > limits.maxDuration().toNanos()) {
                 throw new BrokenOffException("The snapshot took longer than " + limits.maxDuration().toSeconds()
                         + " s and was aborted (kv.backup.max-duration)");
+            }
+            if (!warned && now + wait - startNanos > limits.maxDuration().toNanos() / 2) {
+                warned = true;
+                LOG.warn("A snapshot has used half of its time limit of {} s. Raise kv.backup.max-duration before the"
+                        + " state grows further (docs/operate/sizing.md)", limits.maxDuration().toSeconds());
             }
             TimeUnit.NANOSECONDS.sleep(wait);
             if (closed) {

@@ -82,6 +82,8 @@ public final class Upkeep implements AutoCloseable {
         compactor.start(bounds.interval(), settings.etcd().isOn() ? GRPC_RECONNECT_TIME : Duration.ZERO);
         DiskAdvice advice = new DiskAdvice(compactor::lastingBytes, () -> free.disk(settings.stateDirectory()));
         var _ = thread.scheduleWithFixedDelay(advice::check, 0, ADVICE_SECONDS, TimeUnit.SECONDS);
+        TransferAdvice transfers = transferAdvice(store);
+        var _ = thread.scheduleWithFixedDelay(transfers::check, ADVICE_SECONDS, ADVICE_SECONDS, TimeUnit.SECONDS);
         // Watchers of the HTTP API need none of this, because they are told the current revision.
         if (settings.etcd().isOn()) {
             stops.add(watchedService.start(
@@ -93,6 +95,14 @@ public final class Upkeep implements AutoCloseable {
         stops.add(scrubber::close);
         scrubber.start();
         return registry -> List.of(compactor, advice).forEach(meters -> meters.bindTo(registry));
+    }
+
+    private TransferAdvice transferAdvice(KvStore store) {
+        TransferAdvice.Limits limits = new TransferAdvice.Limits(
+                settings.backup().maxVerifySize().toBytes(),
+                settings.raft().log().holdSize().toBytes(),
+                settings.raft().snapshot().bytesPerSecond());
+        return new TransferAdvice(limits, store::sizeBytes, store.space()::appliedBytes, host::nanoTime);
     }
 
     private ReplicaChecks startChecks(Replica replica) {

@@ -17,7 +17,10 @@ import io.canvass.kv.tasks.Progress;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.runtime.StateCopy;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
@@ -30,6 +33,8 @@ class BackupsTest {
     @TempDir
     Path temporary;
 
+    private long skippedNanos;
+
     private Path copies() {
         return temporary.resolve("copies");
     }
@@ -41,7 +46,8 @@ class BackupsTest {
                 "kv-1",
                 limits,
                 temporary.resolve("verifying"),
-                Copies.CLOCK);
+                Copies.CLOCK,
+                () -> System.nanoTime() + skippedNanos);
     }
 
     @Test
@@ -227,6 +233,26 @@ class BackupsTest {
                 backup.writeTo(out);
             }
             assertThat(backups.verify(new ByteArrayInputStream(out.toByteArray())).header().keyCount()).isEqualTo(KEYS);
+        }
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void aSnapshotThatUsesHalfOfItsTimeCausesOneWarning(CapturedOutput output) throws Exception {
+        try (KvStore store = KvStore.open(temporary.resolve("store"))) {
+            Copies.fill(store, KEYS);
+            Copies.snapshot(backups(store, Copies.LIMITS));
+            assertThat(output).doesNotContain("kv.backup.max-duration");
+
+            Backups backups = backups(store, new Backups.Limits(0, Duration.ofHours(1), 1));
+            try (Backups.Backup backup = backups.begin()) {
+                skippedNanos += Duration.ofMinutes(29).toNanos();
+                backup.matches(new ByteArrayInputStream(new byte[1]));
+                assertThat(output).doesNotContain("kv.backup.max-duration");
+                skippedNanos += Duration.ofMinutes(2).toNanos();
+                backup.writeTo(OutputStream.nullOutputStream());
+            }
+            assertThat(output).containsOnlyOnce("has used half of its time limit of 3600 s");
         }
     }
 
