@@ -2,14 +2,11 @@ package io.canvass.kv.store;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import java.util.function.ToLongFunction;
 
 import io.canvass.kv.store.RequestLock.Held;
 import io.canvass.proto.kv.v1.DueLease;
@@ -48,7 +45,7 @@ public final class LeaseClock {
     /** The most that a new leader adds to a long TTL, however long its election timeout is. */
     private static final long MAX_ADDED_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    private enum Phase {
+    enum Phase {
         LIVE,
         /** An expiry or checkpoint with the current renewal count may be in the log. Only an entry can cancel it. */
         CONTESTED,
@@ -61,7 +58,7 @@ public final class LeaseClock {
      * @param idleNanos when to propose a checkpoint, if the lease needs one
      * @param recordedMillis the deadline in the lease's checkpoint, or 0
      */
-    private record Timed(
+    record Timed(
             long id, long ttlNanos, long renewals, String owner, Phase phase, long deadlineNanos, long dueNanos,
             long idleNanos, long recordedMillis) {
         Timed until(long nanos) {
@@ -103,10 +100,9 @@ public final class LeaseClock {
     }
 
     private final RequestLock lock = new RequestLock();
-    private final TreeMap<Long, Timed> leases = new TreeMap<>();
-    private final NavigableSet<Timed> byDue = orderedBy(Timed::dueNanos);
-    /** The leases that need a checkpoint once they are idle. */
-    private final NavigableSet<Timed> byIdle = orderedBy(Timed::idleNanos);
+    private final LeaseTable leases = new LeaseTable();
+    private final LeaseTable.Order byDue = leases.byDue;
+    private final LeaseTable.Order byIdle = leases.byIdle;
 
     private final CheckpointClock leaseTime = new CheckpointClock();
     /** The receive time of the latest keep-alive that is not yet applied, by lease. */
@@ -115,26 +111,13 @@ public final class LeaseClock {
     private long epoch;
     private volatile boolean leading;
     private long repeatNanos;
-    /** The number of leases that have a checkpoint. */
-    private int recorded;
     /** Whether the last checkpoint had no space for all idle leases. */
     private boolean moreIdle;
-
-    /** Compares differences, because {@code nanoTime} values may overflow. */
-    private static NavigableSet<Timed> orderedBy(ToLongFunction<Timed> nanos) {
-        return new TreeSet<>((one, other) -> {
-            int order = Long.signum(nanos.applyAsLong(one) - nanos.applyAsLong(other));
-            return order != 0 ? order : Long.compare(one.id(), other.id());
-        });
-    }
 
     /** Forgets all leases after a snapshot is installed. The caller then reloads them with {@link #load}. */
     public void clear() {
         try (Held _ = lock.hold()) {
             leases.clear();
-            byDue.clear();
-            byIdle.clear();
-            recorded = 0;
             received.clear();
         }
     }
@@ -145,7 +128,7 @@ public final class LeaseClock {
             long ttlNanos = TimeUnit.MILLISECONDS.toNanos(lease.getTtlMillis());
             // A former leader's clock can still be running, and has forgotten which expiries it proposed.
             Phase phase = lease.getEnding() ? Phase.ENDING : Phase.CONTESTED;
-            put(new Timed(lease.getId(), ttlNanos, lease.getRenewals(), lease.getOwner().intern(), phase, 0, 0, 0, 0)
+            leases.put(new Timed(lease.getId(), ttlNanos, lease.getRenewals(), lease.getOwner(), phase, 0, 0, 0, 0)
                     .recorded(lease.getDeadlineMillis())
                     .renewedUntil(lease.getEnding() ? nowNanos : nowNanos + ttlNanos));
         }
@@ -163,12 +146,8 @@ public final class LeaseClock {
             leading = true;
             repeatNanos = electionTimeoutNanos;
             received.clear();
-            byDue.clear();
-            byIdle.clear();
-            recorded = 0;
             leaseTime.lead(nowNanos);
-            leases.replaceAll((_, lease) -> inherited(lease, nowNanos));
-            leases.values().forEach(this::index);
+            leases.replaceAll(lease -> inherited(lease, nowNanos));
         }
     }
 
@@ -210,7 +189,7 @@ public final class LeaseClock {
             }
             ExtendResponse.Builder extended = ExtendResponse.newBuilder();
             for (Timed lease : found) {
-                put(lease.renewedUntil(later(lease.deadlineNanos(), nowNanos + lease.ttlNanos())));
+                leases.put(lease.renewedUntil(later(lease.deadlineNanos(), nowNanos + lease.ttlNanos())));
                 extended.setEpoch(epoch).addRenewals(lease.renewals());
             }
             return extended.build();
@@ -239,7 +218,7 @@ public final class LeaseClock {
             }
             received.put(lease, nowNanos);
             if (nowNanos - known.deadlineNanos() < 0) {
-                put(known.dueAgain(later(known.dueNanos(), nowNanos + known.ttlNanos())));
+                leases.put(known.dueAgain(later(known.dueNanos(), nowNanos + known.ttlNanos())));
             }
         }
     }
@@ -255,7 +234,7 @@ public final class LeaseClock {
             received.remove(lease, receivedNanos);
             Timed known = leases.get(lease);
             if (known != null && known.dueNanos() != known.deadlineNanos()) {
-                put(known.until(known.deadlineNanos()));
+                leases.put(known.until(known.deadlineNanos()));
             }
         }
     }
@@ -281,12 +260,12 @@ public final class LeaseClock {
                 switch (change) {
                     case LeaseChange.Renewed renewed -> renewed(renewed, nowNanos);
                     case LeaseChange.Ending ending -> Optional.ofNullable(leases.get(ending.lease()))
-                            .ifPresent(lease -> put(lease.in(Phase.ENDING).until(nowNanos)));
+                            .ifPresent(lease -> leases.put(lease.in(Phase.ENDING).until(nowNanos)));
                     case LeaseChange.Checkpointed idle -> Optional.ofNullable(leases.get(idle.lease()))
-                            .ifPresent(lease -> put(lease.in(Phase.CONTESTED).recorded(idle.deadlineMillis())));
+                            .ifPresent(lease -> leases.put(lease.in(Phase.CONTESTED).recorded(idle.deadlineMillis())));
                     case LeaseChange.TimeReached reached -> leaseTime.reached(reached.time(), nowNanos);
                     case LeaseChange.Ended ended -> {
-                        remove(ended.lease());
+                        leases.remove(ended.lease());
                         received.remove(ended.lease());
                     }
                 }
@@ -304,8 +283,7 @@ public final class LeaseClock {
         if (known != null && known.ttlNanos() <= ttlNanos) {
             deadline = later(deadline, known.deadlineNanos());
         }
-        // A million leases have few owners, so they share the names.
-        put(new Timed(renewed.lease(), ttlNanos, renewed.renewals(), renewed.owner().intern(), Phase.LIVE, 0, 0, 0, 0)
+        leases.put(new Timed(renewed.lease(), ttlNanos, renewed.renewals(), renewed.owner(), Phase.LIVE, 0, 0, 0, 0)
                 .renewedUntil(deadline));
     }
 
@@ -326,7 +304,7 @@ public final class LeaseClock {
                     && byDue.first().dueNanos() - nowNanos <= 0) {
                 Timed lease = byDue.first();
                 expire.addDue(DueLease.newBuilder().setLease(lease.id()).setRenewals(lease.renewals()));
-                put(lease.in(Phase.CONTESTED).dueAgain(nowNanos + repeatNanos));
+                leases.put(lease.in(Phase.CONTESTED).dueAgain(nowNanos + repeatNanos));
             }
             return expire.getDueCount() == 0 ? Optional.empty() : Optional.of(expire.build());
         }
@@ -343,7 +321,7 @@ public final class LeaseClock {
         try (Held _ = lock.hold()) {
             boolean due = hasIdle(nowNanos)
                     ? moreIdle || leaseTime.isDue(nowNanos)
-                    : recorded > 0 && leaseTime.isDue(nowNanos);
+                    : leases.hasRecorded() && leaseTime.isDue(nowNanos);
             if (!leading || !due) {
                 return Optional.empty();
             }
@@ -357,7 +335,7 @@ public final class LeaseClock {
                         .setLease(lease.id())
                         .setRenewals(lease.renewals())
                         .setDeadlineMillis(leaseTime.millis(nowNanos + grantedNanos) + 1));
-                put(lease.in(Phase.CONTESTED).idleAt(nowNanos + repeatNanos));
+                leases.put(lease.in(Phase.CONTESTED).idleAt(nowNanos + repeatNanos));
             }
             moreIdle = hasIdle(nowNanos);
             leaseTime.proposed(nowNanos);
@@ -388,10 +366,9 @@ public final class LeaseClock {
         return leading;
     }
 
+    /** Never blocks. */
     public int size() {
-        try (Held _ = lock.hold()) {
-            return leases.size();
-        }
+        return leases.size();
     }
 
     /** The lease's remaining time, or 0 if it has expired. Empty if the lease is unknown or this node is not the leader. */
@@ -415,28 +392,5 @@ public final class LeaseClock {
 
     private static long later(long one, long other) {
         return one - other >= 0 ? one : other;
-    }
-
-    private void put(Timed lease) {
-        remove(lease.id());
-        leases.put(lease.id(), lease);
-        index(lease);
-    }
-
-    private void index(Timed lease) {
-        byDue.add(lease);
-        if (lease.needsCheckpoint()) {
-            byIdle.add(lease);
-        }
-        recorded += lease.recordedMillis() == 0 ? 0 : 1;
-    }
-
-    private void remove(long id) {
-        Timed known = leases.remove(id);
-        if (known != null) {
-            byDue.remove(known);
-            byIdle.remove(known);
-            recorded -= known.recordedMillis() == 0 ? 0 : 1;
-        }
     }
 }
