@@ -660,6 +660,30 @@ tests:
       - expr: count(ALERTS{alertname="CanvassLeasesLate", alertstate="firing"})
         eval_time: 100m
         exp_samples: []
+  - name: CanvassLeasesNearLimit fires
+    interval: 1m
+    input_series:
+      - series: "kv_lease_count{job=\"canvass\", instance=\"a:8080\"}"
+        values: 410000+0x120
+      - series: "kv_capacity{job=\"canvass\", instance=\"a:8080\", budget=\"leases\"}"
+        values: 500000+0x120
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="CanvassLeasesNearLimit", alertstate="firing"})
+        eval_time: 100m
+        exp_samples:
+          - labels: "{}"
+            value: 1
+  - name: CanvassLeasesNearLimit does not fire
+    interval: 1m
+    input_series:
+      - series: "kv_lease_count{job=\"canvass\", instance=\"a:8080\"}"
+        values: 390000+0x120
+      - series: "kv_capacity{job=\"canvass\", instance=\"a:8080\", budget=\"leases\"}"
+        values: 500000+0x120
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="CanvassLeasesNearLimit", alertstate="firing"})
+        eval_time: 100m
+        exp_samples: []
   - name: CanvassStrangeMessages fires
     interval: 1m
     input_series:

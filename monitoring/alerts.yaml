@@ -307,6 +307,16 @@ groups:
           summary: "Leases of {{ $labels.job }} expire {{ $value | humanizeDuration }} late"
           description: "Locks of failed clients are held beyond their TTL."
           runbook: docs/runbooks/alerts.md#canvassleaseslate
+      - alert: CanvassLeasesNearLimit
+        expr: >-
+          kv_lease_count / ignoring (budget) kv_capacity{budget="leases"} > 0.8
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} of {{ $labels.job }} uses {{ $value | humanizePercentage }} of its budget for leases"
+          description: "At the limit, the cluster rejects new leases, and new keys and locks with a TTL."
+          runbook: docs/runbooks/alerts.md#canvassleasesnearlimit
   - name: canvass-security
     rules:
       - alert: CanvassStrangeMessages

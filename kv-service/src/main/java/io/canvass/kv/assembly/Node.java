@@ -33,6 +33,7 @@ import io.canvass.kv.replica.Alarms;
 import io.canvass.kv.replica.DuplicateAlarms;
 import io.canvass.kv.replica.Forwarding;
 import io.canvass.kv.replica.LeadershipHandover;
+import io.canvass.kv.replica.LeaseLimit;
 import io.canvass.kv.replica.NodeGate;
 import io.canvass.kv.replica.Replication;
 import io.canvass.kv.replica.ResultMemory;
@@ -43,7 +44,9 @@ import io.canvass.kv.security.AuditLog;
 import io.canvass.kv.security.Issuer;
 import io.canvass.kv.security.JwtVerifier;
 import io.canvass.kv.security.Security;
+import io.canvass.kv.service.LeaseBudget;
 import io.canvass.kv.store.KvStore;
+import io.canvass.kv.store.LeaseDemand;
 import io.canvass.kv.tasks.GuardedScheduler;
 import io.canvass.kv.tracing.Spans;
 import io.canvass.kv.upkeep.HistoryLimit;
@@ -68,6 +71,7 @@ public final class Node implements AutoCloseable {
     public final WriteOutcomes outcomes = new WriteOutcomes();
     public final FreeSpace freeSpace;
     public final LeaseTimes leaseTimes;
+    public final LeaseLimit leaseLimit;
     public final QueueWatch queueWatch;
     public final Replica replica;
     public final KvStore store;
@@ -119,7 +123,8 @@ public final class Node implements AutoCloseable {
             leaseTimes = leases.times();
             queueWatch = new QueueWatch(kv.lock().maxWait(), capacity.waiters());
             Forwarding forwarding = own(new Forwarding(host, kv, gate, space, leaseTimes, observers.spans()));
-            Upkeep upkeep = new Upkeep(host, kv, freeSpace, space);
+            leaseLimit = new LeaseLimit(new LeaseLimit.Budget(plan.nodeId(), capacity.leases()));
+            Upkeep upkeep = new Upkeep(host, kv, freeSpace, space, leaseLimit);
             Membership membership = new Membership(host, kv);
             Administration administration = new Administration(host, observers.alarmService());
             List<BindableService> peerServices = new ArrayList<>(List.of(forwarding.service(), leases.service()));
@@ -172,8 +177,10 @@ public final class Node implements AutoCloseable {
             security = Security.of(kv.security(), store::auth, adminFile, jwts, host::currentTimeMillis, audit);
             GuardedScheduler timers = new GuardedScheduler(host, "kv-waits");
             started.push(timers::shutdownNow);
-            services = new ServiceLayer(timers, kv, capacity, new ServiceLayer.Sources(
-                    replication, store.queries(), hub, queueWatch, deadlines, health, results, security, audit));
+            LeaseBudget.Sources leaseUse =
+                    new LeaseBudget.Sources(leaseLimit, leaseTimes::size, LeaseDemand.in(store));
+            services = new ServiceLayer(timers, kv, capacity, new ServiceLayer.Sources(replication, store.queries(),
+                    hub, queueWatch, deadlines, leaseUse, health, results, security, audit));
             handover = new LeadershipHandover(replica, kv.raft().electionTimeout(), timers);
         } catch (RuntimeException e) {
             close();

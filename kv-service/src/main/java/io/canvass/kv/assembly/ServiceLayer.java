@@ -12,6 +12,7 @@ import io.canvass.kv.service.Admission;
 import io.canvass.kv.service.Budgets;
 import io.canvass.kv.service.GuardedQueries;
 import io.canvass.kv.service.KeysInFlight;
+import io.canvass.kv.service.LeaseBudget;
 import io.canvass.kv.service.LeaseOperations;
 import io.canvass.kv.service.Outages;
 import io.canvass.kv.service.RateLimits;
@@ -41,6 +42,7 @@ public final class ServiceLayer {
     public final Admission admission;
     public final KeysInFlight keysInFlight;
     public final RetryMeters retries = new RetryMeters();
+    public final LeaseBudget leaseBudget;
     public final Writes writes;
     public final LeaseOperations leases;
     public final Renewals renewals;
@@ -57,6 +59,7 @@ public final class ServiceLayer {
             WatchHub hub,
             QueueWatch queueWatch,
             LeaseDeadlines deadlines,
+            LeaseBudget.Sources leases,
             Outages outages,
             ResultMemory results,
             Security security,
@@ -77,7 +80,8 @@ public final class ServiceLayer {
         keysInFlight = new KeysInFlight(settings, security);
         // The estimates need no rights, because no caller gets the data that they read.
         ResultSizes sizes = new ResultSizes(from.store());
-        writes = new Writes(replication, settings, keysInFlight, security, sizes, reads, queries, retries);
+        leaseBudget = new LeaseBudget(host, from.leases(), reads);
+        writes = new Writes(replication, settings, keysInFlight, security, sizes, leaseBudget, reads, queries, retries);
         leases = new LeaseOperations(host, writes, reads, queries, from.deadlines(), security, settings);
         renewals = new Renewals(replication, security, timers, settings);
 

@@ -17,6 +17,7 @@ import org.springframework.util.unit.DataSize;
  * @param logBytes uncommitted log entries on a leader, and forwarded writes in flight on a follower
  * @param responseBytes the etcd port's lists, which are read while their clients take them; 0 if that port is off
  * @param http2Streams the streams that HTTP/2 connections may reserve; 0 if HTTP/2 is off
+ * @param leases the leases of the whole cluster, which every node keeps on its heap
  * @param files how the file descriptors are divided
  */
 public record Capacity(
@@ -31,6 +32,7 @@ public record Capacity(
         long logBytes,
         long responseBytes,
         int http2Streams,
+        int leases,
         FileShares files) {
     private static final long KIB = 1 << 10;
     private static final long MIB = 1 << 20;
@@ -40,6 +42,8 @@ public record Capacity(
 
     /** A stream of HTTP/2 with a body: twice its window of 64 KiB, the buffers of its request and its response, and its threads. */
     public static final long STREAM_BYTES = 212 * KIB;
+    /** A lease in the lease clock's table, with its part of a page. */
+    public static final int LEASE_BYTES = 86;
     /** A body is copied into the command and into the log entry. */
     static final int BODY_COPIES = 3;
     /** A result is read from the store and then encoded. */
@@ -59,6 +63,16 @@ public record Capacity(
     private static final long SPARE_BYTES = 32 * MIB;
     /** The share of the remaining heap that the other budgets divide. The garbage collector needs the rest. */
     private static final int USABLE_PERCENT = 80;
+
+    /** The state machine's own limit. */
+    private static final int MAX_LEASES = 1_000_000;
+    /** The share of the heap for leases. It gives the chart's heap {@link #MAX_LEASES}. */
+    private static final int LEASE_PERCENT = 11;
+    /**
+     * Leases make no garbage, and most stores have few. So they first take the heap that the other budgets leave free,
+     * down to this share of the whole heap or {@link #SPARE_BYTES}. Only the rest lowers those budgets.
+     */
+    private static final int LEAST_FREE_PERCENT = 10;
 
     // Shares of the usable heap, including all copies. The log takes another 30%: uncommitted entries, and half as much in
     // committed ones, which its queues and its cache share.
@@ -150,8 +164,12 @@ public record Capacity(
 
         long remaining = shared - spare - etcd.heapBytes() - waitingBytes - connections * port.connectionBytes();
         long http2Bytes = port.http2() ? percent(remaining, HTTP2_PERCENT) : 0;
-        long usable = percent(remaining, USABLE_PERCENT);
-        long data = percent(remaining - http2Bytes, USABLE_PERCENT);
+        int leases = (int) Math.min(percent(shared, LEASE_PERCENT) / LEASE_BYTES, MAX_LEASES);
+        long free = spare + percent(remaining, 100 - USABLE_PERCENT);
+        long leastFree = Math.max(spare, percent(resources.heapBytes(), LEAST_FREE_PERCENT));
+        long forLeases = Math.max(0, (long) leases * LEASE_BYTES - Math.max(0, free - leastFree));
+        long usable = percent(remaining, USABLE_PERCENT) - forLeases;
+        long data = percent(remaining - http2Bytes, USABLE_PERCENT) - forLeases;
         long lists = settings.etcd().isOn() ? percent(data, RESPONSE_PERCENT) : 0;
         long rest = data - lists;
         long largest = Math.max(settings.value().maxSize().toBytes(), settings.request().maxSize().toBytes());
@@ -171,6 +189,7 @@ public record Capacity(
                 LOG_PER_BODY * bodyBytes,
                 lists / RESULT_COPIES,
                 (int) (http2Bytes / STREAM_BYTES),
+                leases,
                 files);
     }
 

@@ -46,7 +46,8 @@ public final class CapacityReport {
         return "With a heap of " + size(resources.heapBytes()) + " and " + resources.openFiles() + " open files, this node serves "
                 + capacity.connections() + " connections, " + capacity.watches() + " watches, " + capacity.waiters() + " waiters and "
                 + capacity.activeRequests() + " other requests at once. It holds up to " + size(capacity.bodyBytes())
-                + " of request bodies and " + size(capacity.resultBytes()) + " of responses";
+                + " of request bodies, " + size(capacity.resultBytes()) + " of responses and " + capacity.leases()
+                + " leases";
     }
 
     /** Names the settings that the node cannot afford, and the remedy. Empty if it serves them all. */

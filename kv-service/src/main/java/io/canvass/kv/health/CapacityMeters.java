@@ -30,6 +30,7 @@ final class CapacityMeters implements MeterBinder {
                 "slow_client_bytes", capacity.slowClientBytes(),
                 "log_bytes", capacity.logBytes()));
         limits.put("http2_streams", capacity.http2Streams());
+        limits.put("leases", capacity.leases());
         limits.forEach((name, limit) -> Gauge.builder("kv.capacity", () -> limit)
                 .tag("budget", name)
                 .description("Size of the budget that the label names, computed from the heap and the limit on open files")

@@ -18,6 +18,7 @@ import org.springframework.stereotype.Component;
 @Component
 public final class Migrations {
     private final Writes writes;
+    private final LeaseBudget leases;
     private final ReadBarrier reads;
     private final GuardedQueries queries;
     private final Replication replication;
@@ -27,8 +28,9 @@ public final class Migrations {
 
     Migrations(
             Writes writes, ReadBarrier reads, GuardedQueries queries, Replication replication, ObjectProvider<FreeSpace> space,
-            KvProperties settings) {
+            LeaseBudget leases, KvProperties settings) {
         this.writes = writes;
+        this.leases = leases;
         this.reads = reads;
         this.queries = queries;
         this.replication = replication;
@@ -47,6 +49,7 @@ public final class Migrations {
         reads.awaitFreshness(Consistency.LINEARIZABLE);
         MigrationPage.Builder page = queries.migration(what, after).toBuilder();
         MigrationPage.Target.Builder target = page.getTargetBuilder().setSupported(replication.supports(Commands.ETCD_VERSION));
+        target.setMaxLeases(leases.maxLeases());
         space.stream().flatMap(free -> free.disks().stream())
                 .mapToLong(disk -> Math.max(0, disk.freeBytes() - disk.reserveBytes()))
                 .min()

@@ -50,6 +50,8 @@ public final class Refusal extends RuntimeException {
         TOO_STALE,
         RATE_LIMITED,
         TOO_MANY_WATCHES,
+        /** The new leases do not fit the heap of some member. */
+        TOO_MANY_LEASES,
         OVERLOADED,
         /** The range is too large to count within the request's time. */
         COUNT_TIMED_OUT,

@@ -41,6 +41,7 @@ public final class Writes {
     private final KeysInFlight inFlight;
     private final Security security;
     private final ResultSizes sizes;
+    private final LeaseBudget leases;
     private final ReadBarrier reads;
     private final GuardedQueries queries;
     private final RetryMeters retries;
@@ -52,6 +53,7 @@ public final class Writes {
             KeysInFlight inFlight,
             Security security,
             ResultSizes sizes,
+            LeaseBudget leases,
             ReadBarrier reads,
             GuardedQueries queries,
             RetryMeters retries) {
@@ -62,6 +64,7 @@ public final class Writes {
         this.inFlight = inFlight;
         this.security = security;
         this.sizes = sizes;
+        this.leases = leases;
         this.reads = reads;
         this.queries = queries;
         this.retries = retries;
@@ -88,7 +91,8 @@ public final class Writes {
     }
 
     /**
-     * Starts a write. It blocks only for a command that returns values or revokes a lease, or in {@link Admitted#holdWrite}.
+     * Starts a write. It blocks only for a command that returns values or revokes a lease, and in
+     * {@link Admitted#holdWrite} and {@link LeaseBudget#admit}.
      *
      * @param once the request's idempotency key and deadline
      * @param repeat whether a retry without a key is safe
@@ -166,8 +170,10 @@ public final class Writes {
         }
         long resultBytes = sizes.of(command);
         Optional<Admitted> request = Admitted.current();
-        request.ifPresent(holder -> holder.holdWrite(authorized::getSerializedSize, resultBytes));
-        Pending<Result> write = replicate(authorized, repeat);
+        Pending<Result> write = pending(repeat, leases.admit(authorized, () -> {
+            request.ifPresent(holder -> holder.holdWrite(authorized::getSerializedSize, resultBytes));
+            return propose(authorized, timeout);
+        }));
         request.ifPresent(holder -> holder.releaseLogAfter(write.done()));
         return security.writtenKeys().map(written -> audited(command, write, written)).orElse(write);
     }
@@ -266,7 +272,10 @@ public final class Writes {
     }
 
     private Pending<Result> replicate(Command command, Repeat repeat) {
-        CompletableFuture<Result> begun = propose(command, timeout);
+        return pending(repeat, propose(command, timeout));
+    }
+
+    private Pending<Result> pending(Repeat repeat, CompletableFuture<Result> begun) {
         return new Pending<>(begun, () -> await(begun, repeat == Repeat.SAFE ? Attempt.REPEATABLE_WRITE : Attempt.WRITE));
     }
 

@@ -33,15 +33,19 @@ final class MigratedData {
         this.leases = leases;
     }
 
-    /** Why the store cannot take the step's new leases; empty if it can. */
-    Optional<Refused> whyNoRoom(MigrationStep step) {
+    /** The IDs of the leases that must exist after the step. */
+    static LongStream leasesOf(MigrationStep step) {
         LongStream ofKeys = (step.hasLoad() ? step.getLoad().getKeyList() : step.getFollow().getEventList())
                 .stream().mapToLong(MigratedKey::getLease);
         LongStream granted = step.getLeases().getLeaseList().stream()
                 .filter(lease -> lease.getTtlMillis() != 0)
                 .mapToLong(MigratedLease::getId);
-        long all = batch.system().leases
-                + LongStream.concat(ofKeys, granted).distinct().filter(id -> id != 0 && leases.stored(id).isEmpty()).count();
+        return LongStream.concat(ofKeys, granted).filter(id -> id != 0).distinct();
+    }
+
+    /** Why the store cannot take the step's new leases; empty if it can. */
+    Optional<Refused> whyNoRoom(MigrationStep step) {
+        long all = batch.system().leases + leasesOf(step).filter(id -> leases.stored(id).isEmpty()).count();
         return all <= ApplyLimits.MAX_LEASES
                 ? Optional.empty()
                 : Optional.of(CommandRefusals.bound(Refused.Reason.TOO_MANY_LEASES, ApplyLimits.MAX_LEASES, all,

@@ -9,6 +9,7 @@ import java.util.Optional;
 import com.google.protobuf.ByteString;
 import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.kv.store.model.StoreException;
+import io.canvass.proto.kv.v1.Command;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -53,6 +54,12 @@ final class ResultQueue {
     /** @param principal empty if the command has none */
     Slot result(ByteString principal, ByteString key) {
         return new Slot(id(RESULT, principal, key));
+    }
+
+    /** The key of the row that holds the command's result, if one is stored. */
+    static byte[] rowOf(Command command) {
+        ByteString principal = command.getAuthority().getPrincipalBytes();
+        return SystemLayout.queued(id(RESULT, principal, command.getIdempotency().getKey()));
     }
 
     /** Like {@link #result}, for a series. */

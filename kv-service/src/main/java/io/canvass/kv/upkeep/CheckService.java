@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
 import io.canvass.kv.replica.Alarms;
+import io.canvass.kv.replica.LeaseLimit;
 import io.canvass.kv.replica.ServiceGate;
 import io.canvass.proto.kv.v1.Alarm;
 import io.canvass.proto.kv.v1.CheckGrpc;
@@ -75,6 +76,8 @@ public final class CheckService extends CheckGrpc.CheckImplBase {
     public void look(LookRequest request, StreamObserver<LookResponse> responses) {
         Optional<Attached> node = gate.admit(request.getClusterId(), responses);
         if (node.isPresent()) {
+            node.get().own().leases()
+                    .announced(new LeaseLimit.Budget(request.getSmallestMember(), request.getMaxLeases()));
             responses.onNext(node.get().own().look(request.getIndex()));
             responses.onCompleted();
         }

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 import io.canvass.kv.disk.FreeSpace;
+import io.canvass.kv.replica.LeaseLimit;
 import io.canvass.kv.replica.SpaceGuard;
 import io.canvass.kv.store.KvStore;
 import io.canvass.kv.store.StateSample;
@@ -22,12 +23,14 @@ final class LocalState {
 
     private final KvStore store;
     private final SpaceGuard space;
+    private final LeaseLimit leases;
     private final Supplier<Optional<FreeSpace.Disk>> stateDisk;
 
     /** @param stateDisk the latest measurement of the disk that holds the state */
-    LocalState(KvStore store, SpaceGuard space, Supplier<Optional<FreeSpace.Disk>> stateDisk) {
+    LocalState(KvStore store, SpaceGuard space, LeaseLimit leases, Supplier<Optional<FreeSpace.Disk>> stateDisk) {
         this.store = store;
         this.space = space;
+        this.leases = leases;
         this.stateDisk = stateDisk;
     }
 
@@ -45,13 +48,17 @@ final class LocalState {
         });
     }
 
+    LeaseLimit leases() {
+        return leases;
+    }
+
     long appliedIndex() {
         return store.state().appliedIndex();
     }
 
     /** Does no I/O. */
     LookResponse look(long index) {
-        LookResponse.Builder response = LookResponse.newBuilder();
+        LookResponse.Builder response = LookResponse.newBuilder().setMaxLeases(leases.own().leases());
         hashes(List.of(index)).forEach((at, hash) -> response.addSamples(message(at, hash)));
         space.ownShortage().ifPresent(response::setDiskAlarm);
         disk().ifPresent(response::setStateDisk);

@@ -14,6 +14,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
+import io.canvass.kv.replica.LeaseLimit;
 import io.canvass.kv.replica.PeerAccess;
 import io.canvass.kv.replica.PeerCall;
 import io.canvass.kv.replica.PeerReply;
@@ -94,6 +95,7 @@ final class ReplicaChecks implements AutoCloseable {
         Map<String, LookResponse> answers = ask(status, index);
         disksLow = disksLow(status, answers);
         peerDisks = peerDisks(status, answers);
+        collectLeaseBudgets(status, answers);
         countDisks();
         compare(status, answers);
     }
@@ -101,9 +103,12 @@ final class ReplicaChecks implements AutoCloseable {
     // ---- queries
 
     private Map<String, LookResponse> ask(RaftStatus status, long index) {
+        LeaseLimit.Budget smallest = own.leases().smallest();
         LookRequest request = LookRequest.newBuilder()
                 .setClusterId(Uuids.bytes(status.clusterId()))
                 .setIndex(index)
+                .setMaxLeases(smallest.leases())
+                .setSmallestMember(smallest.nodeId())
                 .build();
         Map<String, PeerCall<LookResponse>> asked = new TreeMap<>();
         for (RaftStatus.Peer peer : status.peers()) {
@@ -122,6 +127,12 @@ final class ReplicaChecks implements AutoCloseable {
 
     private Duration timeout() {
         return Duration.ofNanos(Math.min(MAX_WAIT_NANOS, interval.toNanos()));
+    }
+
+    private void collectLeaseBudgets(RaftStatus status, Map<String, LookResponse> answers) {
+        Map<String, Integer> budgets = new TreeMap<>();
+        answers.forEach((node, answer) -> budgets.put(node, answer.getMaxLeases()));
+        own.leases().collected(status.peers().stream().map(peer -> peer.key().nodeId()).toList(), budgets);
     }
 
     // ---- disks

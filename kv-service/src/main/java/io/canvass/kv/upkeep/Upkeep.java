@@ -11,6 +11,7 @@ import io.canvass.kv.disk.FreeSpace;
 import io.canvass.kv.node.Replica;
 import io.canvass.kv.replica.Alarms;
 import io.canvass.kv.replica.BackgroundWrites;
+import io.canvass.kv.replica.LeaseLimit;
 import io.canvass.kv.replica.SpaceGuard;
 import io.canvass.kv.replica.VersionGate;
 import io.canvass.kv.store.KvStore;
@@ -32,15 +33,17 @@ public final class Upkeep implements AutoCloseable {
     private final KvProperties settings;
     private final FreeSpace free;
     private final SpaceGuard space;
+    private final LeaseLimit leases;
     private final CheckService checkService;
     private final WatchedService watchedService;
     private final List<Runnable> stops = new ArrayList<>();
 
-    public Upkeep(Host host, KvProperties settings, FreeSpace free, SpaceGuard space) {
+    public Upkeep(Host host, KvProperties settings, FreeSpace free, SpaceGuard space, LeaseLimit leases) {
         this.host = host;
         this.settings = settings;
         this.free = free;
         this.space = space;
+        this.leases = leases;
         checkService = new CheckService(host, settings.check().interval(), host::nanoTime);
         watchedService = new WatchedService(host);
     }
@@ -106,7 +109,7 @@ public final class Upkeep implements AutoCloseable {
     }
 
     private ReplicaChecks startChecks(Replica replica) {
-        LocalState own = new LocalState(replica.store(), space, () -> free.disk(settings.stateDirectory()));
+        LocalState own = new LocalState(replica.store(), space, leases, () -> free.disk(settings.stateDirectory()));
         GuardedScheduler thread = new GuardedScheduler(host, "kv-replica-checks");
         ReplicaChecks checks =
                 new ReplicaChecks(replica, replica, own, checkService, space, settings.check().interval(), thread);

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 import io.canvass.kv.assembly.PartsAsBeans;
@@ -14,15 +15,19 @@ import io.canvass.kv.config.Capacity;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.lease.LeaseDeadlines;
 import io.canvass.kv.lease.QueueWatch;
+import io.canvass.kv.replica.LeaseLimit;
 import io.canvass.kv.replica.ResultMemory;
 import io.canvass.kv.security.AuditLog;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.server.tomcat.connection.BoundedEndpoint;
 import io.canvass.kv.server.tomcat.fast.FastPath;
+import io.canvass.kv.service.LeaseBudget;
 import io.canvass.kv.service.Outages;
+import io.canvass.kv.store.LeaseDemand;
 import io.canvass.kv.tasks.GuardedScheduler;
 import io.canvass.kv.tls.HttpTlsConfiguration;
 import io.canvass.kv.watch.WatchHub;
+import io.canvass.proto.kv.v1.Command;
 import io.canvass.raft.runtime.Host;
 import org.apache.tomcat.util.net.SocketWrapperBase;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -253,9 +258,17 @@ public final class TestServer {
         ServiceLayer layer(
                 @Qualifier("timers") GuardedScheduler timers, KvProperties settings, Capacity capacity, LocalStore store,
                 WatchHub hub, QueueWatch queues, LeaseDeadlines deadlines, Outages outages, ResultMemory results,
-                Security security, AuditLog audit) {
-            return new ServiceLayer(timers, settings, capacity,
-                    new ServiceLayer.Sources(store, store, hub, queues, deadlines, outages, results, security, audit));
+                Security security, AuditLog audit, LeaseLimit limit) {
+            Function<Command, LeaseDemand> demand = command -> LeaseDemand.in(store.store()).apply(command);
+            LeaseBudget.Sources leases = new LeaseBudget.Sources(
+                    limit, () -> (int) demand.apply(Command.getDefaultInstance()).stored(), demand);
+            return new ServiceLayer(timers, settings, capacity, new ServiceLayer.Sources(
+                    store, store, hub, queues, deadlines, leases, outages, results, security, audit));
+        }
+
+        @Bean
+        LeaseLimit leaseLimit(Capacity capacity) {
+            return new LeaseLimit(new LeaseLimit.Budget("kv-1", capacity.leases()));
         }
 
         @Bean

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
+import io.canvass.kv.store.model.ApplyLimits;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -68,20 +69,35 @@ class CapacityTest {
     private static void assertFits(KvProperties settings, long mebibytes) {
         Resources resources = new Resources(mebibytes * MIB, 1 << 20);
         for (Capacity.Port port : ports()) {
-            Capacity capacity = Capacity.of(settings, port, resources);
-            long worst = Capacity.BASE_BYTES
-                    + EtcdCapacity.of(settings.etcd(), port, resources).heapBytes()
-                    + capacity.connections() * port.connectionBytes()
-                    + (capacity.watches() + capacity.waiters()) * port.waitingBytes()
-                    + capacity.activeRequests() * port.activeBytes()
-                    + capacity.bodyBytes() * Capacity.BODY_COPIES
-                    + (capacity.resultBytes() + capacity.responseBytes()) * Capacity.RESULT_COPIES
-                    + capacity.watchBufferBytes()
-                    + capacity.slowClientBytes()
-                    + capacity.http2Streams() * Capacity.STREAM_BYTES
-                    + capacity.logBytes() * 3 / 2;
-            assertThat(worst).as("%s", port).isLessThanOrEqualTo(mebibytes * MIB);
+            assertThat(worstBytes(settings, port, resources)).as("%s", port).isLessThanOrEqualTo(mebibytes * MIB);
         }
+    }
+
+    private static long worstBytes(KvProperties settings, Capacity.Port port, Resources resources) {
+        Capacity capacity = Capacity.of(settings, port, resources);
+        return Capacity.BASE_BYTES
+                + EtcdCapacity.of(settings.etcd(), port, resources).heapBytes()
+                + capacity.connections() * port.connectionBytes()
+                + (capacity.watches() + capacity.waiters()) * port.waitingBytes()
+                + capacity.activeRequests() * port.activeBytes()
+                + capacity.bodyBytes() * Capacity.BODY_COPIES
+                + (capacity.resultBytes() + capacity.responseBytes()) * Capacity.RESULT_COPIES
+                + capacity.watchBufferBytes()
+                + capacity.slowClientBytes()
+                + capacity.http2Streams() * Capacity.STREAM_BYTES
+                + (long) capacity.leases() * Capacity.LEASE_BYTES
+                + capacity.logBytes() * 3 / 2;
+    }
+
+    /** The serial collector reports 793 MiB for the chart's heap. */
+    @ParameterizedTest
+    @ValueSource(longs = {793, 820, 3277, 65_536})
+    void fromTheChartsHeapOnEveryLeaseThatTheStoreAllowsFitsBesideTheOtherBudgets(long mebibytes) {
+        Resources resources = new Resources(mebibytes * MIB, 20_000);
+        Capacity.Port port = new Capacity.Port(10_000, true, false);
+
+        assertThat((long) Capacity.of(WITH_ETCD, port, resources).leases()).isEqualTo(ApplyLimits.MAX_LEASES);
+        assertThat(worstBytes(DEFAULTS, port, resources)).isLessThan(mebibytes * MIB * 9 / 10);
     }
 
     @ParameterizedTest

@@ -31,6 +31,7 @@ class SizingPageTest {
         assertThat(alone.waiters()).isGreaterThanOrEqualTo(numbers(cells[2]).getFirst());
         assertThat(withEtcd.watches()).isGreaterThanOrEqualTo(numbers(cells[1]).getLast());
         assertThat(withEtcd.waiters()).isGreaterThanOrEqualTo(numbers(cells[2]).getLast());
+        assertThat(withEtcd.leases()).isGreaterThanOrEqualTo(numbers(cells[3]).getFirst());
     }
 
     private static Capacity capacity(long gibibytes, Map<String, String> settings) {

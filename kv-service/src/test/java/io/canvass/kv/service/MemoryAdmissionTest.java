@@ -56,7 +56,8 @@ class MemoryAdmissionTest {
                 "watch.max-buffered-size=64MB", "stream.max-open=4", "request.timeout=2s");
         Capacity usual = Capacity.of(settings);
         Capacity small = new Capacity(usual.watches(), usual.waiters(), 2 * MIB, 2 * MIB, usual.watchBufferBytes(), THREADS,
-                usual.connections(), usual.slowClientBytes(), usual.logBytes(), usual.responseBytes(), 0, usual.files());
+                usual.connections(), usual.slowClientBytes(), usual.logBytes(), usual.responseBytes(), 0,
+                usual.leases(), usual.files());
         return TestServer.start(settings, List.<Object>of(small, new ResultMemory(Host.SYSTEM, small.resultBytes())),
                 "--server.tomcat.connection-timeout=10m");
     }

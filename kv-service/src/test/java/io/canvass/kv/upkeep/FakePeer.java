@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.canvass.kv.replica.Disks;
+import io.canvass.kv.replica.LeaseLimit;
 import io.canvass.kv.replica.LoopbackPeers;
 import io.canvass.kv.store.KvStore;
 import io.canvass.proto.kv.v1.CheckGrpc;
@@ -45,7 +46,8 @@ final class FakePeer implements AutoCloseable {
         this.base = new LogBase(
                 new LogPosition(epoch, index), Configuration.ofVoters(List.of(NodeOnDisk.member(NODE, "127.0.0.1:1"))));
         CheckService service = new CheckService(Host.SYSTEM, Duration.ofSeconds(1), System::nanoTime);
-        LocalState own = new LocalState(store, Disks.withRoom(), Optional::empty);
+        LeaseLimit leases = new LeaseLimit(new LeaseLimit.Budget("peer", 1000));
+        LocalState own = new LocalState(store, Disks.withRoom(), leases, Optional::empty);
         service.attach(cluster, own, Runnable::run, this::copyTo, folder.resolve("copies"));
         server.serve(NODE, lies ? thatIgnoresWhatIsNeeded(service) : service);
     }

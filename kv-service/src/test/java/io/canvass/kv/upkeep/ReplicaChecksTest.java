@@ -20,6 +20,7 @@ import io.canvass.kv.disk.Inodes;
 import io.canvass.kv.replica.AlarmTexts;
 import io.canvass.kv.replica.Disks;
 import io.canvass.kv.replica.FakeRaft;
+import io.canvass.kv.replica.LeaseLimit;
 import io.canvass.kv.replica.LoopbackPeers;
 import io.canvass.kv.replica.SpaceGuard;
 import io.canvass.kv.replica.Statuses;
@@ -66,6 +67,7 @@ class ReplicaChecksTest {
     private final SpaceGuard space = Disks.withRoom();
     private final Map<String, KvStore> stores = new HashMap<>();
     private final Map<String, FreeSpace.Disk> disks = new ConcurrentHashMap<>();
+    private final Map<String, LeaseLimit> leases = new HashMap<>();
 
     @AfterEach
     void close() {
@@ -304,12 +306,30 @@ class ReplicaChecksTest {
         assertThat(checks(INTERVAL).disks()).containsEntry("kv-1", disk(1000, 600));
     }
 
+    @Test
+    void everyNodeLearnsTheSmallestBudgetForLeases() {
+        LeaseLimit.Budget small = new LeaseLimit.Budget("kv-2", 10);
+        leases.put("kv-2", new LeaseLimit(small));
+        realNode("kv-0", "value");
+        realNode("kv-2", "value");
+        ReplicaChecks checks = checks(INTERVAL);
+
+        checks.round();
+        checks.round();
+
+        assertThat(leases.values()).hasSize(3).extracting(LeaseLimit::smallest).containsOnly(small);
+    }
+
+    private LeaseLimit leases(String node) {
+        return leases.computeIfAbsent(node, _ -> new LeaseLimit(new LeaseLimit.Budget(node, 1000)));
+    }
+
     private static DiskSpace disk(long totalBytes, long spareBytes) {
         return DiskSpace.newBuilder().setTotalBytes(totalBytes).setSpareBytes(spareBytes).build();
     }
 
     private ReplicaChecks checks(Duration interval) {
-        LocalState own = new LocalState(own(), space, () -> Optional.ofNullable(disks.get("kv-1")));
+        LocalState own = new LocalState(own(), space, leases("kv-1"), () -> Optional.ofNullable(disks.get("kv-1")));
         return new ReplicaChecks(
                 raft, peers, own, service, space, interval, new ScheduledThreadPoolExecutor(0));
     }
@@ -343,7 +363,7 @@ class ReplicaChecksTest {
         CheckService answers = new CheckService(Host.SYSTEM, INTERVAL, clock::get);
         answers.attach(
                 Statuses.CLUSTER,
-                new LocalState(store, Disks.withRoom(), () -> Optional.ofNullable(disks.get(node))),
+                new LocalState(store, Disks.withRoom(), leases(node), () -> Optional.ofNullable(disks.get(node))),
                 Runnable::run,
                 _ -> {
                     throw new AssertionError("no copy is asked for");

@@ -84,8 +84,10 @@ public enum ProblemType {
             "The sum would be below min, above max or too large for 64 bits. 'current' contains the counter's value.",
             "Add a smaller amount, or change min or max."),
     TOO_MANY_LEASES("too-many-leases", 409, "Too many leases", Outcome.NOT_APPLIED, true,
-            "The cluster has the maximum number of leases, given in 'limit'. Each key or lock with its own TTL counts as one lease.",
-            "Revoke unused leases, or attach several keys to one lease."),
+            "The cluster has the maximum number of leases, given in 'limit'. Each key or lock with its own TTL counts"
+                    + " as one lease.",
+            "Revoke unused leases, or attach several keys to one lease. If 'property' is capacity.leases, you can also"
+                    + " give the node that the error names a larger heap."),
     ROLE_IN_USE("role-in-use", 409, "The role is in use", Outcome.NOT_APPLIED, false,
             "A token or certificate still has this role, and would lose rights if the role were deleted.",
             "Revoke the token or certificate first, or change the role with PUT."),

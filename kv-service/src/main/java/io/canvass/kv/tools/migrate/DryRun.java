@@ -46,6 +46,9 @@ final class DryRun {
         List<Long> leases = source.leaseIds();
         if (leases.size() > ApplyLimits.MAX_LEASES) {
             obstacle("etcd has " + leases.size() + " leases, but Canvass allows " + ApplyLimits.MAX_LEASES + ". Revoke some.");
+        } else if (cluster.hasMaxLeases() && leases.size() > cluster.getMaxLeases()) {
+            obstacle("etcd has " + leases.size() + " leases, but the smallest heap of the cluster has space for "
+                    + cluster.getMaxLeases() + " (capacity.leases). Give each node a larger heap.");
         }
         checkKeys(new HashSet<>(leases));
         if (!resumes && cluster.hasFreeBytes() && bytes > cluster.getFreeBytes()) {

@@ -24,6 +24,7 @@ import io.canvass.kv.api.Wire;
 import io.canvass.kv.etcd.EtcdNode;
 import io.canvass.kv.etcd.RealEtcd;
 import io.canvass.kv.etcd.auth.Script;
+import io.canvass.kv.replica.LeaseLimit;
 import io.canvass.kv.replica.ReplicationException;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.MigrationSteps;
@@ -320,6 +321,21 @@ class MigrateCommandTest extends ApiTest {
                 "is not below etcd's", "The value of 'a'", "The value of 'zzz", "zzz...' has 32769 bytes", "Not all members", "Obstacles: 6.");
         assertThat(store.commands()).hasSize(commands);
         assertThat(source.revision()).isEqualTo(revision);
+    }
+
+    @Test
+    void leasesThatExceedTheBudgetAreAnObstacleAndStopTheCopy() {
+        store.speak(Commands.ETCD_USERS_VERSION);
+        List.of("a", "b").forEach(key -> source.put(key, "1", source.grant(0, 600)));
+        LeaseLimit limit = server.bean(LeaseLimit.class);
+        limit.announced(new LeaseLimit.Budget("kv-3", 1));
+        try {
+            assertExit(kvctl("copy", "--dry-run", "--etcd=" + etcd.url()), ExitStatus.REFUSED, "has space for 1");
+            assertExit(copy(), ExitStatus.REFUSED, "the heap of kv-3");
+        } finally {
+            limit.announced(limit.own());
+        }
+        assertExit(copy(), ExitStatus.DONE);
     }
 
     @Test

@@ -49,7 +49,7 @@ class BurstTest {
         Capacity small = Capacity.of(TestServer.SMALL, Capacity.Port.DEFAULT, new Resources(64 << 20, 20_000));
         Capacity capacity = new Capacity(small.watches(), small.waiters(), small.bodyBytes(), small.resultBytes(),
                 small.watchBufferBytes(), small.activeRequests(), 2 * REQUESTS, small.slowClientBytes(), small.logBytes(),
-                small.responseBytes(), 0, small.files());
+                small.responseBytes(), 0, small.leases(), small.files());
         return TestServer.start(TestServer.SMALL, List.of(capacity, new ServletRegistrationBean<>(new Blocking(), "/block")), settings);
     }
 
