@@ -5,7 +5,8 @@
 . .ci/report.sh
 
 # Tests that need what this script cannot install: a container engine, or the right to mount or to create namespaces.
-readonly MAY_SKIP='DockerIT|FullDiskIT|AgedClusterIT|TimedAgedCluster|ReadOnlyDiskIT|PowerCutIT|NetworkFaultsIT|FaultTableIT|DetourFaultsIT|PreferredLeaderIT|TimedFaultTable|TimedStability'
+MAY_SKIP='DockerIT|FullDiskIT|AgedClusterIT|TimedAgedCluster|ReadOnlyDiskIT|PowerCutIT|NetworkFaultsIT|FaultTableIT'
+readonly MAY_SKIP+='|DetourFaultsIT|PreferredLeaderIT|TimedFaultTable|TimedStability|ReplacementIT|TimedReplacement'
 readonly TIER_BEGUN=target/tier-begun STEP_LOG=target/ci-step.log
 MAVEN=(mvn -B -ntp) RAM_DISK="" STRICT="" RESULTS="" PASSED="" FAILED="" PROVIDED=" "
 

@@ -2,9 +2,11 @@
  * delayed-links HOSTS: creates the TUN devices link1 to linkHOSTS, prints a line, and carries IPv4 packets between them.
  * Host N has the address x.x.x.N. Unlike netem, this needs no optional part of the kernel.
  *
- * The input consists of triples of big-endian 32-bit numbers: a host, the one-way delay of its links in microseconds,
- * and their bytes per second, or 0 for no limit. A negative delay drops all packets. A link has the longer delay and
- * the lower rate of its two hosts. The program ends with its input.
+ * The input consists of groups of four big-endian 32-bit numbers: a host, the one-way delay of its links in
+ * microseconds, their bytes per second or 0 for no limit, and a queue in microseconds. A negative delay drops all
+ * packets. A link has the longer delay and the lower rate of its two hosts. With a queue above 0, the rate is that of
+ * the host's uplink instead, which all its packets share, and which drops those that do not fit into the queue.
+ * The program ends with its input.
  */
 #define _GNU_SOURCE
 #include <arpa/inet.h>
@@ -35,6 +37,11 @@ static struct queue {
     /* When the last packet has left its sender. */
     long sent_micros;
 } queues[MAX_HOSTS + 1][MAX_HOSTS + 1];
+
+static struct uplink {
+    long bytes_per_second, queue_micros;
+    long sent_micros;
+} uplinks[MAX_HOSTS + 1];
 
 /* The input, and then each host's device. */
 static struct pollfd files[MAX_HOSTS + 1] = {{STDIN_FILENO, POLLIN, 0}};
@@ -78,6 +85,19 @@ static long larger(long one, long other) {
     return one > other ? one : other;
 }
 
+/* Returns when the packet has left the uplink, or -1 if it is dropped. */
+static long upload(struct uplink *uplink, long size) {
+    long now = now_micros();
+    if (uplink->queue_micros == 0) {
+        return now;
+    }
+    long waiting_micros = larger(0, uplink->sent_micros - now) + size * 1000000 / uplink->bytes_per_second;
+    if (waiting_micros > uplink->queue_micros) {
+        return -1;
+    }
+    return uplink->sent_micros = now + waiting_micros;
+}
+
 static void receive(int from) {
     static unsigned char data[65536];
     long size;
@@ -87,12 +107,13 @@ static void receive(int from) {
             continue;
         }
         struct queue *queue = &queues[from][to];
-        struct packet *packet = queue->bytes < MAX_QUEUED_BYTES ? malloc(sizeof *packet + size) : NULL;
+        long uploaded_micros = queue->bytes < MAX_QUEUED_BYTES ? upload(&uplinks[from], size) : -1;
+        struct packet *packet = uploaded_micros >= 0 ? malloc(sizeof *packet + size) : NULL;
         if (packet == NULL) {
             continue;
         }
         packet->next = NULL;
-        queue->sent_micros = larger(now_micros(), queue->sent_micros)
+        queue->sent_micros = larger(uploaded_micros, queue->sent_micros)
                 + larger(sending_micros(from, size), sending_micros(to, size));
         packet->due_micros = queue->sent_micros + larger(delay_micros[from], delay_micros[to]);
         packet->size = size;
@@ -104,12 +125,14 @@ static void receive(int from) {
 }
 
 static void read_delay(void) {
-    uint32_t triple[3];
-    if (read(STDIN_FILENO, triple, sizeof triple) != sizeof triple || ntohl(triple[0]) > MAX_HOSTS) {
+    uint32_t group[4];
+    if (read(STDIN_FILENO, group, sizeof group) != sizeof group || ntohl(group[0]) > MAX_HOSTS) {
         exit(0);
     }
-    delay_micros[ntohl(triple[0])] = (int32_t)ntohl(triple[1]);
-    bytes_per_second[ntohl(triple[0])] = (int32_t)ntohl(triple[2]);
+    int32_t host = ntohl(group[0]), rate = ntohl(group[2]), queue_micros = ntohl(group[3]);
+    delay_micros[host] = (int32_t)ntohl(group[1]);
+    bytes_per_second[host] = queue_micros == 0 ? rate : 0;
+    uplinks[host] = (struct uplink){.bytes_per_second = rate, .queue_micros = queue_micros};
 }
 
 int main(int count, char **arguments) {

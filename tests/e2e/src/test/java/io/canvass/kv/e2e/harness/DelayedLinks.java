@@ -21,9 +21,11 @@ public final class DelayedLinks {
     private static final String SOURCE = "delayed-links.c";
     private static final int UNLIMITED = 0;
 
+    private final List<NamespacedNode> nodes;
     private final Process relay;
 
     public DelayedLinks(List<NamespacedNode> nodes) throws IOException {
+        this.nodes = List.copyOf(nodes);
         try (InputStream text = requireNonNull(DelayedLinks.class.getResourceAsStream("/" + SOURCE), SOURCE)) {
             Files.copy(text, Path.of(SOURCE), StandardCopyOption.REPLACE_EXISTING);
         }
@@ -50,18 +52,33 @@ public final class DelayedLinks {
      * heartbeats.
      */
     public void slow(NamespacedNode node, Duration oneWay, int bytesPerSecond) {
-        send(node, Math.toIntExact(TimeUnit.MICROSECONDS.convert(oneWay)), bytesPerSecond);
+        send(node, micros(oneWay), bytesPerSecond, 0);
+    }
+
+    /**
+     * Puts the node behind a router, until the next {@link #delay}. Its packets to all peers share one queue, which
+     * drops what does not fit. From now on, its packets have the usual 1,500 bytes, and its new connections use CUBIC,
+     * as Linux does by default. BBR would fill no queue.
+     */
+    public void limitUplink(NamespacedNode node, Duration oneWay, int bytesPerSecond, Duration queue) {
+        nodes.stream().filter(other -> other != node).forEach(other -> shell(node.inside(
+                "ip route replace " + other.address() + " dev link" + node.number() + " mtu 1500 congctl cubic")));
+        send(node, micros(oneWay), bytesPerSecond, micros(queue));
     }
 
     /** Drops each packet from and to the node, until the next {@link #delay}. */
     public void cut(NamespacedNode node) {
-        send(node, -1, UNLIMITED);
+        send(node, -1, UNLIMITED, 0);
     }
 
-    private void send(NamespacedNode node, int delayMicros, int bytesPerSecond) {
+    private static int micros(Duration time) {
+        return Math.toIntExact(TimeUnit.MICROSECONDS.convert(time));
+    }
+
+    private void send(NamespacedNode node, int delayMicros, int bytesPerSecond, int queueMicros) {
         try {
-            relay.getOutputStream().write(ByteBuffer.allocate(3 * Integer.BYTES)
-                    .putInt(node.number()).putInt(delayMicros).putInt(bytesPerSecond).array());
+            relay.getOutputStream().write(ByteBuffer.allocate(4 * Integer.BYTES)
+                    .putInt(node.number()).putInt(delayMicros).putInt(bytesPerSecond).putInt(queueMicros).array());
             relay.getOutputStream().flush();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -58,6 +58,10 @@ public final class Http implements AutoCloseable {
         return send(request);
     }
 
+    Reply put(String url, byte[] body) {
+        return send(request(url).PUT(BodyPublishers.ofByteArray(body)));
+    }
+
     /**
      * @param json the body; empty for none
      * @param headers alternating names and values

@@ -24,20 +24,24 @@ public final class NamespacedNode {
     public static final int PEER_PORT = 9080;
     public static final int HTTP_PORT = 8080;
 
+    /** The usual number of voters. There are addresses for twice as many hosts. */
+    static final int SIZE = 3;
+
     private static final String SUBNET = "192.0.2.";
-    private static final int SIZE = 3;
 
     private final int number;
     private final String id;
     private final String address;
+    private final String voters;
     private final Access access;
     private final Http http;
     private final List<Process> helpers = new ArrayList<>();
     /** The node, and the process that copies its output to the log, as a container runtime does. */
     private List<Process> pipeline = List.of();
 
-    private NamespacedNode(int number, Access access) {
+    private NamespacedNode(int number, String voters, Access access) {
         this.number = number;
+        this.voters = voters;
         this.access = access;
         id = "kv-" + number;
         address = SUBNET + number;
@@ -46,21 +50,28 @@ public final class NamespacedNode {
         shell(inside("sh -c 'ip link set lo up && ip address add " + address + "/24 dev eth0 && ip link set eth0 up'"));
     }
 
-    /** Creates the network of three nodes, without starting them. */
-    static List<NamespacedNode> create(Access admin) {
+    /** Creates the network of the nodes, without starting them. */
+    static List<NamespacedNode> create(int size, Access admin) {
         shell("mount -t tmpfs none /run && ip link add br0 type bridge && ip address add " + SUBNET + "254/24 dev br0 && ip link set br0 up");
         shell("ip link set lo up");
-        return IntStream.rangeClosed(1, SIZE).mapToObj(number -> new NamespacedNode(number, admin)).toList();
+        return createHosts(1, size, admin);
     }
 
     /** Adds three hosts for another store to the network. */
     public static List<NamespacedNode> createSecondCluster(Access admin) {
-        return IntStream.rangeClosed(SIZE + 1, 2 * SIZE).mapToObj(number -> new NamespacedNode(number, admin)).toList();
+        return createHosts(SIZE + 1, 2 * SIZE, admin);
+    }
+
+    private static List<NamespacedNode> createHosts(int first, int last, Access admin) {
+        String voters = IntStream.rangeClosed(first, last)
+                .mapToObj(n -> "kv-" + n + "@" + SUBNET + n + ":" + PEER_PORT)
+                .collect(Collectors.joining(","));
+        return IntStream.rangeClosed(first, last).mapToObj(n -> new NamespacedNode(n, voters, admin)).toList();
     }
 
     /** Creates the network and starts three nodes without TLS and tokens. Detours would end their pre-votes. */
     public static List<NamespacedNode> startCluster(List<String> application, Duration timeout) {
-        List<NamespacedNode> nodes = create(Access.OPEN);
+        List<NamespacedNode> nodes = create(SIZE, Access.OPEN);
         List<String> settings = List.of("--kv.security.insecure=true", "--kv.raft.detours=false",
                 "--kv.raft.election-timeout=" + timeout.toMillis() + "ms");
         nodes.forEach(node -> node.start(List.of(), application, settings, Map.of()));
@@ -74,7 +85,6 @@ public final class NamespacedNode {
 
     /** Does not wait for readiness. */
     void start(List<String> launcher, List<String> application, List<String> settings, Map<String, String> environment) {
-        int first = number <= SIZE ? 1 : SIZE + 1;
         List<String> command = new ArrayList<>(launcher);
         command.add(Repository.java());
         command.addAll(application);
@@ -85,9 +95,7 @@ public final class NamespacedNode {
                 "--kv.node.id=" + id,
                 "--kv.data-dir=" + data(),
                 "--kv.cluster.form-delay=0s",
-                "--kv.cluster.voters=" + IntStream.range(first, first + SIZE)
-                        .mapToObj(n -> "kv-" + n + "@" + SUBNET + n + ":" + PEER_PORT)
-                        .collect(Collectors.joining(","))));
+                "--kv.cluster.voters=" + voters));
         startProgram(command, environment);
     }
 
@@ -183,6 +191,15 @@ public final class NamespacedNode {
                 .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
                 .reduce(Double::sum)
                 .orElseThrow(() -> new AssertionError(id + " has no metric " + prefix));
+    }
+
+    /** The metrics with etcd's names, of a node with TLS. */
+    public String etcdMetrics() {
+        return http.get("https://" + id + ":" + ZonedCluster.ETCD_PORT + "/metrics").body();
+    }
+
+    public Http.Reply put(String key, byte[] value) {
+        return http.put(url() + "/v1/kv/" + key, value);
     }
 
     public boolean acceptsAWrite() {

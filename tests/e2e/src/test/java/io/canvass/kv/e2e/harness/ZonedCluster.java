@@ -73,11 +73,18 @@ public final class ZonedCluster {
 
     /** @param launcher if not empty, a command that starts each JVM and delays its syncs in place of the {@link FaultyDisk} */
     public static void runAndExit(List<String> launcher, Tempo tempo, List<String> application, List<String> settings, Scenario scenario) {
+        runAndExit(NamespacedNode.SIZE, launcher, tempo, application, settings, scenario);
+    }
+
+    /** @param voters up to six, in place of three */
+    public static void runAndExit(
+            int voters, List<String> launcher, Tempo tempo, List<String> application, List<String> settings,
+            Scenario scenario) {
         // Otherwise the JDK's client repeats a GET whose connection was closed.
         System.setProperty("jdk.httpclient.redirects.retrylimit", "1");
         try {
             Secured secured = new Secured();
-            List<NamespacedNode> nodes = NamespacedNode.create(secured.access());
+            List<NamespacedNode> nodes = NamespacedNode.create(voters, secured.access());
             ZonedCluster cluster = new ZonedCluster(secured, nodes, launcher, tempo, application, settings);
             cluster.form();
             scenario.run(cluster);

@@ -179,11 +179,11 @@ public final class SteadyLoad implements AutoCloseable {
         }
     }
 
-    /** The numbers of kinds and of targets have no common divisor, so each target gets each kind. */
+    /** Each round over the targets begins with the next kind, so each target gets each kind. */
     private void send(Target target, int number, long dueNanos) {
         Api api = target.api();
         String key = prefix + ThreadLocalRandom.current().nextInt(KEYS);
-        int kind = number % 5;
+        int kind = (number / targets.size() + number % targets.size()) % 5;
         boolean writes = kind % 2 == 0;
         Runnable request = switch (kind) {
             case 0, 2 -> () -> write(api, key, "v" + number);
