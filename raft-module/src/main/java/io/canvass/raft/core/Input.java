@@ -1,6 +1,7 @@
 package io.canvass.raft.core;
 
 import java.util.List;
+import java.util.Set;
 
 /**
  * An event for the core to process. The runtime must read the clock after it dequeues the event: an earlier time could
@@ -107,8 +108,13 @@ public sealed interface Input {
      * The state machine is durable up to {@code upTo}, so the log may be compacted that far.
      *
      * @param must compact up to this index even if a peer still needs the entries; at most {@code upTo}
+     * @param awaited the node IDs of the peers for which a leader keeps entries, besides those that get a snapshot
      */
-    record Compact(long nowNanos, long upTo, long must) implements Input {}
+    record Compact(long nowNanos, long upTo, long must, Set<String> awaited) implements Input {
+        public Compact(long nowNanos, long upTo, long must) {
+            this(nowNanos, upTo, must, Set.of());
+        }
+    }
 
     /** An {@link Effect.InstallSnapshot} has finished and is durable. */
     record SnapshotInstalled(long nowNanos, LogBase base) implements Input {}

@@ -7,6 +7,9 @@ import java.util.List;
  * announcement travels like a commit index, and replaces the commit notice for its entries.
  */
 final class LogSender {
+    /** No entries are kept for a peer that is silent for so many election timeouts. A detour takes far fewer. */
+    private static final int SILENT_TIMEOUTS = 30;
+
     private final ReplicaState state;
     private final ReplicaLog log;
     private final RaftConfig config;
@@ -309,9 +312,15 @@ final class LogSender {
         }
     }
 
-    /** Whether compacting up to this index would delete entries that a peer will need after installing its snapshot. */
-    boolean isNeededAfterSnapshot(long upTo) {
-        long then = state.now() - config.electionTimeoutNanos();
-        return leader.peers().stream().anyMatch(peer -> peer.needsAfterSnapshot(upTo, then));
+    /** Keeps the entries that a live peer lacks, and returns how far the log may be compacted. */
+    long hold(Input.Compact compact) {
+        long then = Math.max(0, state.now() - SILENT_TIMEOUTS * config.electionTimeoutNanos());
+        long upTo = compact.upTo();
+        for (Progress peer : leader.peers()) {
+            if (peer.lastHeardNanos() >= then) {
+                upTo = Math.min(upTo, peer.hold(compact, log.base().index(), log.lastIndex()));
+            }
+        }
+        return Math.max(upTo, compact.must());
     }
 }

@@ -49,7 +49,7 @@ final class Progress {
     /** The highest index that the peer was told to commit, at once or when it has synced the entry. */
     private long commitSent;
     private long snapshotBase;
-    /** The leader's last index when the peer installed its snapshot. Compaction waits for the peer to reach it. */
+    /** The peer is catching up after its snapshot until it has this index. See {@link #hold}. */
     private long followsUpTo;
 
     /** Send time of the newest request that the peer answered in this epoch. Initially the time of the election. */
@@ -258,15 +258,18 @@ final class Progress {
     }
 
     /**
-     * Whether compacting up to this index would delete entries that the peer will need after installing its snapshot.
-     * The peer needs them during the transfer, and afterwards until the peer catches up or stops responding.
-     *
-     * @param then the peer counts as unresponsive if it has been silent since this time
+     * Returns how far a compaction may go without making this peer need a snapshot, or another one. A peer that still
+     * lacks these entries after its snapshot counts as catching up until it has reached the present end of the log.
      */
-    boolean needsAfterSnapshot(long index, long then) {
-        return mode == Mode.SNAPSHOT
-                ? index > snapshotBase
-                : match < followsUpTo && index > Math.max(match, snapshotBase) && hasContactSince(then);
+    long hold(Input.Compact compact, long baseIndex, long lastIndex) {
+        if (mode == Mode.SNAPSHOT) {
+            return snapshotBase;
+        }
+        if (match < followsUpTo) {
+            followsUpTo = match < compact.upTo() ? lastIndex : followsUpTo;
+            return Math.max(match, snapshotBase);
+        }
+        return match >= baseIndex && compact.awaited().contains(key.nodeId()) ? match : Long.MAX_VALUE;
     }
 
     /** Whether the response comes from the tracked replica. Learns the directory ID from the first response. */

@@ -67,7 +67,8 @@ public record Timing(long timeoutNanos, long diskStallNanos) {
         return seconds(30);
     }
 
-    /** A compaction waits at most this long for a member. That covers a detour whose first relay fails. */
+    /** @deprecated the core decides how long it keeps entries for a member */
+    @Deprecated
     public long compactionWaitNanos() {
         return seconds(10);
     }

@@ -211,7 +211,7 @@ final class CoreLoop {
                 step(new Input.SnapshotInstalled(now(), installed.base()));
             }
             case Event.Flushed flushed -> {
-                upkeep.flushed(flushed.index(), clock.listened());
+                upkeep.flushed(flushed.index());
                 compactIfDue();
             }
             case Event.Proposed proposed -> clients.add(proposed);
@@ -420,8 +420,7 @@ final class CoreLoop {
     // ---- periodic checks
 
     private void compactIfDue() {
-        upkeep.dueCompaction(index -> progress.awaitsEntry(core.status(), index), now(), clock.listened())
-                .ifPresent(this::step);
+        upkeep.dueCompaction(core.logBase(), () -> progress.awaited(core.status()), now()).ifPresent(this::step);
     }
 
     private void watch() {

@@ -2,18 +2,18 @@ package io.canvass.raft.runtime;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 
 import io.canvass.raft.core.Effect;
 import io.canvass.raft.core.Entry;
 import io.canvass.raft.core.Input;
 import io.canvass.raft.core.RaftCore;
-import io.canvass.raft.progress.Timing;
 import io.canvass.raft.storage.RaftStore;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +28,7 @@ final class LogUpkeep {
     private final ExecutorService logReader;
     private final ExecutorService compactor;
     private final @Nullable Compaction compaction;
-    private final WaitingCompactions waiting;
+    private Compaction.Where allowed = new Compaction.Where(0, 0);
 
     LogUpkeep(RaftCore core, RaftStore store, Applier<?> applier, Inbox inbox, RaftNodeConfig config, Host host) {
         this.store = store;
@@ -38,8 +38,6 @@ final class LogUpkeep {
         this.logReader = singleThread(task -> host.newThread("raft-log-reader-" + name, task));
         this.compactor = singleThread(task -> host.newThread("raft-compactor-" + name, task));
         this.compaction = config.log() == null ? null : new Compaction(config.log(), core.logBase(), core.status().end().index(), store.sizeBytes());
-        Timing timing = new Timing(config.raft().electionTimeoutNanos(), config.diskStallLimit().toNanos());
-        this.waiting = new WaitingCompactions(timing.compactionWaitNanos());
     }
 
     /** Avoids {@code Executors.newSingleThreadExecutor}, whose cleaner would keep an unclosed node from being collected. */
@@ -81,15 +79,17 @@ final class LogUpkeep {
         }
     }
 
-    void flushed(long index, long listenedNanos) {
+    void flushed(long index) {
         if (compaction != null) {
-            compaction.flushed(index).ifPresent(where -> waiting.add(where, listenedNanos));
+            allowed = compaction.flushed(index).orElse(allowed);
         }
     }
 
-    /** The compaction that the flushes allow by now. See {@link WaitingCompactions#due}. */
-    Optional<Input> dueCompaction(LongPredicate isAwaited, long now, long listenedNanos) {
-        return waiting.due(isAwaited, listenedNanos).map(where -> new Input.Compact(now, where.upTo(), where.must()));
+    /** The compaction that the last flush allows. It stays due while a leader holds its entries for a peer. */
+    Optional<Input> dueCompaction(long logBase, Supplier<Set<String>> awaited, long now) {
+        return allowed.upTo() > logBase
+                ? Optional.of(new Input.Compact(now, allowed.upTo(), allowed.must(), awaited.get()))
+                : Optional.empty();
     }
 
     /** Waits this long for each thread, and returns whether both have ended. */

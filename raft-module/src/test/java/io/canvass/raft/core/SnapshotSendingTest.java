@@ -1,8 +1,11 @@
 package io.canvass.raft.core;
 
 import java.util.List;
+import java.util.Set;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static io.canvass.raft.core.CoreFixture.HEARTBEAT;
 import static io.canvass.raft.core.CoreFixture.N1;
@@ -290,21 +293,70 @@ class SnapshotSendingTest {
         assertThat(replica.compact(4, 4)).as("entries that n3 needs are compacted").containsExactly(compacted(4, STATE, base(4, 5)));
     }
 
-    @Test
-    void silentSnapshotReceiverStopsDelayingCompaction() {
+    @ParameterizedTest
+    @CsvSource({"true,1,true", "true,29,true", "true,31,false", "false,1,true", "false,29,true", "false,31,false"})
+    void silentSnapshotReceiverStopsDelayingCompaction(boolean installed, int silentTimeouts, boolean holds) {
         CoreFixture replica = sending();
-        replica.response(N3, takes(4, ELECTED, Message.SnapshotResult.INSTALLED));
-        for (long time = ELECTED + HEARTBEAT; time <= ELECTED + T; time += HEARTBEAT) {
+        if (installed) {
+            replica.response(N3, takes(4, ELECTED, Message.SnapshotResult.INSTALLED));
+        }
+        for (long time = ELECTED + HEARTBEAT; time <= ELECTED + silentTimeouts * T; time += HEARTBEAT) {
             replica.timeReached(time);
             replica.response(N2, follows(1, time, 4));
         }
 
-        assertThat(replica.compact(4, 3)).containsExactly(compacted(4, STATE, base(4, 5)));
+        assertThat(replica.compact(4, 3)).isEqualTo(holds ? List.of() : List.of(compacted(4, STATE, base(4, 5))));
     }
 
     @Test
     void onlyASnapshotReceiverDelaysCompaction() {
         assertThat(compactedLeader().compact(4, 3)).containsExactly(compacted(4, STATE, base(4, 5)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"n3,4,3,4", "n3,6,3,6", "n3,9,3,8", "n3,4,7,7", "n2,4,3,8"})
+    void anAwaitedPeerKeepsJustTheEntriesThatItLacks(String awaited, long matched, long must, long base) {
+        CoreFixture replica = compactedLeader();
+        commitUpTo(replica, 9);
+        replica.response(N3, follows(2, ELECTED, matched));
+
+        replica.step(new Input.Compact(replica.now(), 8, must, Set.of(awaited)));
+
+        assertThat(replica.core.logBase()).isEqualTo(base);
+    }
+
+    @Test
+    void nothingIsKeptForAnAwaitedPeerThatHasNotAnswered() {
+        CoreFixture replica = compactedLeader();
+
+        replica.step(new Input.Compact(replica.now(), 4, 3, Set.of("n3")));
+
+        assertThat(replica.core.logBase()).isEqualTo(4);
+    }
+
+    @Test
+    void writesDuringTheCatchUpCauseNoSecondSnapshot() {
+        CoreFixture replica = sending();
+        replica.response(N3, takes(4, ELECTED, Message.SnapshotResult.INSTALLED));
+        commitUpTo(replica, 9);
+        replica.compact(8, 3);
+        replica.response(N3, follows(5, ELECTED, 6));
+
+        replica.compact(8, 3);
+        assertThat(replica.core.logBase()).as("n3 has what was written before it installed").isEqualTo(6);
+
+        replica.response(N3, follows(5, ELECTED, 9));
+        commitUpTo(replica, 12);
+        replica.compact(11, 3);
+        assertThat(replica.core.logBase()).as("n3 had caught up, and is not awaited").isEqualTo(11);
+    }
+
+    private static void commitUpTo(CoreFixture replica, long index) {
+        while (replica.end().index() < index) {
+            replica.propose(replica.end().index(), "command");
+        }
+        replica.persisted();
+        replica.response(N2, follows(1, ELECTED, index));
     }
 
     @Test
