@@ -76,8 +76,17 @@ public sealed interface Input {
      */
     record TransferTo(long nowNanos, long requestId, ReplicaKey target, long timeoutNanos) implements Input {}
 
-    /** Asks the leader to resign. Other roles ignore it. */
-    record Resign(long nowNanos, ResignReason reason) implements Input {}
+    /**
+     * Asks the leader to resign. Other roles ignore it.
+     *
+     * @param ranking node IDs, with the best successor first. It decides among the voters with the longest log,
+     *     because the others may not win an election
+     */
+    record Resign(long nowNanos, ResignReason reason, List<String> ranking) implements Input {
+        public Resign(long nowNanos, ResignReason reason) {
+            this(nowNanos, reason, List.of());
+        }
+    }
 
     /** Everything up to this token is durable. */
     record Persisted(long nowNanos, Token token) implements Input {}

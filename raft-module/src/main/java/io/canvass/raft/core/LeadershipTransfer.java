@@ -1,5 +1,6 @@
 package io.canvass.raft.core;
 
+import java.util.List;
 import java.util.Optional;
 
 import org.jspecify.annotations.Nullable;
@@ -60,7 +61,7 @@ final class LeadershipTransfer {
     /** The best successor among the voters that have responded recently. */
     private Optional<Progress> bestSuccessor() {
         long timeoutAgo = state.now() - state.config.electionTimeoutNanos();
-        return leader.successors().stream().filter(peer -> peer.hasAnsweredSince(timeoutAgo)).findFirst();
+        return leader.successors(List.of()).stream().filter(peer -> peer.hasAnsweredSince(timeoutAgo)).findFirst();
     }
 
     private void refuse(Input.TransferTo asked, Effect.Result.TransferFailed.Why why) {

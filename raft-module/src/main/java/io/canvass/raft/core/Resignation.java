@@ -17,8 +17,13 @@ final class Resignation {
 
     /** After resigning, the replica sends nothing that would reset a follower's election timer. */
     void resign(Replication replication, ResignReason why) {
+        resign(replication, why, List.of());
+    }
+
+    void resign(Replication replication, ResignReason why, List<String> ranking) {
         reason = why;
-        List<ReplicaKey> successors = replication.leaderState().successors().stream().map(Progress::key).toList();
+        List<ReplicaKey> successors =
+                replication.leaderState().successors(ranking).stream().map(Progress::key).toList();
         Set<String> voters = new HashSet<>();
         for (ReplicaKey successor : successors) {
             voters.add(successor.nodeId());

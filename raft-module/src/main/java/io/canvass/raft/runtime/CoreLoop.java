@@ -239,7 +239,7 @@ final class CoreLoop {
             case Event.TransferAsked asked -> step(operators.begin(asked, now(), clock.listened()));
             case Event.ResignAsked resign -> {
                 operators.await(resign, clock.listened() + raft.electionTimeoutNanos());
-                step(new Input.Resign(now(), resign.reason()));
+                step(new Input.Resign(now(), resign.reason(), progress.ranking()));
             }
             case Event.ApplyFailed failed -> fail(failed.failure());
             case Event.DamageFound found -> fail(found.failure());
@@ -437,7 +437,7 @@ final class CoreLoop {
         if (stalled && !stallReported && core.role() instanceof Role.Leader) {
             LOG.warn("A write has been waiting for the disk for {} ms, so this node resigns as leader",
                     writer.stalledNanos() / 1_000_000);
-            step(new Input.Resign(now, ResignReason.DISK_STALLED));
+            step(new Input.Resign(now, ResignReason.DISK_STALLED, progress.ranking()));
             flush();
         }
         stallReported = stalled;

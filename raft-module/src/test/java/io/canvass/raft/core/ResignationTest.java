@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Set;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static io.canvass.raft.core.CoreFixture.CLUSTER;
 import static io.canvass.raft.core.CoreFixture.FULL;
@@ -74,6 +76,17 @@ class ResignationTest {
         replica.resign();
 
         assertThat(((Role.Resigned) replica.role()).successors()).containsExactly(N3, N2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"n3 n2,4,4,n3", "n2 n3,4,4,n2", "n3,4,4,n3", "n3 n2,4,3,n2", "n2 n3,3,4,n3"})
+    void theRankingDecidesAmongTheLongestLogs(String ranking, long ofN2, long ofN3, String first) {
+        CoreFixture replica = RoleFixtures.leader(voters(3));
+        replica.response(N2, follows(1, replica.now(), ofN2));
+        replica.response(N3, follows(2, replica.now(), ofN3));
+        replica.step(new Input.Resign(replica.now(), ResignReason.REQUESTED, List.of(ranking.split(" "))));
+
+        assertThat(((Role.Resigned) replica.role()).successors().getFirst().nodeId()).isEqualTo(first);
     }
 
     @Test
