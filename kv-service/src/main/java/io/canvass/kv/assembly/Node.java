@@ -142,7 +142,6 @@ public final class Node implements AutoCloseable {
             ResultMemory results = new ResultMemory(host, capacity.resultBytes());
             Forwarding.Started writes = forwarding.start(replica, replica, replica.machine(), capacity, results);
             replication = writes.replication(plan.httpUrls(), store, outcomes, leases.renewer(replica));
-            replica.use(writes.vitals(platform.cpuNanos()));
             deadlines = leases.deadlines(replica);
             hub = own(new WatchHub(host, store.queries(), capacity.fit(kv.watch())));
             watchMeters = hub.meterBinder();
@@ -158,6 +157,7 @@ public final class Node implements AutoCloseable {
             NodeBackups copies = own(NodeBackups.start(backupPlan, replica, plan, kv));
             backups = copies.requested();
             scheduledBackups = copies.scheduled();
+            replica.use(writes.vitals(platform.cpuNanos(), scheduledBackups::transferBytes));
 
             // What operators see and do.
             List<Alarms> raised = new ArrayList<>(List.of(scheduledBackups, ofMembers, store::alarms, space::alarms,

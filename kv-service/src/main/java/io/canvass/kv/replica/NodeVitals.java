@@ -2,18 +2,22 @@ package io.canvass.kv.replica;
 
 import java.time.Duration;
 import java.util.OptionalLong;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 import io.canvass.raft.runtime.ApplicationVitals;
 
-/** What the replica cannot measure itself: free space, the forwarding of writes, and the CPU time of the process. */
+/** What the replica cannot measure itself: free space, the forwarding of writes, backups, and the CPU time. */
 public final class NodeVitals implements ApplicationVitals {
     private final SpaceGuard space;
     private final ForwardProgress sending;
     private final ForwardService receiving;
     private final Supplier<OptionalLong> cpuNanos;
+    private final LongSupplier backupBytes;
 
-    NodeVitals(SpaceGuard space, ForwardProgress sending, ForwardService receiving, Supplier<OptionalLong> cpuNanos) {
+    NodeVitals(SpaceGuard space, ForwardProgress sending, ForwardService receiving, Supplier<OptionalLong> cpuNanos,
+            LongSupplier backupBytes) {
+        this.backupBytes = backupBytes;
         this.cpuNanos = cpuNanos;
         this.space = space;
         this.sending = sending;
@@ -33,6 +37,11 @@ public final class NodeVitals implements ApplicationVitals {
     @Override
     public Duration stateStalledFor() {
         return receiving.stalledFor();
+    }
+
+    @Override
+    public long transferBytes() {
+        return backupBytes.getAsLong();
     }
 
     @Override

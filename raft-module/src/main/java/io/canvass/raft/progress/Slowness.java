@@ -25,9 +25,12 @@ final class Slowness {
 
     private record Sent(OwnTraffic traffic, long atNanos) {}
 
+    private record Transfer(long bytes, long begunNanos, long seenNanos) {}
+
     private final String self;
     private final Timing timing;
     private final List<Sent> sent = new ArrayList<>();
+    private Transfer transfer = new Transfer(0, NEVER, NEVER);
     private long slowNanos;
     private long reportedLoad;
     private long chunkNanos = NEVER;
@@ -55,6 +58,17 @@ final class Slowness {
             sent.removeFirst();
         }
         chunkNanos = traffic.chunkBytes() > 0 ? now : chunkNanos;
+    }
+
+    /** Buffers hide how far the application's transfer is, so it counts at the rate at which it would end now. */
+    void observeTransfer(long bytes, long now) {
+        if (bytes > 0) {
+            transfer = new Transfer(bytes, isTransferring(now) ? transfer.begunNanos() : now, now);
+        }
+    }
+
+    private boolean isTransferring(long now) {
+        return now - transfer.seenNanos() < timing.windowNanos();
     }
 
     /** Call this while the replica does not lead. Without a leader, it keeps the gravest trial that anyone knows. */
@@ -149,7 +163,12 @@ final class Slowness {
         OwnTraffic last = sent.getLast().traffic();
         long bytes = last.entryBytes() - first.entryBytes()
                 + (withSnapshots ? last.snapshotBytes() - first.snapshotBytes() + last.chunkBytes() : 0);
-        return (long) (bytes * 1e9 / Math.max(timing.intervalNanos(), now - sent.getFirst().atNanos()));
+        return perSecond(bytes, now - sent.getFirst().atNanos())
+                + (isTransferring(now) ? perSecond(transfer.bytes(), now - transfer.begunNanos()) : 0);
+    }
+
+    private long perSecond(long bytes, long nanos) {
+        return (long) (bytes * 1e9 / Math.max(timing.intervalNanos(), nanos));
     }
 
     private static boolean carries(long bytesPerSecond, long load) {

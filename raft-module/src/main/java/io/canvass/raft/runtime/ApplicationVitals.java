@@ -23,6 +23,15 @@ public interface ApplicationVitals {
         return Duration.ZERO;
     }
 
+    /**
+     * The whole size of a transfer that the application is making because this replica leads, such as a backup;
+     * otherwise 0. Slow links are then no evidence against the leader, for about four times as long as another voter
+     * would need for it.
+     */
+    default long transferBytes() {
+        return 0;
+    }
+
     /** The CPU time of this process since its start. Without it, a leader that is starved of CPU is taken to be busy, and stays. */
     default OptionalLong cpuNanos() {
         return OptionalLong.empty();

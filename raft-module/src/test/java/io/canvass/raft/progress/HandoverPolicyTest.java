@@ -119,7 +119,7 @@ class HandoverPolicyTest {
 
         Optional<HandoverPolicy.Decision> decision = Optional.empty();
         for (long now = 0; now < 60_000 * MILLI && decision.isEmpty(); now += TIMING.intervalNanos()) {
-            policy.observeTraffic(new OwnTraffic(now / MILLI * load / 1000, 1, 1, 0, 0), now);
+            policy.observeTraffic(new OwnTraffic(now / MILLI * load / 1000, 1, 1, 0, 0), 0, now);
             decision = policy.review(leader, voters, 1, HandoverSettings.DEFAULT, now);
         }
 

@@ -16,6 +16,7 @@ final class SimulatedApplication implements ApplicationVitals {
     private long cpuPermille = 100;
     private long entryNanos;
     private long turnNanos;
+    private long transferBytes;
 
     SimulatedApplication(Simulation simulation) {
         this.simulation = simulation;
@@ -58,6 +59,16 @@ final class SimulatedApplication implements ApplicationVitals {
     /** The extra time for each applied entry. */
     long entryNanos() {
         return entryNanos;
+    }
+
+    void backUp(long bytes, Uplink over) {
+        transferBytes = bytes;
+        over.upload(bytes, () -> transferBytes = 0);
+    }
+
+    @Override
+    public long transferBytes() {
+        return transferBytes;
     }
 
     void repair() {

@@ -60,6 +60,11 @@ final class Uplink {
         }
     }
 
+    /** Sends these bytes to a host outside the cluster. */
+    void upload(long bytes, Runnable passed) {
+        send(new Flow(), new Sending(bytes, passed));
+    }
+
     void send(Links.Connection connection, long bytes, Runnable passed) {
         send(flows.computeIfAbsent(connection, _ -> new Flow()), new Sending(bytes, passed));
     }

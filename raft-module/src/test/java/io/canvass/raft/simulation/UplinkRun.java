@@ -70,7 +70,12 @@ final class UplinkRun {
     }
 
     static void run(long seed) {
-        run(seed, UplinkRun::play);
+        run(seed, run -> run.play(0));
+    }
+
+    /** The leader also uploads a backup, which would fill an idle link for 15 to 30 election timeouts. */
+    static void runWithABackup(long seed) {
+        run(seed, run -> run.play(run.between(15 * T, 30 * T)));
     }
 
     /** Gives a follower the defect, and crashes the leader if the table of links says that it may fail. */
@@ -90,14 +95,21 @@ final class UplinkRun {
         }
     }
 
-    private void play() {
+    private void play(long backupNanos) {
         beginTheLoad();
+        if (backupNanos > 0) {
+            long bytes = shape.bytesPerSecond() * backupNanos / T;
+            leader.application().backUp(bytes, simulation.links().uplink(leader, shape));
+        }
         if (defect == Defect.NONE) {
+            cluster.requireCalm(backupNanos, List.of());
             requireThatTheLeaderStays();
         } else {
             cluster.requireCalm(between(T, 3 * T), List.of());
             strike(leader);
-            simulation.runUntil(() -> simulation.leader() != null && simulation.leader() != leader, 30 * T);
+            // The followers' probes wait for their echoes, so they show at most half of what a link carries.
+            simulation.runUntil(
+                    () -> simulation.leader() != null && simulation.leader() != leader, 30 * T + 5 * backupNanos);
             require(cluster.leader() != leader, "LeadershipFollowsProgress", "the worse host still leads");
         }
     }

@@ -28,6 +28,21 @@ class UplinkRunsTest {
         UplinkRun.run(seed);
     }
 
+    /** Equal hosts, and a narrow link that the backup fills. */
+    @ParameterizedTest
+    @ValueSource(longs = {3, 7})
+    @Tag("gate")
+    void aBackupMovesNoLeaderAndSavesNoWorseHost(long seed) {
+        UplinkRun.runWithABackup(seed);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    @Tag("full")
+    void thatHoldsForABackupInMoreSeeds(long seed) {
+        UplinkRun.runWithABackup(seed);
+    }
+
     @ParameterizedTest
     @MethodSource("seeds")
     @Tag("full")

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 import io.canvass.kv.backup.Backups;
@@ -46,6 +47,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 /** Drives the schedule by hand, with a real store and folder. */
 @Tag("gate")
@@ -168,6 +170,26 @@ class ScheduledBackupsTest {
         fault = Optional.empty();
         assertThat(tick(node, ScheduledBackups.FIRST_RETRY)).singleElement().isNotEqualTo(good);
         assertThat(node.current()).isEmpty();
+    }
+
+    @Test
+    void aBackupCountsAsTheLeadersLoadUntilItEndsOrFails() throws IOException {
+        ScheduledBackups node = node();
+        long bytes = tick(node, Duration.ZERO).getFirst().bytes();
+        assertThat(node.transferBytes()).isZero();
+        AtomicLong whileReadBack = new AtomicLong();
+        fault = Optional.of(new FaultyDestination(folder) {
+            @Override
+            public InputStream read(String name) throws IOException {
+                whileReadBack.set(node.transferBytes());
+                throw new IOException("AccessDenied");
+            }
+        });
+
+        tick(node, HOUR);
+
+        assertThat(whileReadBack.get()).isCloseTo(2 * bytes, withinPercentage(25));
+        assertThat(node.transferBytes()).isZero();
     }
 
     @Test

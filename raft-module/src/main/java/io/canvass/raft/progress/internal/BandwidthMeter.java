@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Measures what a follower's link carries, while its leader reports a load. It sends one large probe after another to
- * a third voter for a second. Each has an eighth of a second of the load, so that it fills no queue. Thread-safe.
+ * a third voter for a second. They grow to an eighth of a second of the load while they take less than that time, so
+ * that they fill no queue. Thread-safe.
  */
 public final class BandwidthMeter {
     private static final long SECOND_NANOS = 1_000_000_000;
@@ -15,6 +16,7 @@ public final class BandwidthMeter {
     private static final long RETRY_NANOS = 10 * SECOND_NANOS;
     private static final long REPEAT_NANOS = 30 * SECOND_NANOS;
     private static final int MIN_BYTES = 9500;
+    private static final int FIRST_BYTES = 32 << 10;
     private static final int MAX_BYTES = 512 << 10;
 
     public record Probe(ReplicaKey to, int bytes) {}
@@ -23,6 +25,8 @@ public final class BandwidthMeter {
     private @Nullable Probe running;
     private long begunNanos = NEVER;
     private long firstAnswerNanos = NEVER;
+    private long sentNanos;
+    private int wantedBytes;
     private long carriedBytes;
     private long bytesPerSecond;
 
@@ -37,8 +41,10 @@ public final class BandwidthMeter {
             running = null;
             bytesPerSecond = 0;
         } else if (now - begunNanos >= (bytesPerSecond == 0 ? RETRY_NANOS : REPEAT_NANOS)) {
-            running = new Probe(partner.get(), Math.clamp(loadBytesPerSecond / 8, MIN_BYTES, maxBytes));
+            wantedBytes = Math.clamp(loadBytesPerSecond / 8, MIN_BYTES, maxBytes);
+            running = new Probe(partner.get(), Math.min(wantedBytes, FIRST_BYTES));
             begunNanos = now;
+            sentNanos = now;
             firstAnswerNanos = NEVER;
         }
         return Optional.ofNullable(running);
@@ -55,7 +61,10 @@ public final class BandwidthMeter {
         if (now - firstAnswerNanos >= SECOND_NANOS) {
             bytesPerSecond = (long) ((double) carriedBytes * SECOND_NANOS / (now - firstAnswerNanos));
             running = null;
+        } else if (now - sentNanos < SECOND_NANOS / 8) {
+            running = new Probe(probe.to(), Math.min(wantedBytes, 2 * probe.bytes()));
         }
+        sentNanos = now;
         return Optional.ofNullable(running);
     }
 
