@@ -103,7 +103,11 @@ final class Slowness {
                         || withoutLinks.isSlower(self, id, Speeds.Margin.FAR))
                 .toList();
         boolean lasts = slowNanos > timing.timeoutNanos();
-        reportedLoad = lasts && !carries(0, load) ? load : 0;
+        // A distant leader resigns soon, and its question and the answer are slow, so it asks before the floors rise.
+        long ownNanos = speeds.distanceNanos(self, Latency::medianNanos);
+        boolean asks = lasts || (ownNanos > timing.timeoutNanos() / 4 && successors.stream()
+                .anyMatch(id -> Speeds.Margin.FAR.separates(ownNanos, speeds.distanceNanos(id))));
+        reportedLoad = asks && !carries(0, load) ? load : 0;
 
         // A snapshot can wait, so a pause shows what the link is like without it.
         boolean excused = proven.isEmpty() && !faster.isEmpty() && sendsSnapshot;

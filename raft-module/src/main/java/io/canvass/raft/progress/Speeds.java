@@ -62,8 +62,12 @@ record Speeds(
 
     /** The shortest recent round trip in which this voter reaches a majority. */
     long distanceNanos(String voter) {
+        return distanceNanos(voter, Latency::floorNanos);
+    }
+
+    long distanceNanos(String voter, ToLongFunction<Latency> statistic) {
         return of(voter).roundTrips().values().stream()
-                .mapToLong(Latency::floorNanos)
+                .mapToLong(statistic)
                 .sorted()
                 .limit(majority - 1L)
                 .max()
