@@ -56,10 +56,12 @@ final class ApplyBatch implements AutoCloseable {
 
     private final BatchChanges feed = new BatchChanges();
     private final List<DeletedKeys.Deletion> deletions = new ArrayList<>();
+    private final List<CountTable.Change> counted = new ArrayList<>();
     private final List<LeaseChange> leaseChanges = new ArrayList<>();
     private final List<Long> changedTickets =  new ArrayList<>();
     private final Optional<byte[]> systemBefore;
     private final SystemState system;
+    private final StoreState stateBefore;
     private final long indexBefore;
     private final long revisionBefore;
     /** Whether the store, including this batch's changes, is at format 2 or later. */
@@ -86,6 +88,7 @@ final class ApplyBatch implements AutoCloseable {
         system = stored.orElseGet(SystemState::new);
         hasSystemRows = stored.isPresent();
         knownFormat = database.newestFormat();
+        stateBefore = before;
         indexBefore = before.appliedIndex();
         revisionBefore = before.revision();
         revision = revisionBefore;
@@ -192,6 +195,9 @@ final class ApplyBatch implements AutoCloseable {
 
     void put(byte[] key, KeyState before, KeyState after, ByteString value) throws RocksDBException {
         change(KeyLayout.PUT, key);
+        if (!before.exists()) {
+            counted.add(new CountTable.Change(key, revision, 1));
+        }
         load(key, before, after, value);
     }
 
@@ -214,6 +220,7 @@ final class ApplyBatch implements AutoCloseable {
     void delete(byte[] key, KeyState before) throws RocksDBException {
         change(KeyLayout.DELETE, key);
         deletions.add(new DeletedKeys.Deletion(key, before, revision));
+        counted.add(new CountTable.Change(key, revision, -1));
         deleteAt(key, revision);
     }
 
@@ -418,11 +425,13 @@ final class ApplyBatch implements AutoCloseable {
         } else {
             database.deleted().beforeWrite(revisionBefore, deletions);
         }
+        database.countTable().beforeWrite(stateBefore, after, counted);
         if (discards) {
             database.writeBetweenReclaims(writes);
         } else {
             database.write(writes);
         }
+        database.countTable().written();
         if (migrating || wasMigrating) {
             database.recent().clear(migrating ? RecentKeys.SUSPENDED : revision);
         } else {

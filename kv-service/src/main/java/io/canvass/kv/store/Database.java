@@ -54,6 +54,7 @@ final class Database implements AutoCloseable {
     private final RecentKeys recent = new RecentKeys(RecentKeys.MAX_BYTES);
     private final ResultSummaries resultSummaries = new ResultSummaries();
     private final KnownCounts counts = new KnownCounts(KnownCounts.MAX_BYTES);
+    private final CountTable countTable = new CountTable();
     private final DeletedKeys deleted = new DeletedKeys(DeletedKeys.MAX_BYTES);
     private final Set<ReadView> pinned = new LinkedHashSet<>();
     private final EmptySpans withoutKeys = new EmptySpans();
@@ -346,6 +347,10 @@ final class Database implements AutoCloseable {
 
     KnownCounts counts() {
         return counts;
+    }
+
+    CountTable countTable() {
+        return countTable;
     }
 
     /** Keeps the view open until {@link #unpin} is called or the database is closed. */

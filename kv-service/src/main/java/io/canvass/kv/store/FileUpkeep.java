@@ -197,6 +197,11 @@ final class FileUpkeep {
         failing = failure.isPresent();
     }
 
+    /** Whether the database is about to be closed. */
+    boolean isStopped() {
+        return compactions.isCancelled();
+    }
+
     /** Cancels the work and waits for the threads. A second call does nothing. */
     void stop() {
         List<CompletableFuture<Void>> running;

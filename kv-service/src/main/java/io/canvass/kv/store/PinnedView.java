@@ -88,6 +88,10 @@ public final class PinnedView implements AutoCloseable {
         return database.counts();
     }
 
+    CountTable countTable() {
+        return database.countTable();
+    }
+
     Guard guard() {
         return guard;
     }

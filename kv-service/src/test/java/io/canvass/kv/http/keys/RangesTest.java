@@ -249,10 +249,11 @@ class RangesTest extends ApiTest {
 
     @Test
     void aCountOfSeveralSlicesIsRefusedAfterTheTimeout() {
-        for (int i = 0; i <= 10_000; i++) {
-            store.seed(Bytes.ofUtf8("k" + i), new byte[0]);
+        // These keys are too few for a block of known counts, and too long for one slice.
+        for (int i = 0; i <= 256; i++) {
+            store.seed(Bytes.ofUtf8("k".repeat((32 << 10) - 4) + (1000 + i)), new byte[0]);
         }
-        assertThat(http.get("/v1/kv?count-only=true&prefix=k").json().path("count").asInt()).isEqualTo(10_001);
+        assertThat(http.get("/v1/kv?count-only=true&prefix=k").json().path("count").asInt()).isEqualTo(257);
         // The count at the first revision is known by now.
         store.seed(Bytes.ofUtf8("k"), new byte[0]);
 
@@ -263,7 +264,7 @@ class RangesTest extends ApiTest {
                 .count(span, RangeQuery.Order.ASCENDING, Optional.empty(), options, longAgo));
         assertThat(refusal.facts()).containsExactly(Map.entry("property", "kv.request.timeout"));
         assertThat(Refusals.expected(refusal).isOverload()).isTrue();
-        assertThat(Refusals.expected(refusal).detail()).contains("more than 10000 keys", "application/x-ndjson");
+        assertThat(Refusals.expected(refusal).detail()).contains("more than 257 keys", "application/x-ndjson");
     }
 
     @Test
