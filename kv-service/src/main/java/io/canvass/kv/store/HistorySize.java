@@ -20,7 +20,12 @@ import org.rocksdb.ReadOptions;
  * snapshot, and for data of any release.
  *
  * <p>Finding the version that a change replaced takes a seek. If a step has more than {@value #STEP_SEEKS} changes, it
- * looks up one of each few, and the result is an estimate.
+ * looks up one of each few, and the result is an estimate. While such changes create keys, it asks the index first,
+ * which is many times smaller than the versions and has filters.
+ *
+ * <p>After a start, most of a large store's changes may be its loading. Once a long run of them has freed nothing, a
+ * step without a deletion gets only a glance, and is measured only if that finds another kind of change. This can miss
+ * updates that are rarer than one in some thousand changes, but never adds history that does not exist.
  */
 public final class HistorySize {
     private static final int STEP_SEEKS = 512;
@@ -32,6 +37,10 @@ public final class HistorySize {
     private static final long STEP_KEY_BYTES = 1L << 20;
     /** Spreads the measurement of a long history over several calls, so that it does not slow down a start. */
     private static final int MAX_STEPS = 16;
+    /** After this many changes that freed nothing, a glance looks up one change in {@link #GLANCE_STRIDE}. */
+    private static final int LOADING_CHANGES = 8 * STEP_CHANGES;
+
+    private static final int GLANCE_STRIDE = 128;
     /** Neighbouring parts are merged while they are less than the history divided by this. */
     private static final int RESOLUTION = 1024;
 
@@ -52,6 +61,7 @@ public final class HistorySize {
     private volatile double diskShare = 1;
     private volatile boolean complete;
     private long measuredRevision;
+    private long changesSinceFreed;
 
     /**
      * A compaction to {@code revision} deletes these bytes, and those of all earlier parts.
@@ -162,16 +172,26 @@ public final class HistorySize {
         long first = Math.max(measuredRevision, view.state().compactRevision()) + 1;
         try (ReadOptions options = new ReadOptions(view.options()).setFillCache(false)) {
             List<Change> changes = changes(database, options, first, view.state().revision());
+            if (!complete && changesSinceFreed >= LOADING_CHANGES && seemsToLoad(database, options, changes)) {
+                return changes.getLast().revision();
+            }
             int stride = Math.min(MAX_STRIDE, Math.ceilDiv(changes.size(), STEP_SEEKS));
             List<Part> found = new ArrayList<>();
+            boolean creating = false;
             for (int from = 0; from < changes.size(); from += stride) {
                 List<Change> group = changes.subList(from, Math.min(from + stride, changes.size()));
                 Change sample = group.get(scattered(first + from, group.size()));
+                if (creating && createdLiveKey(database, options, sample)) {
+                    continue;
+                }
                 Part freed = freedBy(database, options, sample);
+                creating = stride > 1 && freed.bytes() == 0;
                 found.add(new Part(group.getLast().revision(), group.size() * freed.bytes(), freed.row()));
             }
             // Only now, because a step that fails is repeated.
             found.stream().filter(part -> part.bytes() > 0).forEach(this::add);
+            boolean freedAny = found.stream().anyMatch(part -> part.bytes() > 0);
+            changesSinceFreed = freedAny ? 0 : changesSinceFreed + changes.size();
             return changes.isEmpty() ? view.state().revision() : changes.getLast().revision();
         }
     }
@@ -202,6 +222,23 @@ public final class HistorySize {
     /** Like {@link #scattered}, from 0 to below 1. */
     private static double chance(long seed) {
         return (double) scattered(seed, Integer.MAX_VALUE) / Integer.MAX_VALUE;
+    }
+
+    private static boolean seemsToLoad(Database database, ReadOptions options, List<Change> changes) {
+        boolean loads = changes.size() >= STEP_CHANGES
+                && changes.stream().allMatch(change -> change.changed().kind() == KeyLayout.PUT);
+        for (int from = 0; loads && from < changes.size(); from += GLANCE_STRIDE) {
+            int group = Math.min(GLANCE_STRIDE, changes.size() - from);
+            int at = from + scattered(changes.get(from).revision() + from, group);
+            loads = createdLiveKey(database, options, changes.get(at));
+        }
+        return loads;
+    }
+
+    /** Such a change replaced at most the few bytes of a deletion. */
+    private static boolean createdLiveKey(Database database, ReadOptions options, Change change) {
+        return change.changed().kind() == KeyLayout.PUT
+                && database.keyState(options, change.changed().key()).createRevision() == change.revision();
     }
 
     /** The row that the change replaced, and the change's own copy of the key. */

@@ -9,9 +9,16 @@ import com.google.protobuf.ByteString;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.MigratedKey;
 import io.canvass.proto.kv.v1.MigrationStep;
+import io.canvass.proto.kv.v1.Operation;
+import io.canvass.proto.kv.v1.Txn;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.rocksdb.PerfContext;
+import org.rocksdb.PerfLevel;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
@@ -82,6 +89,65 @@ class HistorySizeTest extends StoreTest {
 
         assertThat(measured(size)).isCloseTo(32_768L * (250 + 46), withinPercentage(10));
         assertThat(size.revisionThatKeeps(size.bytes() / 2)).isCloseTo(16_384, withinPercentage(10));
+    }
+
+    /** Of 8192 changes, 512 are looked up: creations in the index, and updates in the versions. */
+    @ParameterizedTest
+    @CsvSource({"8192, 0, 10, 520", "16, 8176, 520, 10"})
+    void aStartLooksUpEachSampleInOnePlace(int keys, int updates, long maxSeeks, long maxGets) throws RocksDBException {
+        store.close();
+        store = KvStore.open(directory.resolve("unflushed"));
+        write(8192, i -> put("key/" + (1000 + i % keys), 1000));
+        try (RocksDB counters = RocksDB.open(directory.resolve("counters").toString())) {
+            counters.setPerfLevel(PerfLevel.ENABLE_COUNT);
+            PerfContext counts = counters.getPerfContext();
+            counts.reset();
+
+            assertThat(measured(new HistorySize(store))).isBetween(updates * 1000L, updates * 1100L);
+            // The estimate of the compression takes another 64 seeks.
+            assertThat(counts.getSeekOnMemtableCount()).isLessThan(maxSeeks + 64);
+            assertThat(counts.getFromMemtableCount()).isLessThan(maxGets);
+        }
+    }
+
+    /** One in 16 of these changes would be 16,384 lookups. */
+    @Tag("gate")
+    @ParameterizedTest
+    @CsvSource({"0, 0", "256, 0", "0, 256"})
+    void aStartGlancesAtTheLoadingButMeasuresWhatInterruptsIt(int updates, int deletes) throws RocksDBException {
+        store.close();
+        store = KvStore.open(directory.resolve("unflushed"));
+        write(256, i -> put("large/" + i, LARGE));
+        for (int from = 0; from < 256 * 1024; from += 512) {
+            Txn.Builder txn = Txn.newBuilder();
+            for (int i = from; i < from + 512; i++) {
+                txn.addThen(Operation.newBuilder().setPut(put("key/" + (1_000_000 + i), 0).getPut()));
+            }
+            apply(Command.newBuilder().setTxn(txn).build());
+            if (from == 225 * 1024) {
+                write(updates, i -> put("large/" + i, 0));
+                write(deletes, i -> TestLog.delete("large/" + i));
+            }
+        }
+        HistorySize size = new HistorySize(store);
+        try (RocksDB counters = RocksDB.open(directory.resolve("counters").toString())) {
+            counters.setPerfLevel(PerfLevel.ENABLE_COUNT);
+            PerfContext counts = counters.getPerfContext();
+            counts.reset();
+            while (!size.isComplete()) {
+                size.measure();
+            }
+
+            assertThat(counts.getSeekOnMemtableCount() + counts.getFromMemtableCount()).isBetween(4096L, 8192L);
+            assertThat(size.bytes()).isCloseTo((long) (updates + deletes) * LARGE, withinPercentage(15));
+        }
+    }
+
+    @Test
+    void updatesAmongCreationsAreEstimated() {
+        write(16_384, i -> put("key/" + (i % 4 == 3 ? i - 3 : i), 100));
+
+        assertThat(measured(new HistorySize(store))).isCloseTo(4096L * (100 + 52), withinPercentage(15));
     }
 
     @Test
