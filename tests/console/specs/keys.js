@@ -1,5 +1,6 @@
 // Browsing and reading keys.
 import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { test, until } from '../harness/index.js';
 import { assertFitsWidth, expectTexts, FIELD, goTo, importKeys, linkTo, MARKUP, pathOf, press, put, stored }
@@ -31,6 +32,21 @@ test('folders are browsed, searched and paged, and every page follows changes', 
 
     await page.getByLabel('Folders').getByRole('link', { name: prefix }).click();
     await expectTexts(page.locator(ROWS), ['added', 'color', 'eu/', 'many/']);
+});
+
+test('a folder shows its keys and its size, and they follow changes', async ({ cluster, open, prefix }) => {
+    await put(cluster, `${prefix}${MARKUP}/a`, randomBytes(1 << 20));
+    await put(cluster, Buffer.concat([Buffer.from(prefix), Buffer.from([0xff]), Buffer.from('/a')]), randomBytes(1 << 19));
+    const page = await open(`#/keys/${prefix}`);
+    const usage = async () => (await page.locator('.rows .usage').allTextContents()).join('; ');
+    await until(async () => assert.match(await usage(), /^1 key · ≈(1(\.0\d)? MiB|1,0\d\d KiB); 1 key · ≈5\d\d KiB$/));
+    await expectTexts(page.locator(ROWS), [`${MARKUP}/`, '\\xFF/']);
+    assert.equal(await page.locator('.injected').count(), 0);
+    await assertFitsWidth(page);
+
+    await page.getByText('Live', { exact: true }).waitFor();
+    await put(cluster, `${prefix}${MARKUP}/b`, 'x');
+    await until(async () => assert.match(await usage(), /^2 keys · /));
 });
 
 test('keys that are too long for a URL are browsed, paged and shown', async ({ cluster, open, prefix }) => {
@@ -80,7 +96,7 @@ test('odd keys and markup stay text, and each link opens its own key', async ({ 
     await expectTexts(page.locator(CONTENT), [`${MARKUP}${keys.length - 1}`]);
 
     await goTo(page, `#/keys/${folder}`);
-    await page.locator('.rows').getByRole('link', { name: '../', exact: true }).click();
+    await page.locator('.rows').getByText('../', { exact: true }).click();
     await page.locator('.rows').getByRole('link', { name: /^x/ }).click();
     await press(page, 'Delete');
     await press(page, 'Delete');

@@ -274,6 +274,32 @@ paths:
           content:
             application/json: {schema: {$ref: '#/components/schemas/Changes'}}
         default: {$ref: '#/components/responses/Failure'}
+  /v1/usage:
+    get:
+      tags: [keys]
+      summary: List the folders below a prefix that take the most disk space
+      description: The keys are exact. The bytes are estimates for the node that answers, and include history.
+      operationId: getUsage
+      parameters:
+        - {$ref: '#/components/parameters/prefix'}
+        - {$ref: '#/components/parameters/prefix64'}
+        - {name: separator, in: query, description: The text that ends a folder, schema: {type: string, default: /}}
+        - name: depth
+          in: query
+          description: The levels of folders to list
+          schema: {type: integer, minimum: 1, maximum: 10, default: 1}
+        - {$ref: '#/components/parameters/limit'}
+        - {$ref: '#/components/parameters/consistency'}
+        - {$ref: '#/components/parameters/max-staleness'}
+        - {$ref: '#/components/parameters/max-lag'}
+        - {$ref: '#/components/parameters/min-revision'}
+        - {$ref: '#/components/parameters/timeout'}
+      responses:
+        "200":
+          description: The totals of the prefix, and its folders, largest first
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Usage'}}
+        default: {$ref: '#/components/responses/Failure'}
   /v1/txn:
     post:
       tags: [transactions]
@@ -1996,6 +2022,26 @@ components:
             By the clock of the node that received the write, in UTC. A write in a cluster with an older member has
             neither author nor time
           examples: ['2030-01-31T09:30:00.000Z']
+    Usage:
+      type: object
+      additionalProperties: true
+      required: [revision, keys, bytes, folders, more, partial]
+      properties:
+        revision: {type: integer, format: int64}
+        keys: {type: integer, format: int64}
+        bytes: {type: integer, format: int64}
+        folders: {type: array, items: {$ref: '#/components/schemas/FolderUsage'}}
+        more: {type: boolean, description: The limit left smaller folders out}
+        partial: {type: boolean, description: 'The search reached a limit, so small folders may be missing'}
+    FolderUsage:
+      type: object
+      additionalProperties: true
+      required: [keys, bytes]
+      properties:
+        folder: {type: string}
+        folder64: {type: string, contentEncoding: base64url}
+        keys: {type: integer, format: int64}
+        bytes: {type: integer, format: int64}
     Page:
       type: object
       additionalProperties: true

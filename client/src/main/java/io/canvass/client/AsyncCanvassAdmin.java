@@ -114,6 +114,14 @@ public final class AsyncCanvassAdmin {
                 (headers, downloaded) -> Downloads.export(downloaded));
     }
 
+    public CompletableFuture<DiskUsage> usage(String prefix, String separator, int depth, ReadOption... options) {
+        Request request = KeyRange.prefix(prefix).applyTo(Request.of("GET", "/v1/usage"))
+                .query("separator", separator)
+                .query("depth", depth);
+        return calls.send(ReadOption.applyToPage(request, ReadOption.limitOf(options), options))
+                .thenApply(reply -> DiskUsage.of(reply.json()));
+    }
+
     public CompletableFuture<Long> importKeys(Path file) {
         return Transfer.upload(calls, importRequest(), file).thenApply(json -> json.number("imported"));
     }

@@ -127,6 +127,17 @@ public final class CanvassAdmin {
     }
 
     /**
+     * The folders below the prefix that take the most disk space: the largest 1000, or fewer with
+     * {@link ReadOption#limit}. Nodes of earlier releases answer {@code not-found}.
+     *
+     * @param separator the text that ends a folder, usually {@code /}
+     * @param depth the levels of folders, from 1 to 10
+     */
+    public DiskUsage usage(String prefix, String separator, int depth, ReadOption... options) {
+        return Results.await(() -> async.usage(prefix, separator, depth, options));
+    }
+
+    /**
      * Writes the keys of an export in several transactions, and returns their number. A key that had a lease is written without
      * one, and never expires; see {@link #importUnleasedKeys}.
      */

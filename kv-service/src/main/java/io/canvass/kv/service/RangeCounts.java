@@ -7,6 +7,7 @@ import java.util.OptionalLong;
 import io.canvass.kv.store.KeyCount;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.PinnedView;
+import io.canvass.kv.store.Usage;
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.RangeQuery;
 import io.canvass.raft.core.Bytes;
@@ -44,6 +45,27 @@ public final class RangeCounts {
         return separator.isEmpty() ? keys(span, options, startNanos) : folded(span, order, separator, options, startNanos);
     }
 
+    /**
+     * Pass the read barrier first, and call it inside a request.
+     *
+     * @param startNanos the {@link System#nanoTime} at which the request started
+     * @throws Refusal if it times out, or its memory is not free in time
+     */
+    public Usage.Report usage(Usage.Query query, ReadOptions options, long startNanos) {
+        Admitted request = Admitted.current().orElseThrow();
+        Runnable beforeScan = () -> {
+            RangeReads.requireClient(request);
+            if (isLate(options, startNanos)) {
+                throw tooLong("The folders were not measured", options.timeout(), "");
+            }
+        };
+        try (PinnedView view = reader.pin(beforeScan)) {
+            Usage usage = new Usage(view, query);
+            request.holdResult(Usage.RESULT_BYTES);
+            return usage.report();
+        }
+    }
+
     private Count keys(KeySpan span, ReadOptions options, long startNanos) {
         try (PinnedView view = reader.pin()) {
             KeyCount keys = new KeyCount(view, span, options.revision());
@@ -74,14 +96,18 @@ public final class RangeCounts {
     }
 
     private void requireTime(ReadOptions options, long startNanos, long count) {
-        if (host.nanoTime() - startNanos > options.timeout().toNanos()) {
-            throw tooLong(options.timeout(), count);
+        if (isLate(options, startNanos)) {
+            throw tooLong("The range was not counted", options.timeout(), "; it has more than " + count + " keys");
         }
     }
 
-    private static Refusal tooLong(Duration timeout, long count) {
-        return Refusal.of(Refusal.Kind.COUNT_TIMED_OUT, "The range was not counted within " + DurationText.format(timeout)
-                        + " (" + LIMIT_PROPERTY + "); it has more than " + count + " keys. Nothing was changed.")
+    private boolean isLate(ReadOptions options, long startNanos) {
+        return host.nanoTime() - startNanos > options.timeout().toNanos();
+    }
+
+    private static Refusal tooLong(String what, Duration timeout, String found) {
+        return Refusal.of(Refusal.Kind.COUNT_TIMED_OUT, what + " within " + DurationText.format(timeout)
+                        + " (" + LIMIT_PROPERTY + ")" + found + ". Nothing was changed.")
                 .with("property", LIMIT_PROPERTY);
     }
 }

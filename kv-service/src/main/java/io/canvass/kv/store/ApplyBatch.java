@@ -12,7 +12,6 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
-import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.kv.store.model.Commands;
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.KeyState;
@@ -261,10 +260,8 @@ final class ApplyBatch implements AutoCloseable {
 
     /** Deletes all keys, history and leases. The batch's reads do not show that, so it must take no further entry. */
     void discardData() throws RocksDBException {
-        byte[] beyond = new byte[ApplyLimits.MAX_KEY_BYTES + 1];
-        Arrays.fill(beyond, (byte) 0xff);
         for (ColumnFamilyHandle family : List.of(database.index(), database.versions(), database.changes())) {
-            writes.deleteRange(family, new byte[0], beyond);
+            writes.deleteRange(family, new byte[0], KeyLayout.beyondAllRows());
         }
         for (byte type : new byte[] {SystemLayout.LEASE, SystemLayout.ATTACHMENT, SystemLayout.MIGRATED_PART}) {
             writes.deleteRange(database.system(), new byte[] {type}, new byte[] {(byte) (type + 1)});

@@ -15,6 +15,7 @@ import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.KeyState;
 import io.canvass.kv.store.model.StoreException;
 import io.canvass.kv.store.model.StoreState;
+import io.canvass.raft.core.Bytes;
 import io.canvass.raft.storage.RocksFiles;
 import io.canvass.raft.storage.RocksManifest;
 import org.jspecify.annotations.Nullable;
@@ -25,10 +26,13 @@ import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.DBOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Options;
+import org.rocksdb.Range;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.SizeApproximationFlag;
+import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
 import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
@@ -583,6 +587,15 @@ final class Database implements AutoCloseable {
                 .map(file -> new Scrub.Table(
                         Path.of(file.path(), file.fileName().replaceFirst("^/", "")), file.size()))
                 .toList();
+    }
+
+    /** RocksDB's estimate of the bytes that a span of rows has in the SST files. */
+    long fileBytes(ColumnFamilyHandle family, KeySpan rows) {
+        try (Slice start = new Slice(rows.start().array());
+                Slice end = new Slice(rows.end().map(Bytes::array).orElseGet(KeyLayout::beyondAllRows))) {
+            List<Range> one = List.of(new Range(start, end));
+            return rocks.getApproximateSizes(family, one, SizeApproximationFlag.INCLUDE_FILES)[0];
+        }
     }
 
     /** The size of the SST files plus the memtables. */

@@ -167,6 +167,13 @@ final class KeyLayout {
         return terminated(key, AFTER_END, 0);
     }
 
+    /** A bound that sorts after the rows of all keys. */
+    static byte[] beyondAllRows() {
+        byte[] beyond = new byte[ApplyLimits.MAX_KEY_BYTES + 1];
+        Arrays.fill(beyond, (byte) 0xff);
+        return beyond;
+    }
+
     /** The rows of {@code versions} for the keys in a span. */
     static KeySpan versionsOf(KeySpan keys) {
         return new KeySpan(

@@ -31,6 +31,7 @@ import io.canvass.kv.tools.keys.LeaseCommand;
 import io.canvass.kv.tools.keys.ListCommand;
 import io.canvass.kv.tools.keys.LockCommand;
 import io.canvass.kv.tools.keys.PutCommand;
+import io.canvass.kv.tools.keys.UsageCommand;
 import io.canvass.kv.tools.keys.WatchCommand;
 import io.canvass.kv.tools.migrate.MigrateCommand;
 import io.canvass.kv.tools.rollout.PreflightCommand;
@@ -102,12 +103,13 @@ public final class Kvctl {
             entry("status", () -> StatusCommand.class),
             entry("token", () -> TokenCommand.class),
             entry("undo", () -> UndoCommand.class),
+            entry("usage", () -> UsageCommand.class),
             entry("watch", () -> WatchCommand.class),
             entry("whoami", () -> WhoAmICommand.class));
     /** These use no library that logs, so they save the time that logging takes to start. */
     private static final Set<String> WITHOUT_LOGGING = Set.of(
             "alarms", "context", "del", "export", "get", "history", "import", "leader", "lease", "list", "lock", "put", "role", "safe-to-stop",
-            "pull", "status", "token", "watch", "whoami", "identity", "login", "logout", "encrypt");
+            "pull", "status", "token", "watch", "whoami", "identity", "login", "logout", "encrypt", "usage");
 
     private Kvctl() {}
 

@@ -65,6 +65,7 @@ class EveryEndpointTest {
             rule("PUT /v1/kv64/{key}", "/v1/kv64/KEY64", "7", true, Right.WRITE),
             rule("DELETE /v1/kv64/{key}", "/v1/kv64/KEY64", "", true, Right.WRITE),
             rule("GET /v1/kv", "/v1/kv?prefix=KEY", "", true, Right.READ),
+            rule("GET /v1/usage", "/v1/usage?prefix=KEY", "", true, Right.READ),
             rule("GET /v1/changes", "/v1/changes?prefix=KEY", "", true, Right.READ),
             rule("DELETE /v1/kv", "/v1/kv?prefix=KEY", "", true, Right.WRITE),
             rule("POST /v1/txn", "/v1/txn", "{\"then\":[" + PUT_LINE + "]}", true, Right.WRITE),

@@ -14,9 +14,11 @@ import io.canvass.client.CanvassAdmin;
 import io.canvass.client.CanvassClient;
 import io.canvass.client.CanvassException;
 import io.canvass.client.ClusterStatus;
+import io.canvass.client.DiskUsage;
 import io.canvass.client.Lease;
 import io.canvass.client.LeaseInfo;
 import io.canvass.client.MemberOption;
+import io.canvass.client.ReadOption;
 import io.canvass.client.Transaction;
 import io.canvass.client.WriteOption;
 import io.canvass.kv.admin.ClusterAlarms.Member;
@@ -130,6 +132,21 @@ class JavaAdminTest extends ApiTest {
         } catch (IOException e) {
             throw new AssertionError(e);
         }
+    }
+
+    @Test
+    void theUsageListsTheLargestFolders() {
+        List.of("app:a:1", "app:b:1", "app:b:2", "other").forEach(key -> client.put(key, "x".repeat(1000)));
+        DiskUsage usage = admin.usage("app:", ":", 1, ReadOption.limit(1));
+
+        assertThat(usage.keys()).isEqualTo(3);
+        assertThat(usage.more()).isTrue();
+        assertThat(usage.folders()).singleElement().satisfies(folder -> {
+            assertThat(folder.name()).isEqualTo("app:b:");
+            assertThat(folder.keys()).isEqualTo(2);
+            assertThat(folder.bytes()).isBetween(2000L, 2200L);
+        });
+        assertThat(admin.usage("", ":", 2).folders()).hasSize(3);
     }
 
     @Test

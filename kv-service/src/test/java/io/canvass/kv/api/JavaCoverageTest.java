@@ -118,6 +118,7 @@ class JavaCoverageTest {
                 () -> admin.exportKeys("a", file, READ), () -> admin.importKeys(file), () -> admin.importUnleasedKeys(file),
                 () -> admin.leases(ReadOption.local()),
                 () -> admin.leaseKeys("1", ReadOption.local()), () -> admin.renewLease("1"), () -> admin.revokeLease("1"));
+        call(() -> admin.usage("a", "/", 1, READ));
         call(admin::report, () -> admin.leaderElections(1), () -> admin.locks("a", ReadOption.local()), () -> admin.elections("a", ReadOption.local()));
         call(admin::whoAmI, admin::roles, admin::tokens, admin::certificates, () -> admin.audit(0),
                 () -> admin.role("a"), () -> admin.putRole("a", List.of()), () -> admin.deleteRole("a"),

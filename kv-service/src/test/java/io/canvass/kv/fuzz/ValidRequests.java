@@ -137,7 +137,7 @@ final class ValidRequests {
     }
 
     private RequestDraft export() {
-        return new RequestDraft("GET", "/v1/export").with("prefix=" + of(PREFIXES));
+        return new RequestDraft("GET", of("/v1/export", "/v1/usage")).with("prefix=" + of(PREFIXES));
     }
 
     private RequestDraft counter() {

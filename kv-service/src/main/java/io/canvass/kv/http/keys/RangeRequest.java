@@ -48,7 +48,7 @@ record RangeRequest(KeySpan span, Order order, Content content, Optional<Bytes> 
         return Content.COUNT;
     }
 
-    private static Bytes separator(String text, int maxBytes) {
+    static Bytes separator(String text, int maxBytes) {
         Bytes separator = Bytes.ofUtf8(text);
         if (separator.size() == 0 || separator.size() > maxBytes) {
             throw QueryParameters.invalid("The query parameter '" + SEPARATOR + "' is " + separator.size()

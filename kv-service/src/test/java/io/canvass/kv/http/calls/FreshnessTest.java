@@ -107,7 +107,7 @@ class FreshnessTest extends ApiTest {
     @Test
     void aRevisionThatDoesNotComeInTimeIsTooStale() {
         seed();
-        for (String target : new String[] {"/v1/kv/a", "/v1/kv", "/v1/export"}) {
+        for (String target : new String[] {"/v1/kv/a", "/v1/kv", "/v1/export", "/v1/usage"}) {
             Wire.Reply reply = http.get(target + "?min-revision=6&timeout=20ms");
             assertProblem(reply, 503, "too-stale");
             assertNoOutcome(reply);

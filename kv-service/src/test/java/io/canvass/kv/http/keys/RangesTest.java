@@ -11,9 +11,15 @@ import io.canvass.kv.api.ApiTest;
 import io.canvass.kv.api.Wire;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.problem.Refusals;
+import io.canvass.kv.security.Call;
+import io.canvass.kv.security.Caller;
+import io.canvass.kv.service.Admission;
+import io.canvass.kv.service.Admitted;
+import io.canvass.kv.service.Client;
 import io.canvass.kv.service.RangeCounts;
 import io.canvass.kv.service.ReadOptions;
 import io.canvass.kv.service.Refusal;
+import io.canvass.kv.store.Usage;
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.RangeQuery;
 import io.canvass.raft.core.Bytes;
@@ -265,6 +271,19 @@ class RangesTest extends ApiTest {
         assertThat(refusal.facts()).containsExactly(Map.entry("property", "kv.request.timeout"));
         assertThat(Refusals.expected(refusal).isOverload()).isTrue();
         assertThat(Refusals.expected(refusal).detail()).contains("more than 257 keys", "application/x-ndjson");
+    }
+
+    @Test
+    void aUsageIsRefusedAfterTheTimeout() {
+        ReadOptions options = ReadOptions.plain(server.bean(KvProperties.class));
+        long longAgo = System.nanoTime() - 2 * options.timeout().toNanos();
+        Usage.Query all = new Usage.Query(Bytes.EMPTY, Bytes.ofUtf8("/"), 1, 1);
+        Call call = new Call(new Caller.Anybody(), "GET", "/v1/usage", "127.0.0.1", "late");
+        try (Admitted request = server.bean(Admission.class).admit(call, Client.NONE)) {
+            Refusal refusal = catchThrowableOfType(Refusal.class,
+                    () -> request.run(() -> server.bean(RangeCounts.class).usage(all, options, longAgo)));
+            assertThat(Refusals.expected(refusal).detail()).contains("not measured within", "kv.request.timeout");
+        }
     }
 
     @Test

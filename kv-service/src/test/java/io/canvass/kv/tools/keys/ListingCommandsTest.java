@@ -49,6 +49,37 @@ class ListingCommandsTest extends SecuredNode {
     }
 
     @Test
+    void usageListsTheLargestFoldersAsText() throws IOException {
+        run("put", "u/large/deep/a", "x".repeat(1 << 20));
+        run("put", "u/\033[2J\n/a", "x".repeat(2000));
+        run("import", file("binary-folder", "{\"key64\":\"dS__L2E\",\"value\":\"x\"}"));
+
+        assertThat(run("usage", "u/", "--depth", 2).replaceAll("\\d+ B +", "some B   ")).isEqualTo("""
+                SIZE     KEYS  FOLDER
+                1.0 MiB  1     u/large/
+                1.0 MiB  1     u/large/deep/
+                2.0 KiB  1     "u/\\u001b[2J\\n/"
+                some B   1     "u/\\xff/"
+                Total: 3 keys in about 1.0 MiB, history included.
+                """);
+        assertThat(err).isEmpty();
+        assertThat(column("more", "usage", "u/", "--limit", 2, "--consistency", "local")).containsExactly("true");
+        assertThat(out).matches("[ -~]*\n");
+        assertThat(err).contains("more folders than --limit 2");
+        assertThat(exits(ExitStatus.REFUSED, "usage", "--separator", "")).contains("'separator' is 0 bytes long");
+        assertThat(run("usage", "--depth", 2)).contains(" u/large/\n");
+        assertThat(run("usage", "none/")).isEqualTo("Total: 0 keys in about 0 B, history included.\n");
+    }
+
+    @Test
+    void usageSaysWhenItsSearchWasCut() throws IOException {
+        run("import", file("folders", lines("cut/", 10_001).replace("\",\"value", "/a\",\"value")));
+
+        assertThat(run("usage", "cut/", "--limit", 1000)).hasLineCount(1002).contains("Total: 10001 keys");
+        assertThat(err).contains("may be missing");
+    }
+
+    @Test
     void historyShowsVersionsAndDeletionsAcrossPages() throws IOException {
         String first = column("revision", "put", "/h//..", "first").getFirst();
         run("del", "/h//..");
@@ -79,7 +110,8 @@ class ListingCommandsTest extends SecuredNode {
     @ParameterizedTest
     @ValueSource(strings = {
         "list --limit 0", "list --count --limit 1", "lease show ../x", "put k v --lease 1 --ttl 1s", "get k --json --raw", "del k --in-steps",
-        "get k --revision 0", "get k --timeout 999999", "list --url http://localhost:99999"
+        "get k --revision 0", "get k --timeout 999999", "list --url http://localhost:99999",
+        "usage --depth 0", "usage --depth 11", "usage --limit 1001"
     })
     void invalidOptionsAreAUsageError(String command) {
         exits(ExitStatus.USAGE, (Object[]) command.split(" ", -1));

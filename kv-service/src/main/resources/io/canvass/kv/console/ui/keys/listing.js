@@ -9,6 +9,7 @@ import { empty, missingRight } from '../parts/states.js';
 import { name, Pages, whenRead } from '../parts/store.js';
 import { folderOf, link } from './address.js';
 import * as store from './store.js';
+import { Usage } from './usage.js';
 
 /** @typedef {import('./address.js').Address} Address */
 
@@ -17,6 +18,7 @@ export class Listing {
     /** @type {Remote<{rows: store.Row[], more: boolean, after: string | undefined}> | undefined} */
     #page;
     #prefix;
+    #usage;
 
     /**
      * @param {{prefix: import('../core/bytes.js').Bytes, separator?: string}} range
@@ -24,9 +26,14 @@ export class Listing {
      */
     constructor(range, scope) {
         this.#prefix = range.prefix;
+        this.#usage = new Usage(range.prefix, scope);
         this.#page = !may('read', toArray(range.prefix)) ? undefined : new Remote(async () => {
             const after = this.#pages.start;
-            return { ...await store.list({ ...range, after }, scope.signal), after };
+            const page = await store.list({ ...range, after }, scope.signal);
+            if (page.rows.some(({ folder }) => folder) && !store.isLong(range.prefix)) {
+                this.#usage.refresh();
+            }
+            return { ...page, after };
         }, scope);
     }
 
@@ -47,7 +54,7 @@ export class Listing {
             const folders = rows.filter(({ folder }) => folder).length;
             const counts = [folders > 0 && count(folders, 'folder'), (rows.length > folders || folders === 0) && count(rows.length - folders, 'key')];
             return html`
-                ${list(rows, address, after)}
+                ${list(rows, address, after, this.#usage)}
                 ${this.#pages.view(counts.filter(Boolean).join(', '), more ? rows.at(-1)?.key : undefined)}`;
         });
     }
@@ -63,7 +70,7 @@ export class Listing {
             return missingRight('read', this.#prefix ? html`list <span class="mono">${name(this.#prefix)}</span>` : 'browse keys');
         }
         return html`
-            ${list(prefixes.map((key) => ({ key, folder: true })), address, undefined)}
+            ${list(prefixes.map((key) => ({ key, folder: true })), address, undefined, this.#usage)}
             <p class="pager hint">Your token may read only these prefixes.</p>`;
     }
 }
@@ -72,8 +79,9 @@ export class Listing {
  * @param {store.Row[]} rows
  * @param {Address} address
  * @param {string | undefined} page a new page starts at its top
+ * @param {Usage} usage
  */
-function list(rows, { folder, search, key: selected }, page) {
+function list(rows, { folder, search, key: selected }, page, usage) {
     const shared = folderOf(folder).length;
     return keyed(page, html`
         <ul class="rows" @keydown=${moveFocus}>${repeat(rows, ({ key }) => key, ({ key, folder: isFolder, size, lease }) => html`
@@ -81,6 +89,7 @@ function list(rows, { folder, search, key: selected }, page) {
                 ${icon(isFolder ? 'folder' : 'file')}
                 <span class="mono">${name(key.slice(shared) || key)}</span>
                 ${lease ? html`<span class="muted" title="Has a lease">${icon('clock')}<span class="visually-hidden">has a lease</span></span>` : nothing}
+                ${isFolder ? usage.view(key) : nothing}
                 ${isFolder ? icon('chevron') : html`<span class="hint">${size === undefined ? nothing : bytes(size)}</span>`}
             </a></li>`)}
         </ul>`);
