@@ -84,9 +84,11 @@ public final class Upkeep implements AutoCloseable {
         stops.add(compactor::close);
         compactor.start(bounds.interval(), settings.etcd().isOn() ? GRPC_RECONNECT_TIME : Duration.ZERO);
         DiskAdvice advice = new DiskAdvice(compactor::lastingBytes, () -> free.disk(settings.stateDirectory()));
-        var _ = thread.scheduleWithFixedDelay(advice::check, 0, ADVICE_SECONDS, TimeUnit.SECONDS);
         TransferAdvice transfers = transferAdvice(store);
-        var _ = thread.scheduleWithFixedDelay(transfers::check, ADVICE_SECONDS, ADVICE_SECONDS, TimeUnit.SECONDS);
+        var _ = thread.scheduleWithFixedDelay(() -> {
+            advice.check();
+            transfers.check();
+        }, 0, ADVICE_SECONDS, TimeUnit.SECONDS);
         // Watchers of the HTTP API need none of this, because they are told the current revision.
         if (settings.etcd().isOn()) {
             stops.add(watchedService.start(
