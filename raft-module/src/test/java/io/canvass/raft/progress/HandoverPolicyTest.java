@@ -126,6 +126,35 @@ class HandoverPolicyTest {
         assertThat(decision.map(made -> made.means().name()).orElse("NONE")).as(situation).isEqualTo(means);
     }
 
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "the snapshot fills a good link,    1, NONE",
+        "the link is slow without it too, 200, TRANSFER_OR_RESIGN",
+    })
+    void aPauseOfTheSnapshotShowsWhetherTheLinkIsSlow(String situation, long idleMillis, String means) {
+        SpeedReport tested = new SpeedReport(0, 1_000_000, SpeedReport.Trial.NONE);
+        HandoverPolicy policy = new HandoverPolicy("a", TIMING);
+        policy.elected(0);
+
+        long sentBytes = 0;
+        Optional<HandoverPolicy.Decision> decision = Optional.empty();
+        for (long now = 0; now < 60_000 * MILLI && decision.isEmpty(); now += TIMING.intervalNanos()) {
+            int chunkBytes = policy.pausesSnapshots() ? 0 : 230_000;
+            long nanos = (chunkBytes == 0 ? idleMillis : 200) * MILLI;
+            Latency trip = new Latency(nanos, nanos);
+            Voters voters = new Voters(Map.of(
+                    "b", vitals(Map.of("a", trip, "c", QUICK), 500).with(tested),
+                    "c", vitals(Map.of("a", trip, "b", QUICK), 500).with(tested)), 3);
+            policy.observeTraffic(new OwnTraffic(0, 1, 1, sentBytes, chunkBytes), 0, now);
+            sentBytes += chunkBytes;
+            Vitals leader = vitals(Map.of("b", trip, "c", trip), 500);
+            decision = policy.review(leader, voters, 1, HandoverSettings.DEFAULT, now);
+        }
+
+        assertThat(decision.map(made -> made.means().name()).orElse("NONE")).as(situation).isEqualTo(means);
+        assertThat(policy.pausesSnapshots()).as("the pause has ended").isFalse();
+    }
+
     private static Voters followers(long cpuPermille) {
         return new Voters(Map.of("b", vitals("b", cpuPermille), "c", vitals("c", cpuPermille)), 3);
     }
