@@ -7,8 +7,7 @@ final class Refusals {
     static final String SINCE_UNKNOWN = "idempotency-since-unknown";
 
     private static final Pattern LOCAL = Pattern.compile(
-            "about:blank|not-found|value-too-large|body-too-large|too-many-operations|precondition-required"
-                    + "|idempotency-.*|cluster-changed|too-many-leases");
+            "about:blank|not-found|value-too-large|body-too-large|too-many-operations|precondition-required|idempotency-.*|cluster-changed");
 
     private Refusals() {}
 

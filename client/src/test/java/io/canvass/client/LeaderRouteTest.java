@@ -55,8 +55,7 @@ class LeaderRouteTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"401, unauthenticated", "404, not-found", "413, value-too-large", "500, internal",
-        "412, cluster-changed", "409, too-many-leases"})
+    @CsvSource({"401, unauthenticated", "404, not-found", "413, value-too-large", "500, internal", "412, cluster-changed"})
     void aWrongGuessNeitherFailsAWriteNorChangesTheCluster(int status, String type) {
         FakeNode.Behaviour node = FakeNode.byOrder(
                 follower("ours", 200, "{\"revision\":7}"),

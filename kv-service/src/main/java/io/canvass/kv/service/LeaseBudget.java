@@ -108,7 +108,7 @@ public final class LeaseBudget {
         if (loggedMinute.getAndSet(minute) != minute) {
             LOG.warn("Rejecting new leases. {} Give that node a larger heap, or revoke unused leases", state);
         }
-        return Refusal.of(Refusal.Kind.TOO_MANY_LEASES, state + " The write would add " + demand.added()
+        return Refusal.of(Refusal.Kind.LEASE_BUDGET_EXCEEDED, state + " This attempt would add " + demand.added()
                         + ", and was not applied. Revoke unused leases, or attach several keys to one lease.")
                 .ofLimit(NAME, budget.leases())
                 .with("actual", demand.stored());

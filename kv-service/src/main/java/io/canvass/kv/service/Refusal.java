@@ -51,7 +51,7 @@ public final class Refusal extends RuntimeException {
         RATE_LIMITED,
         TOO_MANY_WATCHES,
         /** The new leases do not fit the heap of some member. */
-        TOO_MANY_LEASES,
+        LEASE_BUDGET_EXCEEDED,
         OVERLOADED,
         /** The range is too large to count within the request's time. */
         COUNT_TIMED_OUT,

@@ -15,6 +15,7 @@ import io.canvass.kv.backup.Backups;
 import io.canvass.kv.backup.Copies;
 import io.canvass.kv.http.json.JsonBody;
 import io.canvass.kv.http.problem.ProblemType;
+import io.canvass.kv.replica.LeaseLimit;
 import io.canvass.kv.replica.ReplicationException;
 import io.canvass.kv.replica.ReplicationException.Reason;
 import io.canvass.kv.service.KeysInFlight;
@@ -149,6 +150,7 @@ class EveryProblemTest extends ApiTest {
             case READ_ONLY_ALARM -> failing(Reason.READ_ONLY);
             case OUTCOME_UNKNOWN -> failing(Reason.OUTCOME_UNKNOWN);
             case QUOTA_EXCEEDED -> failing(Reason.QUOTA_EXCEEDED);
+            case LEASE_BUDGET_EXCEEDED -> oneLeaseTooMany();
             case TOO_STALE -> http.get(KEY + "?min-revision=99&timeout=10ms");
             case HTTP_VERSION_NOT_SUPPORTED -> http.raw("GET /v1/kv/a HTTP/3.7\r\nHost: t\r\n\r\n");
             case MEMBER_NOT_FOUND -> adminRefuses(Refusal.NOT_A_MEMBER);
@@ -202,6 +204,16 @@ class EveryProblemTest extends ApiTest {
                 .setRefused(Refused.newBuilder().setReason(reason).setDetail("As many as may be.").setLimit(9).setActual(9))
                 .build()));
         return http.call(method, target, body.getBytes(StandardCharsets.UTF_8), "Content-Type: application/json");
+    }
+
+    private Wire.Reply oneLeaseTooMany() {
+        LeaseLimit limit = server.bean(LeaseLimit.class);
+        limit.announced(new LeaseLimit.Budget("kv-3", 1));
+        try {
+            return after(http.put(KEY + "?ttl=1h", "1"), http.json("/v1/leases", "{\"ttl\":\"1h\"}"));
+        } finally {
+            limit.announced(limit.own());
+        }
     }
 
     private Wire.Reply newToken(Refused.Reason reason) {

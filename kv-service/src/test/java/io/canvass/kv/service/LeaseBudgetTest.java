@@ -1,11 +1,15 @@
 package io.canvass.kv.service;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
+import io.canvass.client.CanvassClient;
+import io.canvass.client.CanvassException;
+import io.canvass.client.WriteOption;
 import io.canvass.kv.api.ApiTest;
 import io.canvass.kv.api.Wire;
 import io.canvass.kv.replica.LeaseLimit;
@@ -54,7 +58,7 @@ class LeaseBudgetTest extends ApiTest {
     }
 
     private static void assertRefused(Wire.Reply reply) {
-        assertProblem(reply, 409, "too-many-leases");
+        assertProblem(reply, 507, "lease-budget-exceeded");
         assertOutcome(reply, "not-applied");
         assertThat(reply.json().path("property").asString()).isEqualTo("capacity.leases");
         assertThat(reply.json().path("detail").asString()).contains("the heap of kv-3", "capacity.leases");
@@ -85,7 +89,8 @@ class LeaseBudgetTest extends ApiTest {
         assertRefused(http.put("/v1/locks/new?wait=1s", owner("a"), JSON));
         assertRefused(http.put("/v1/elections/new", "{\"candidate\":\"a\",\"ttl\":\"1h\"}", JSON));
         String line = "{\"put\":{\"key\":\"new\",\"value\":\"v\",\"ttl\":\"1h\"}}\n";
-        assertThat(http.post("/v1/batch", "application/x-ndjson", line).text()).contains("too-many-leases");
+        assertThat(http.post("/v1/batch", "application/x-ndjson", line).text())
+                .contains("lease-budget-exceeded", "\"status\":507");
 
         assertThat(store.commands()).isEqualTo(before);
     }
@@ -148,6 +153,23 @@ class LeaseBudgetTest extends ApiTest {
         Wire.Reply retry = accepted(http.json("/v1/leases", TTL, "Idempotency-Key: \"last\""));
 
         assertThat(retry.json().required("id")).isEqualTo(first.json().required("id"));
+    }
+
+    @Test
+    void aClientDoesNotTakeTheRefusalOfARetryForTheResultOfTheFirstAttempt() {
+        store.apply(GRANT);
+        store.answerWritesBy(() -> {
+            limit(1);
+            return CompletableFuture.failedFuture(
+                    new ReplicationException(ReplicationException.Reason.OUTCOME_UNKNOWN, "Still in flight"));
+        });
+
+        try (CanvassClient client = CanvassClient.of("http://localhost:" + server.port())) {
+            assertThatThrownBy(() -> client.put("session", "v", WriteOption.ttl(Duration.ofHours(1))))
+                    .hasMessageContaining("capacity.leases")
+                    .isInstanceOfSatisfying(CanvassException.class,
+                            e -> assertThat(e.outcome()).isEqualTo(CanvassException.Outcome.UNKNOWN));
+        }
     }
 
     @Test

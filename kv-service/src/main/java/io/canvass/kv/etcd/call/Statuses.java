@@ -19,7 +19,7 @@ public final class Statuses {
             case REVISION_COMPACTED -> EtcdError.COMPACTED.status();
             case REVISION_IN_FUTURE -> EtcdError.FUTURE_REVISION.status();
             case RATE_LIMITED, TOO_MANY_WATCHES, OVERLOADED -> EtcdError.TOO_MANY_REQUESTS.status();
-            case TOO_MANY_LEASES -> own(Status.RESOURCE_EXHAUSTED, refusal);
+            case LEASE_BUDGET_EXCEEDED -> own(Status.RESOURCE_EXHAUSTED, refusal);
             case TOO_STALE, COUNT_TIMED_OUT, OUTCOME_UNKNOWN -> EtcdError.TIMED_OUT.status();
             case NO_QUORUM, STARTING -> EtcdError.NO_LEADER.status();
             case QUOTA_EXCEEDED, READ_ONLY -> EtcdError.NO_SPACE.status();

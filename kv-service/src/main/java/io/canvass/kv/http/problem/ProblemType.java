@@ -84,10 +84,8 @@ public enum ProblemType {
             "The sum would be below min, above max or too large for 64 bits. 'current' contains the counter's value.",
             "Add a smaller amount, or change min or max."),
     TOO_MANY_LEASES("too-many-leases", 409, "Too many leases", Outcome.NOT_APPLIED, true,
-            "The cluster has the maximum number of leases, given in 'limit'. Each key or lock with its own TTL counts"
-                    + " as one lease.",
-            "Revoke unused leases, or attach several keys to one lease. If 'property' is capacity.leases, you can also"
-                    + " give the node that the error names a larger heap."),
+            "The cluster has the maximum number of leases, given in 'limit'. Each key or lock with its own TTL counts as one lease.",
+            "Revoke unused leases, or attach several keys to one lease."),
     ROLE_IN_USE("role-in-use", 409, "The role is in use", Outcome.NOT_APPLIED, false,
             "A token or certificate still has this role, and would lose rights if the role were deleted.",
             "Revoke the token or certificate first, or change the role with PUT."),
@@ -271,7 +269,14 @@ public enum ProblemType {
     QUOTA_EXCEEDED("quota-exceeded", 507, "A node's disk is nearly full", Outcome.NOT_APPLIED, true,
             "Free disk space on this node or the leader is below the minimum. Reads and deletes still work. Writes resume"
                     + " automatically when space is available.",
-            "Ask the operator to free disk space. Retry after a few seconds, or use another node.");
+            "Ask the operator to free disk space. Retry after a few seconds, or use another node."),
+    /** Not {@link #TOO_MANY_LEASES}, because released clients take a 409 as the stored result of all attempts. */
+    LEASE_BUDGET_EXCEEDED("lease-budget-exceeded", 507, "A node's heap has no space for more leases",
+            Outcome.NOT_APPLIED, true,
+            "Every node keeps every lease on its heap, and the smallest heap holds the number in 'limit'. Each key or"
+                    + " lock with its own TTL counts as one lease. Renewals and releases still work.",
+            "Revoke unused leases, attach several keys to one lease, or give the node that the error names a larger"
+                    + " heap.");
 
     private final String slug;
     private final int status;
@@ -330,7 +335,7 @@ public enum ProblemType {
         return switch (this) {
             case QUEUE_FULL, TOO_MANY_LEASES, TOO_MANY_MEMBERS, SNAPSHOT_RUNNING, VALUE_TOO_LARGE, TOO_MANY_OPERATIONS,
                     BODY_TOO_LARGE, SNAPSHOT_TOO_LARGE, RATE_LIMITED, TOO_MANY_WATCHES, OVERLOADED, QUOTA_EXCEEDED,
-                    READ_ONLY_ALARM -> true;
+                    READ_ONLY_ALARM, LEASE_BUDGET_EXCEEDED -> true;
             default -> false;
         };
     }

@@ -63,7 +63,7 @@ public final class Refusals {
             case TOO_STALE -> ProblemType.TOO_STALE;
             case RATE_LIMITED -> ProblemType.RATE_LIMITED;
             case TOO_MANY_WATCHES -> ProblemType.TOO_MANY_WATCHES;
-            case TOO_MANY_LEASES -> ProblemType.TOO_MANY_LEASES;
+            case LEASE_BUDGET_EXCEEDED -> ProblemType.LEASE_BUDGET_EXCEEDED;
             case OVERLOADED, COUNT_TIMED_OUT -> ProblemType.OVERLOADED;
             case NO_QUORUM -> ProblemType.NO_QUORUM;
             case QUOTA_EXCEEDED -> ProblemType.QUOTA_EXCEEDED;
