@@ -129,7 +129,8 @@ final class BlockSplitter {
                 passed++;
                 previous = key;
             }
-            return new Split(block, cuts, rest);
+            // A rest that is merely too small for two blocks must not raise its own limit.
+            return new Split(block, cuts, rest < 2 * fewest ? fewest : rest);
         }
     }
 }

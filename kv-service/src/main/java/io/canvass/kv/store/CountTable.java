@@ -251,7 +251,7 @@ final class CountTable {
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     record Cut(byte[] boundary, long keys) {}
 
-    /** @param restKeys about how many keys after the last cut cannot be split; 0 if that is unknown */
+    /** @param restKeys the block after the last cut is walked again at twice this size; 0 if that is unknown */
     record Split(Large block, List<Cut> cuts, long restKeys) {}
 
     /** Keeps the changes that are applied while a view is searched for new boundaries. For one thread. */

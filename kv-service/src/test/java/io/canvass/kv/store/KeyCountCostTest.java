@@ -122,8 +122,23 @@ class KeyCountCostTest {
             assertThat(steps(KEYS, () -> {
                 page.survey(0, Long.MAX_VALUE);
                 return page.summary().getCount();
-            })).isLessThan(TWO_BLOCKS);
+            })).isLessThanOrEqualTo(TWO_BLOCKS + first.getLimit() + 1);
         }
+    }
+
+    /** The first split leaves a last block of up to twice the usual size. */
+    @ParameterizedTest
+    @ValueSource(ints = {2200, 2600, 3071})
+    void theRestOfASplitGrowsNoLargerThanOtherBlocks(int first) {
+        TestLog.applyAll(store, IntStream.range(0, first).mapToObj(i -> TestLog.put(key(i), "")).toList());
+        awaitBlocks();
+        int blockKeys = CountTable.Sizes.DEFAULT.blockKeys();
+        int all = 3 * blockKeys + 100;
+        applyEach(all - first, i -> TestLog.put(key(first + i), ""));
+        awaitBlocks();
+
+        assertThat(steps(all - blockKeys, () -> count(span(blockKeys, all), store.revision())))
+                .isLessThanOrEqualTo(2L * blockKeys);
     }
 
     @Test
