@@ -32,12 +32,17 @@ import io.canvass.proto.kv.v1.Refused;
  */
 final class TxnPlan {
     /**
-     * What an operation on a range will touch.
+     * What an operation will touch.
      *
      * @param keys the keys to delete, or those to add to {@code ranged} as they are when the operation runs
+     * @param before the state of a put's key, which no other operation writes
      */
-    record Step(List<byte[]> keys, Ranged ranged) {
+    record Step(List<byte[]> keys, Ranged ranged, KeyState before) {
         static final Step NONE = new Step(List.of(), Ranged.getDefaultInstance());
+
+        Step(List<byte[]> keys, Ranged ranged) {
+            this(keys, ranged, KeyState.ABSENT);
+        }
     }
 
     /** Ends the planning. */
@@ -116,7 +121,7 @@ final class TxnPlan {
         }
         ByteString value = put.getKeepValue() ? scannedValue(key) : put.getValue();
         written.put(key, new Planned(before.written(batch.revisionOfChange(), 0), value));
-        return Step.NONE;
+        return new Step(List.of(), Ranged.getDefaultInstance(), before);
     }
 
     private Step delete(Delete delete) {

@@ -74,7 +74,7 @@ final class Txns {
     private OperationResult perform(Operation operation, TxnPlan.Step step) throws RocksDBException {
         OperationResult.Builder result = OperationResult.newBuilder();
         switch (operation.getKindCase()) {
-            case PUT -> result.setWritten(put(operation.getPut()));
+            case PUT -> result.setWritten(put(operation.getPut(), step.before()));
             case DELETE -> result.setDeleted(delete(operation.getDelete()));
             case DELETE_RANGE -> result.setDeleted(deleteAll(step.keys(), false));
             case TAKE_RANGE -> result.setDeleted(deleteAll(step.keys(), true));
@@ -85,9 +85,8 @@ final class Txns {
         return result.build();
     }
 
-    private Written put(Put put) throws RocksDBException {
+    private Written put(Put put, KeyState before) throws RocksDBException {
         byte[] key = put.getKey().toByteArray();
-        KeyState before = batch.key(key);
         Written.Builder written = Written.newBuilder();
         if (put.getReturnPrevious() && before.exists()) {
             written.setPrevious(keys.shown(put.getKey(), key, before));

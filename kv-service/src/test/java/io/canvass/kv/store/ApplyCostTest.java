@@ -15,6 +15,7 @@ import io.canvass.kv.store.ApplyJobs.Job;
 import io.canvass.kv.store.model.Commands;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.FirstRevision;
+import io.canvass.proto.kv.v1.Txn;
 import io.canvass.raft.storage.RocksLibrary;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -89,6 +90,28 @@ class ApplyCostTest {
             TestLog.applyAll(store, List.of(TestLog.put("key", "second")));
 
             assertThat(counts.getFromMemtableCount()).isZero();
+        } finally {
+            store.closeWithoutFlush();
+        }
+    }
+
+    @Test
+    void aTransactionLooksUpEachNewKeyOnce() {
+        KvStore store = KvStore.open(folder.resolve("loaded"));
+        try {
+            TestLog.applyAll(store, List.of(TestLog.put("key", "first")));
+            Txn.Builder txn = Txn.newBuilder();
+            for (int i = 0; i < 100; i++) {
+                txn.addThenBuilder().setPut(TestLog.put("new-" + i, "").getPut());
+            }
+            counters.setPerfLevel(PerfLevel.ENABLE_COUNT);
+            PerfContext counts = counters.getPerfContext();
+            counts.reset();
+
+            TestLog.applyAll(store, List.of(Command.newBuilder().setTxn(txn).build()));
+
+            assertThat(store.keyCount()).isEqualTo(101);
+            assertThat(counts.getFromMemtableCount()).isBetween(100L, 110L);
         } finally {
             store.closeWithoutFlush();
         }
