@@ -18,6 +18,11 @@ class BenchScriptTest {
             --pairs 100              | --pairs must be a number from 1 to 99
             --seconds 1.5            | --seconds must be a number from 1 to 60
             --warmup 601             | --warmup must be a number from 1 to 600
+            --keys 9999              | --keys must be a number from 10000 to 50000000
+            --keys 50000001          | --keys must be a number from 10000 to 50000000
+            --value-size 31          | --value-size must be a number from 32 to 4096
+            --rows load              | the row 'load' needs --keys
+            --memory-limit 2048      | --memory-limit is only for 'large'
             --rows                   | --rows needs a value
             --rows read,reed         | unknown row 'reed'
             --rows tool-put          | needs --tool
@@ -25,7 +30,7 @@ class BenchScriptTest {
             --etcd /missing          | --etcd: '/missing' is not a program
             --baseline /missing      | --baseline: '/missing' is not a readable file
             --quick                  | unknown option '--quick'
-            --pairs 99 --seconds 60 --warmup 600 | is not an etcd server
+            --pairs 99 --seconds 60 --warmup 600 --keys 50000000 --value-size 4096 | is not an etcd server
             """)
     void aBadOptionIsNamed(String options, String message) {
         Shell.Result result = compare(options);
@@ -38,7 +43,7 @@ class BenchScriptTest {
     void theScriptKnowsEveryRow() {
         String known = compare("--tool true --rows none").err().replaceAll("(?s).*The rows are (\\S+).*", "$1");
 
-        assertThat(Rows.all(new Floor(1, 1), "")).map(Row::name).containsExactlyInAnyOrder(known.split(",", -1));
+        assertThat(Rows.all(new Floor(1, 1), "", 1)).map(Row::name).containsExactlyInAnyOrder(known.split(",", -1));
     }
 
     /** With this etcd, no comparison can start. */

@@ -32,6 +32,19 @@ record CanvassServers(String name, ZonedCluster cluster) implements Servers {
     }
 
     @Override
+    public void start(NamespacedNode node) {
+        cluster.start(node);
+    }
+
+    @Override
+    public void replace(NamespacedNode follower, Store store) {
+        cluster.wipe(follower);
+        cluster.start(follower);
+        String path = "/v1/cluster/members/" + follower.id() + "/replace";
+        ZonedCluster.until("the replacement", () -> cluster.after(follower).send("POST", path, "").isSuccess());
+    }
+
+    @Override
     public void startAll() {
         nodes().stream().filter(node -> !node.isRunning()).forEach(cluster::start);
         cluster.awaitWhole();

@@ -36,7 +36,9 @@ public final class Comparison {
     private static final Duration TOOL_WARM_UP = Duration.ofSeconds(10);
     private static final Duration QUIET_WINDOW = Duration.ofMillis(100);
     private static final Duration QUIET_CPU = Duration.ofMillis(30);
-    private static final int MAX_QUIET_WINDOWS = 10;
+    /** A large store compacts for many seconds after it was loaded. */
+    private static final int MAX_QUIET_WINDOWS = Keys.COUNT > Keys.FEWEST ? 600 : 10;
+
     private static final int WARM_UP_ROUNDS = 2;
 
     private final Options options;
@@ -102,13 +104,16 @@ public final class Comparison {
         Floor floor = Floor.measure(launcher, canvass.nodes());
         Report report = new Report(describe(floor), other.toString());
         System.out.println(describe(floor));
-        List<Row> rows = Rows.all(floor, options.tool());
+        List<Row> rows = Rows.all(floor, options.tool(), options.pairs());
         // etcd compiles nothing at run time. It goes first, and warms the generator.
         warmUp(other, options.warmUp().dividedBy(other.servers() instanceof EtcdServers ? 6 : 1));
         warmUp(canvass, options.warmUp());
         System.out.print(report.header());
         for (Row row : rows.stream().filter(row -> options.rows().contains(row.name())).toList()) {
             try {
+                if (!row.name().equals("load")) {
+                    loadTheRest();
+                }
                 System.out.print(report.add(measure(row)));
             } catch (RuntimeException | AssertionError e) {
                 e.printStackTrace();
@@ -122,21 +127,32 @@ public final class Comparison {
     }
 
     private String describe(Floor floor) {
-        return "%s, on %d cores (%s) with Java %d. A round trip takes %.2f ms, and a sync %.2f ms. Pairs of runs: %d, of %d s each.".formatted(
+        return ("%s, on %d cores (%s) with Java %d. A round trip takes %.2f ms, and a sync %.2f ms."
+                + " There are %,d keys with values of %d bytes. Pairs of runs: %d, of %d s each.").formatted(
                 options.versions(), Runtime.getRuntime().availableProcessors(),
                 shell("sed -n 's/^model name[^:]*: //p' /proc/cpuinfo; uname -m").lines().findFirst().orElseThrow(),
-                Runtime.version().feature(), floor.roundTripMillis(), floor.syncMillis(), options.pairs(), options.run().toSeconds());
+                Runtime.version().feature(), floor.roundTripMillis(), floor.syncMillis(), Keys.COUNT, Keys.VALUE_BYTES,
+                options.pairs(), options.run().toSeconds());
     }
 
     private static void warmUp(Store store, Duration length) throws InterruptedException {
         progress("Warming up " + store);
-        store.calls().fill();
+        store.calls().fill(store.load(), Keys.FEWEST);
         List<Row.Run> loads = Workloads.forWarmUp();
         for (int i = 0; i < WARM_UP_ROUNDS * loads.size(); i++) {
             try {
                 loads.get(i % loads.size()).on(store, length.dividedBy((long) WARM_UP_ROUNDS * loads.size()));
             } catch (IllegalStateException e) {
                 progress("A load of the warm-up failed: " + e);
+            }
+        }
+    }
+
+    private void loadTheRest() throws InterruptedException {
+        for (Store store : List.of(canvass, other)) {
+            if (store.calls().missingKeys() > 0) {
+                progress("Loading " + store);
+                store.calls().fill(store.load(), Keys.COUNT);
             }
         }
     }
@@ -155,7 +171,7 @@ public final class Comparison {
             for (Store store : pair % 2 == 0 ? stores : stores.reversed()) {
                 if (row.run() instanceof Failover) {
                     Failover.prepare(store, ROW_WARM_UP);
-                } else if (pair == 0) {
+                } else if (pair == 0 && !(row.run() instanceof Row.Job)) {
                     row.run().on(store, row.run() instanceof EtcdTool ? TOOL_WARM_UP : ROW_WARM_UP);
                 }
                 (store == canvass ? ours : theirs).add(runOnce(row, store));
@@ -187,12 +203,15 @@ public final class Comparison {
             Duration before = canvass.cpuTime().plus(other.cpuTime());
             Thread.sleep(QUIET_WINDOW);
             if (canvass.cpuTime().plus(other.cpuTime()).minus(before).compareTo(QUIET_CPU) <= 0) {
+                if (i >= 10) {
+                    progress("Both stores were idle after " + QUIET_WINDOW.multipliedBy(i).toSeconds() + " s");
+                }
                 return;
             }
         }
     }
 
-    private static void progress(String text) {
+    static void progress(String text) {
         System.out.printf("%5d s  %s%n", ManagementFactory.getRuntimeMXBean().getUptime() / 1000, text);
     }
 }

@@ -74,8 +74,25 @@ final class EtcdServers implements Servers {
     }
 
     @Override
+    public void start(NamespacedNode node) {
+        node.startProgram(command(node), Map.of());
+    }
+
+    @Override
+    public void replace(NamespacedNode follower, Store store) {
+        String id = Long.toUnsignedString(store.status(follower).getHeader().getMemberId());
+        follower.kill();
+        shell("rm -r " + follower.data());
+        int other = nodes.indexOf(follower) + 1;
+        store.rest().send(other, post("cluster/member/remove", "{\"ID\":\"" + id + "\"}")).join();
+        String peer = url(follower.id(), NamespacedNode.PEER_PORT);
+        store.rest().send(other, post("cluster/member/add", "{\"peerURLs\":[\"" + peer + "\"]}")).join();
+        follower.startProgram(command(follower), Map.of("ETCD_INITIAL_CLUSTER_STATE", "existing"));
+    }
+
+    @Override
     public void startAll() {
-        nodes.stream().filter(node -> !node.isRunning()).forEach(node -> node.startProgram(command(node), Map.of()));
+        nodes.stream().filter(node -> !node.isRunning()).forEach(this::start);
         nodes.forEach(node -> ZonedCluster.until("etcd's port on " + node, () -> {
             assertThat(node.isRunning()).as("etcd is running; see %s.log", node).isTrue();
             return !shell(node.inside("ss -Hltn sport = :" + ZonedCluster.ETCD_PORT)).isBlank();
@@ -135,12 +152,12 @@ final class EtcdServers implements Servers {
 
     @Override
     public RestCalls.Request restRead(ByteString key) {
-        return post("range", "{\"key\":\"" + base64(key) + "\"}");
+        return post("kv/range", "{\"key\":\"" + base64(key) + "\"}");
     }
 
     @Override
     public RestCalls.Request restWrite(ByteString key, ByteString value) {
-        return post("put", "{\"key\":\"" + base64(key) + "\"," + VALUE_FIELD + base64(value) + "\"}");
+        return post("kv/put", "{\"key\":\"" + base64(key) + "\"," + VALUE_FIELD + base64(value) + "\"}");
     }
 
     /** A JSON parser would cost the generator more for etcd than for Canvass. */
@@ -153,7 +170,7 @@ final class EtcdServers implements Servers {
     }
 
     private static RestCalls.Request post(String method, String json) {
-        return new RestCalls.Request(HttpMethod.POST, "/v3/kv/" + method, ByteString.copyFromUtf8(json));
+        return new RestCalls.Request(HttpMethod.POST, "/v3/" + method, ByteString.copyFromUtf8(json));
     }
 
     private static String base64(ByteString bytes) {

@@ -36,7 +36,7 @@ final class Events implements AutoCloseable {
     }
 
     Arrivals put(int turn) {
-        int key = Keys.any();
+        int key = calls.anyKey();
         ByteString value = Keys.newValue(key);
         Arrivals arrivals = new Arrivals(
                 watchers.getFirst().expect(value),

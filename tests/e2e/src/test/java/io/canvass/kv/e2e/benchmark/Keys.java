@@ -1,29 +1,37 @@
 package io.canvass.kv.e2e.benchmark;
 
-import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
 
 /** The keys of the loads. A value begins with its key, and the rest is random, so that no store can compress it. */
 final class Keys {
-    static final int COUNT = 10_000;
-    static final int VALUE_BYTES = 256;
+    /** The keys of a run without a size, and of each warm-up. */
+    static final int FEWEST = 10_000;
+
+    static final int COUNT = Integer.getInteger("canvass.bench.keys", FEWEST);
+    static final int VALUE_BYTES = Integer.getInteger("canvass.bench.value-size", 256);
+    static final int FOLDERS = 1000;
     static final ByteString FROM = ByteString.copyFromUtf8("bench/");
     static final ByteString TO = ByteString.copyFromUtf8("bench0");
 
-    private static final List<ByteString> NAMES =
-            IntStream.range(COUNT, 2 * COUNT).mapToObj(number -> ByteString.copyFromUtf8(FROM.toStringUtf8() + number)).toList();
+    /** A prime above every count. */
+    private static final long STRIDE = 2_654_435_761L;
 
     private Keys() {}
 
-    static int any() {
-        return ThreadLocalRandom.current().nextInt(COUNT);
+    /** Gives each key once for the positions below {@link #COUNT}, in an order that is far from sorted. */
+    static int loadedAt(int position) {
+        return (int) (position * STRIDE % COUNT);
     }
 
     static ByteString name(int key) {
-        return NAMES.get(key);
+        return ByteString.copyFromUtf8("bench/" + (FOLDERS + key % FOLDERS) + "/" + (COUNT + key));
+    }
+
+    static int of(ByteString name) {
+        String text = name.toStringUtf8();
+        return Integer.parseInt(text.substring(text.lastIndexOf('/') + 1)) - COUNT;
     }
 
     static ByteString newValue(int key) {

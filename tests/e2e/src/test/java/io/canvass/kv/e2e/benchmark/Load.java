@@ -30,6 +30,7 @@ final class Load implements AutoCloseable {
     private final Tally tally = new Tally(System.nanoTime());
     private final CountDownLatch drained = new CountDownLatch(1);
     private int turn;
+    private int maxCalls = Integer.MAX_VALUE;
     /** The calls in flight, and one more while the load runs. */
     private int open = 1;
     private boolean ending;
@@ -52,6 +53,14 @@ final class Load implements AutoCloseable {
             loop.execute(() -> repeat(call));
         }
         return this;
+    }
+
+    /** Like {@link #closed}, until this many calls have ended. Each call needs its own time limit. */
+    Tally complete(int calls, int callers, Call call) throws InterruptedException {
+        maxCalls = calls;
+        closed(callers, call).drained.await();
+        ended.accept(turn);
+        return tally;
     }
 
     /** Independent arrivals, which are the same in each run. */
@@ -93,7 +102,9 @@ final class Load implements AutoCloseable {
     }
 
     private void repeat(Call call) {
-        if (!ending) {
+        if (turn == maxCalls) {
+            close();
+        } else if (!ending) {
             send(call, System.nanoTime(), () -> loop.execute(() -> repeat(call)));
         }
     }

@@ -7,7 +7,7 @@ import java.util.List;
 import io.canvass.kv.e2e.harness.Namespaces;
 import io.canvass.kv.e2e.harness.Repository;
 
-/** Runs the {@link Comparison} in its own namespaces. */
+/** Runs the {@link Comparison} or the {@link LargeStore} in its own namespaces. */
 public final class Main {
     /** With less inlining, the optimizing compiler finishes the generator's code during the warm-up. */
     private static final List<String> COMPILER = List.of("-XX:FreqInlineSize=60", "-XX:InlineSmallCode=600", "-XX:MaxInlineLevel=8");
@@ -16,12 +16,16 @@ public final class Main {
 
     public static void main(String[] args) throws IOException, InterruptedException {
         if (!Namespaces.mayDelayLinks()) {
-            System.err.println("Cannot create network namespaces or TUN devices. Run the comparison as root.");
+            System.err.println("Cannot create network namespaces or TUN devices. Run the benchmark as root.");
             System.exit(1);
         }
         Runtime.getRuntime().addShutdownHook(new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
         System.out.println("Preparing the AOT cache, once for each build ...");
         try {
+            if (args[0].equals("large")) {
+                LargeStore.runInNamespaces(COMPILER, Repository.imageApplication());
+                return;
+            }
             Options options = Options.ofProperties();
             if (!options.baseline().isEmpty()) {
                 List<String> baseline = Repository.imageApplication(Path.of(options.baseline()));
@@ -29,7 +33,7 @@ public final class Main {
             }
             Namespaces.run(COMPILER, Comparison.class, options.limit(), List.of(), Repository.imageApplication());
         } catch (AssertionError e) {
-            System.err.println("The comparison failed: " + e.getMessage());
+            System.err.println("The benchmark failed: " + e.getMessage());
             System.exit(1);
         }
     }

@@ -30,7 +30,8 @@ record Options(
 
     /** Far longer than a comparison takes. */
     Duration limit() {
-        return run.plusMinutes(1).multipliedBy(2L * pairs * rows.size()).plus(warmUp.multipliedBy(2)).plusMinutes(10);
+        return run.plusMinutes(1).multipliedBy(2L * pairs * rows.size()).plus(warmUp.multipliedBy(2)).plusMinutes(10)
+                .plusMillis((long) pairs * Keys.COUNT);
     }
 
     private static Duration seconds(String name) {

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 final class Report {
     private static final Set<String> IN_README = Set.of("read", "write", "memory", "kill");
     /** These rows measure no calls. */
-    private static final Set<String> WITHOUT_CPU = Set.of("idle", "memory");
+    private static final Set<String> WITHOUT_CPU = Set.of("idle", "memory", "disk", "backup", "restart", "new-node");
     /** A smaller difference between two 99th percentiles is noise. */
     private static final double P99_MARGIN = 1.05;
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class ReportTest {
-    private static final List<Row> ROWS = Rows.all(new Floor(1, 2), "");
+    private static final List<Row> ROWS = Rows.all(new Floor(1, 2), "", 1);
 
     private final Report report = new Report("", "etcd");
 
@@ -53,10 +53,10 @@ class ReportTest {
         assertThat(EtcdTool.parse(output)).isEqualTo(new Sample(1234.5, 250, 9));
     }
 
-    /** The first column of the table under a heading. */
+    /** The first column of the table under a heading, without the row of the large run. */
     private static List<String> titles(String page, String heading) {
         return page.substring(page.indexOf(heading)).split("\n## ", 2)[0].lines()
-                .filter(line -> line.startsWith("|"))
+                .filter(line -> line.startsWith("|") && !line.contains("million keys"))
                 .map(line -> line.substring(0, line.indexOf('|', 1)))
                 .toList();
     }

@@ -3,6 +3,7 @@ package io.canvass.kv.e2e.benchmark;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntSupplier;
 
 import javax.net.ssl.SSLException;
 
@@ -35,14 +36,16 @@ final class RestCalls {
 
     private final Servers servers;
     private final String token;
+    private final IntSupplier anyKey;
     private final List<SimpleChannelPool> pools;
 
     /** A request without its headers. */
     record Request(HttpMethod method, String path, ByteString body) {}
 
-    RestCalls(Servers servers, String token, EventLoop loop) throws SSLException {
+    RestCalls(Servers servers, String token, IntSupplier anyKey, EventLoop loop) throws SSLException {
         this.servers = servers;
         this.token = token;
+        this.anyKey = anyKey;
         SslContext tls = servers.withCertificate(SslContextBuilder.forClient()).trustManager(Store.AUTHORITY.toFile()).build();
         Bootstrap client = new Bootstrap().group(loop).channel(EpollSocketChannel.class);
         pools = servers.nodes().stream()
@@ -57,17 +60,17 @@ final class RestCalls {
     }
 
     CompletableFuture<?> get(int turn) {
-        int key = Keys.any();
+        int key = anyKey.getAsInt();
         return send(turn, servers.restRead(Keys.name(key))).thenAccept(body -> Tally.check(Keys.isValueOf(key, servers.restValue(body)), body));
     }
 
     CompletableFuture<?> put(int turn) {
-        int key = Keys.any();
+        int key = anyKey.getAsInt();
         return send(turn, servers.restWrite(Keys.name(key), Keys.newValue(key)))
                 .thenAccept(body -> Tally.check(body.toStringUtf8().contains("\"revision\""), body));
     }
 
-    private CompletableFuture<ByteString> send(int turn, Request request) {
+    CompletableFuture<ByteString> send(int turn, Request request) {
         int node = turn % pools.size();
         FullHttpRequest message = new DefaultFullHttpRequest(
                 HttpVersion.HTTP_1_1, request.method(), request.path(), Unpooled.wrappedBuffer(request.body().toByteArray()));

@@ -16,12 +16,16 @@ record Row(String name, String title, Unit unit, double floor, Run run, int samp
         List<Sample> on(Store store, Duration length) throws InterruptedException;
     }
 
+    /** A run that lasts until its work is done, and that has no warm-up. */
+    interface Job extends Run {}
+
     Row ofSecondSample() {
         return new Row(name, title, unit, floor, run, 1);
     }
 
     enum Unit {
         MILLIS(" ms"),
+        SECONDS(" s"),
         PER_SECOND("/s"),
         MEGABYTES(" MB");
 

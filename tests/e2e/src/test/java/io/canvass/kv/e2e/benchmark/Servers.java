@@ -18,6 +18,12 @@ interface Servers {
 
     DelayedLinks links();
 
+    /** Does not wait. */
+    void start(NamespacedNode node);
+
+    /** Kills a follower, and starts it with an empty disk as a new member. Does not wait for it. */
+    void replace(NamespacedNode follower, Store store);
+
     /** Starts the nodes that are not running, and waits until they listen. */
     void startAll();
 

@@ -1,7 +1,9 @@
 package io.canvass.kv.e2e.benchmark;
 
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -31,11 +33,14 @@ import io.grpc.stub.MetadataUtils;
 import org.awaitility.core.ConditionFactory;
 
 import static io.canvass.kv.e2e.harness.Namespaces.shell;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** A running store with the generator's connections to it: one gRPC connection to each node, as etcd's client has. */
 final class Store {
     static final Path AUTHORITY = Path.of("ca.crt");
+    /** Far longer than moving the largest state takes. */
+    static final Duration TRANSFER_LIMIT = Duration.ofHours(1);
 
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
     private static final Duration CALL_LIMIT = Duration.ofSeconds(10);
@@ -55,7 +60,7 @@ final class Store {
         this.loop = loop;
         tls = servers.withCertificate(GrpcSslContexts.forClient()).trustManager(AUTHORITY.toFile()).build();
         recover();
-        rest = new RestCalls(servers, credentials.token(), loop);
+        rest = new RestCalls(servers, credentials.token(), calls::anyKey, loop);
     }
 
     /** Ends all faults, and waits until each node serves reads. It logs in again, because etcd forgets its tokens at a restart. */
@@ -66,8 +71,28 @@ final class Store {
         connections = nodes().stream().map(this::connect).toList();
         credentials = servers.logIn(connections.getLast());
         channels = connections.stream().map(connection -> withToken(connection, credentials.token())).toList();
+        channels.forEach(channel -> patiently("a read").until(() -> reads(channel)));
+    }
+
+    /** Waits for a linearizable read on a node that is starting. A connection that failed would delay its next dial. */
+    void awaitServing(NamespacedNode node) {
+        patiently("a read on " + node).atMost(TRANSFER_LIMIT).pollInterval(Duration.ofMillis(200))
+                .ignoreExceptionsMatching(e -> e instanceof StatusRuntimeException || e instanceof IOException)
+                .until(() -> {
+                    assertThat(node.isRunning()).as("%s is running", node).isTrue();
+                    new Socket(InetAddress.ofLiteral(node.address()), ZonedCluster.ETCD_PORT).close();
+                    ManagedChannel connection = connect(node);
+                    try {
+                        return reads(withToken(connection, servers.logIn(connection).token()));
+                    } finally {
+                        connection.shutdownNow();
+                    }
+                });
+    }
+
+    private static boolean reads(Channel channel) {
         RangeRequest read = RangeRequest.newBuilder().setKey(Keys.FROM).build();
-        channels.forEach(channel -> patiently("a read").until(() -> KVGrpc.newBlockingStub(channel).withDeadlineAfter(CALL_LIMIT).range(read).hasHeader()));
+        return KVGrpc.newBlockingStub(channel).withDeadlineAfter(CALL_LIMIT).range(read).hasHeader();
     }
 
     NamespacedNode leader() {
@@ -178,7 +203,7 @@ final class Store {
         return status.getLeader() == status.getHeader().getMemberId();
     }
 
-    private StatusResponse status(NamespacedNode node) {
+    StatusResponse status(NamespacedNode node) {
         return maintenance(node).status(StatusRequest.getDefaultInstance());
     }
 

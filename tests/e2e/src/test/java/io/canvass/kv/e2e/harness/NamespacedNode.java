@@ -62,6 +62,11 @@ public final class NamespacedNode {
         return createHosts(SIZE + 1, 2 * SIZE, admin);
     }
 
+    /** Adds the host after this one, for a node that joins the same voters. */
+    public NamespacedNode createNext() {
+        return new NamespacedNode(number + 1, voters, access);
+    }
+
     private static List<NamespacedNode> createHosts(int first, int last, Access admin) {
         String voters = IntStream.rangeClosed(first, last)
                 .mapToObj(n -> "kv-" + n + "@" + SUBNET + n + ":" + PEER_PORT)
