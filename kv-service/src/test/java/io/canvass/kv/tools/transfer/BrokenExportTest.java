@@ -5,22 +5,34 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.canvass.kv.CanvassApplication;
+import io.canvass.kv.Shell;
 import io.canvass.kv.api.ApiTest;
 import io.canvass.kv.api.Wire;
 import io.canvass.kv.tools.Kvctl;
 import io.canvass.kv.tools.cli.ExitStatus;
+import io.canvass.kv.tools.cli.Retries;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -49,12 +61,17 @@ class BrokenExportTest extends ApiTest {
     }
 
     private int export() throws IOException {
+        return withProxy(url -> Kvctl.run(
+                new PrintWriter(out), new PrintWriter(err, true), "export", "--timeout=" + (stalls ? 5 : 100), url));
+    }
+
+    /** @param command receives the option with the proxy's URL */
+    private <T> T withProxy(Function<String, T> command) throws IOException {
         HttpServer proxy = HttpServer.create(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/", this::forward);
         proxy.start();
         try {
-            return Kvctl.run(new PrintWriter(out), new PrintWriter(err, true), "export",
-                    "--timeout=" + (stalls ? 5 : 100), "--url=http://127.0.0.1:" + proxy.getAddress().getPort());
+            return command.apply("--url=http://127.0.0.1:" + proxy.getAddress().getPort());
         } finally {
             proxy.stop(0);
         }
@@ -115,6 +132,31 @@ class BrokenExportTest extends ApiTest {
             default -> cut(stream, 70);
         };
         assertExported();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-o file, true", "> file, true", "'', false"})
+    @EnabledOnOs(OS.LINUX)
+    @Tag("full")
+    void aTerminalShowsTheProgressUnlessItShowsTheKeys(String output, boolean shown, @TempDir Path folder)
+            throws IOException {
+        fill("");
+        change = stream -> {
+            // The line appears after a second.
+            Retries.sleep(Duration.ofMillis(1100));
+            return stream;
+        };
+        Shell.Result result = withProxy(url -> Shell.run(folder, Duration.ofMinutes(1), List.of(
+                "env", "CLASSPATH=" + System.getProperty("java.class.path"), "script", "-qec",
+                "'" + Path.of(System.getProperty("java.home"), "bin", "java") + "' -XX:TieredStopAtLevel=1 "
+                        + CanvassApplication.class.getName() + " export --timeout=100 " + url + " " + output,
+                "/dev/null")));
+
+        assertThat(result.exitValue()).as(result.err()).isZero();
+        assertThat(Pattern.compile("Exporting: \\d+%").matcher(result.out()).find()).isEqualTo(shown);
+        if (shown) {
+            assertThat(Files.readAllLines(folder.resolve("file"))).hasSize(KEYS + 2);
+        }
     }
 
     @Test
