@@ -59,6 +59,9 @@ public final class ReplacingRestore {
         Path replacement = dataDir.resolve(REPLACEMENT);
         Restore.Restored restored;
         try (DirectoryLock _ = lockLog()) {
+            if (Files.isDirectory(DataPaths.restoring(dataDir))) {
+                Restore.reclaim(DataPaths.restoring(dataDir)).close();
+            }
             FileSystemUtils.deleteRecursively(replacement);
             restored = restoreInto.apply(replacement).run(snapshot, progress);
             requireNewRevisions(restored, replacement);

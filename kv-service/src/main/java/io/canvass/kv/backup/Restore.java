@@ -24,6 +24,7 @@ import io.canvass.kv.tasks.Progress;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.LogBase;
 import io.canvass.raft.storage.Directories;
+import io.canvass.raft.storage.DirectoryLock;
 import io.canvass.raft.storage.OfflineRaftStore;
 import io.canvass.raft.storage.StorageIdentity;
 import org.springframework.util.FileSystemUtils;
@@ -34,10 +35,11 @@ import org.springframework.util.FileSystemUtils;
  */
 public final class Restore {
     /**
-     * File names that a directory may contain and still count as empty. {@code lost+found} exists on a dedicated volume, and
-     * {@code MEMBERSHIP} is left by an unfinished bootstrap.
+     * File names that a directory may contain and still count as empty. {@code lost+found} exists on a dedicated
+     * volume, {@code MEMBERSHIP} is left by an unfinished bootstrap, and {@code restoring} by a killed restore.
      */
-    private static final Set<String> NOT_FOREIGN = Set.of("lost+found", "MEMBERSHIP");
+    private static final Set<String> NOT_FOREIGN = Set.of("lost+found", "MEMBERSHIP", "restoring");
+    private static final String COPY = "copy";
 
     private final Path dataDir;
     private final String nodeId;
@@ -81,16 +83,18 @@ public final class Restore {
         requireEmpty();
         boolean existed = Files.exists(dataDir);
         Path restoring = DataPaths.restoring(dataDir);
-        boolean built = false;
         if (!existed) {
             PrivateFiles.createDirectory(dataDir);
             Directories.syncParentOf(dataDir);
         }
-        PrivateFiles.createDirectory(restoring);
+        PrivateFiles.createDirectories(restoring);
+        DirectoryLock lock = reclaim(restoring);
+        boolean built = false;
         Restored restored;
-        try {
+        try (lock) {
             restored = build(new BufferedInputStream(snapshot), restoring, progress);
             built = true;
+            publish(restoring);
         } finally {
             if (!built) {
                 FileSystemUtils.deleteRecursively(restoring);
@@ -99,8 +103,28 @@ public final class Restore {
                 }
             }
         }
-        publish(restoring);
+        // The node refuses to start while the staging directory exists, so it is deleted last.
+        FileSystemUtils.deleteRecursively(restoring);
+        Directories.sync(dataDir);
         return restored;
+    }
+
+    /** Locks the staging directory, and deletes what a killed restore has left in it. */
+    static DirectoryLock reclaim(Path restoring) throws IOException {
+        if (Files.isSymbolicLink(restoring)) {
+            throw new IOException(restoring + " is a link. Nothing was changed. Remove it.");
+        }
+        DirectoryLock lock = DirectoryLock.tryAcquire(restoring).orElseThrow(() -> new IOException(
+                "Another restore is running in " + restoring + ". Nothing was changed."));
+        try {
+            for (Path left : List.of(restoring.resolve(COPY), DataPaths.raft(restoring), DataPaths.state(restoring))) {
+                FileSystemUtils.deleteRecursively(left);
+            }
+            return lock;
+        } catch (IOException e) {
+            lock.close();
+            throw e;
+        }
     }
 
     private void requireEmpty() throws IOException {
@@ -127,7 +151,7 @@ public final class Restore {
 
     private Restored build(InputStream in, Path restoring, Progress progress)
             throws IOException, InvalidSnapshotException {
-        Path copy = restoring.resolve("copy");
+        Path copy = restoring.resolve(COPY);
         SnapshotCheck.Verified verified;
         try {
             verified = new SnapshotCheck(copy, progress).extract(in, Long.MAX_VALUE);
@@ -161,16 +185,12 @@ public final class Restore {
         return UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
     }
 
-    /**
-     * Moves the files into place. The node refuses to start while the staging directory exists, so it is deleted last.
-     */
+    /** Moves the files into place. */
     private void publish(Path restoring) throws IOException {
         DataPermissions.restrict(restoring);
         Directories.sync(restoring);
         Files.move(DataPaths.raft(restoring), DataPaths.raft(dataDir), StandardCopyOption.ATOMIC_MOVE);
         Files.move(DataPaths.state(restoring), DataPaths.state(dataDir), StandardCopyOption.ATOMIC_MOVE);
-        Directories.sync(dataDir);
-        FileSystemUtils.deleteRecursively(restoring);
         Directories.sync(dataDir);
     }
 }

@@ -47,7 +47,7 @@ public final class StateCopies {
         return check(copy, _ -> {});
     }
 
-    /** Like {@link #check(Path)}, and passes the number of keys so far to {@code checked}. */
+    /** Like {@link #check(Path)}, and passes the number of keys so far to {@code checked} after each row. */
     public static StoreState check(Path copy, LongConsumer checked) {
         try (RocksDbOptions rocksOptions = new RocksDbOptions(StoreLimits.DEFAULT);
                 Database database = Database.openReadOnly(copy, rocksOptions);
@@ -58,7 +58,7 @@ public final class StateCopies {
                     ? Math.max(state.revision(), Math.max(migration.getRevision(), migration.getOpenRevision()))
                     : state.revision();
             requireKeys(database, state, newest, checked);
-            requireChanges(database, once, newest);
+            requireChanges(database, once, newest, () -> checked.accept(state.keyCount()));
             return state;
         }
     }
@@ -68,9 +68,8 @@ public final class StateCopies {
         try (CopyScan versions = new CopyScan(database)) {
             while (versions.next()) {
                 requireRevision(versions.revision(), newest);
-                if (versions.isCurrent()) {
-                    checked.accept(++keys);
-                }
+                keys += versions.isCurrent() ? 1 : 0;
+                checked.accept(keys);
             }
         }
         if (keys != state.keyCount()) {
@@ -78,10 +77,11 @@ public final class StateCopies {
         }
     }
 
-    private static void requireChanges(Database database, ReadOptions once, long newest) {
+    private static void requireChanges(Database database, ReadOptions once, long newest, Runnable advanced) {
         try (Cursor changes = database.cursor(database.changes(), once, KeySpan.ALL)) {
             for (changes.first(); changes.isValid(); changes.next()) {
                 requireRevision(KeyLayout.number(changes.key()), newest);
+                advanced.run();
             }
         }
     }

@@ -1,8 +1,10 @@
 package io.canvass.kv.tools;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.List;
@@ -53,7 +55,11 @@ final class DataOwner {
             return task.call();
         } finally {
             data.giveBack();
-            Runtime.getRuntime().removeShutdownHook(onSignal);
+            try {
+                Runtime.getRuntime().removeShutdownHook(onSignal);
+            } catch (IllegalStateException _) {
+                // The JVM is already exiting.
+            }
         }
     }
 
@@ -82,7 +88,10 @@ final class DataOwner {
         try {
             giveBack();
         } catch (IOException e) {
-            System.err.println(e.getMessage());
+            // A task that is cleaning up deletes files meanwhile, and then gives the rest itself.
+            if (!(e.getCause() instanceof NoSuchFileException)) {
+                System.err.println(e.getMessage());
+            }
         }
     }
 
@@ -100,6 +109,8 @@ final class DataOwner {
                     for (Path file : files.toList()) {
                         give(file);
                     }
+                } catch (UncheckedIOException e) {
+                    throw e.getCause();
                 }
             }
             if (own.contains(DataPaths.raft(directory))) {

@@ -19,6 +19,7 @@ import io.canvass.kv.backup.SnapshotCheck;
 import io.canvass.kv.backup.SnapshotHeader;
 import io.canvass.kv.backup.archive.OpenBackup;
 import io.canvass.kv.config.ClusterPlan;
+import io.canvass.kv.tasks.Progress;
 import io.canvass.kv.tools.backup.BackupOptions;
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.tools.cli.Output;
@@ -98,8 +99,9 @@ final class RestoreCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         node.settings().ifPresentOrElse(this::takeDefaults, this::requireDirectoryOfNode);
-        try (OpenBackup backup = Offline.call(() -> backups.open(source))) {
-            ReplacingRestore.Replaced replaced = node.call(() -> restore(backup.content()));
+        try (OpenBackup backup = Offline.call(() -> backups.open(source));
+                Interruption signal = new Interruption(spec)) {
+            ReplacingRestore.Replaced replaced = node.call(() -> restore(signal.guard(backup.content()), signal));
             Output.of(spec).printf("source      %s%n", backup.name());
             report(Output.of(spec), replaced);
         }
@@ -174,8 +176,10 @@ final class RestoreCommand implements Callable<Integer> {
         }
     }
 
-    private ReplacingRestore.Replaced restore(InputStream snapshot) throws IOException, InvalidSnapshotException {
-        try (ProgressLine progress = ProgressLine.of(spec, SnapshotCheck.STEPS)) {
+    private ReplacingRestore.Replaced restore(InputStream snapshot, Interruption signal)
+            throws IOException, InvalidSnapshotException {
+        try (ProgressLine line = ProgressLine.of(spec, SnapshotCheck.STEPS)) {
+            Progress progress = signal.guard(line);
             return replace
                     ? new ReplacingRestore(node.dataDir(), this::into).run(snapshot, progress)
                     : new ReplacingRestore.Replaced(into(node.dataDir()).run(snapshot, progress), Optional.empty());

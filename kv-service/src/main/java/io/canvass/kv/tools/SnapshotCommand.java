@@ -121,8 +121,9 @@ final class SnapshotCommand {
 
         @Override
         public Integer call() throws Exception {
-            try (OpenBackup backup = Offline.call(() -> backups.open(source))) {
-                report(backup.name(), Offline.call(() -> verify(backup.content())));
+            try (OpenBackup backup = Offline.call(() -> backups.open(source));
+                    Interruption signal = new Interruption(spec)) {
+                report(backup.name(), Offline.call(() -> verify(backup.content(), signal)));
             }
             return ExitStatus.DONE;
         }
@@ -138,10 +139,11 @@ final class SnapshotCommand {
             out.printf("sha-256     %s%n", SnapshotDownload.hex(verified.sha256().array()));
         }
 
-        private SnapshotCheck.Verified verify(InputStream in) throws Exception {
+        private SnapshotCheck.Verified verify(InputStream in, Interruption signal) throws Exception {
             Path parent = scratch == null ? Files.createTempDirectory("kvctl-verify") : Files.createTempDirectory(scratch, "kvctl-verify");
             try (ProgressLine progress = ProgressLine.of(spec, SnapshotCheck.STEPS)) {
-                return new SnapshotCheck(parent.resolve("snapshot"), progress).run(in, Long.MAX_VALUE);
+                return new SnapshotCheck(parent.resolve("snapshot"), signal.guard(progress))
+                        .run(signal.guard(in), Long.MAX_VALUE);
             } catch (SnapshotTooLargeException e) {
                 throw new AssertionError("Unexpected size error, although no size limit was set", e);
             } finally {

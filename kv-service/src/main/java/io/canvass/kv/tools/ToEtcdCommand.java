@@ -1,6 +1,7 @@
 package io.canvass.kv.tools;
 
 import java.io.FileOutputStream;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -42,7 +43,7 @@ final class ToEtcdCommand implements Callable<Integer> {
             index = "1",
             paramLabel = "FILE",
             description = "The file to create, which only its owner can read. Its directory also needs space for a temporary copy of"
-                    + " SNAPSHOT.")
+                    + " SNAPSHOT, and the command is faster with space for a second FILE.")
     private Path file = Path.of("");
 
     @Mixin
@@ -57,7 +58,11 @@ final class ToEtcdCommand implements Callable<Integer> {
         if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
             throw Offline.refused(directory + " is not a writable directory. Nothing was written.");
         }
-        SnapshotHeader header = Offline.call(() -> convert(directory));
+        SnapshotHeader header;
+        try (OpenBackup backup = Offline.call(() -> backups.open(snapshot));
+                Interruption signal = new Interruption(spec)) {
+            header = Offline.call(() -> convert(signal.guard(backup.content()), directory, signal));
+        }
         long bytes = Files.size(file);
         Output.of(spec).printf("%s: revision %d, %d keys, %d bytes%n%s%n", file, header.revision(), header.keyCount(), bytes,
                 EtcdSnapshot.LEFT_OUT);
@@ -68,15 +73,14 @@ final class ToEtcdCommand implements Callable<Integer> {
     }
 
     /** Temporary files and directories are private to their owner. */
-    private SnapshotHeader convert(Path directory) throws Exception {
+    private SnapshotHeader convert(InputStream backup, Path directory, Interruption signal) throws Exception {
         Path scratch = Files.createTempDirectory(directory, "kvctl-to-etcd");
         try {
             Path part = Files.createTempFile(scratch, "etcd", ".part");
             SnapshotHeader header;
-            try (OpenBackup backup = backups.open(snapshot);
-                    FileOutputStream out = new FileOutputStream(part.toFile());
+            try (FileOutputStream out = new FileOutputStream(part.toFile());
                     ProgressLine progress = ProgressLine.of(spec, EtcdSnapshot.STEPS)) {
-                header = EtcdSnapshot.convert(backup.content(), scratch, out, progress);
+                header = EtcdSnapshot.convert(backup, scratch, out, signal.guard(progress));
                 out.getFD().sync();
             }
             Files.move(part, file);

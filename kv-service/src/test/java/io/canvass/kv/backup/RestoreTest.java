@@ -16,6 +16,7 @@ import java.util.UUID;
 import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.config.DataPaths;
 import io.canvass.kv.store.KvStore;
+import io.canvass.kv.store.StateCopies;
 import io.canvass.kv.store.model.StoreState;
 import io.canvass.kv.tasks.Progress;
 import io.canvass.raft.core.Bytes;
@@ -185,6 +186,28 @@ class RestoreTest {
         assertThat(DataPaths.raft(dataDir("n1"))).isDirectory();
         assertThatThrownBy(() -> DataPaths.requireNoUnfinishedRestore(dataDir("n1").toString()))
                 .hasMessageContaining("a restore into it was not finished");
+    }
+
+    @Test
+    void aSecondRestoreLeavesARunningOneAlone() throws Exception {
+        Restore restore = new Restore(dataDir("n1"), "n1", ClusterPlan.voters("n1", VOTERS), Optional.empty(), RAISE);
+        ReplacingRestore replacing = new ReplacingRestore(dataDir("n1"), _ -> restore);
+        try (InputStream snapshot = Files.newInputStream(file)) {
+            restore.run(snapshot, (_, _, _) -> {
+                assertThatThrownBy(() -> run(restore)).hasMessageContaining("Another restore is running");
+                assertThatThrownBy(() -> replacing.run(InputStream.nullInputStream(), Progress.NONE))
+                        .hasMessageContaining("Another restore is running");
+            });
+        }
+        assertThat(StateCopies.look(DataPaths.state(dataDir("n1"))).keyCount()).isEqualTo(KEYS);
+    }
+
+    @Test
+    void nothingIsDeletedThroughALinkInPlaceOfTheStagingDirectory() throws Exception {
+        Path other = Files.createDirectories(temporary.resolve("other/state"));
+        Files.createSymbolicLink(DataPaths.restoring(Files.createDirectory(dataDir("n1"))), temporary.resolve("other"));
+        assertThatThrownBy(() -> restore("n1", VOTERS, RAISE)).hasMessageContaining("is a link");
+        assertThat(other).exists();
     }
 
     @Test

@@ -132,7 +132,9 @@ class StateCopiesTest {
             }
             List<Long> checked = new ArrayList<>();
             assertThat(StateCopies.check(copyOf(store), checked::add)).isEqualTo(store.state());
-            assertThat(checked).isNotEmpty().isEqualTo(LongStream.rangeClosed(1, store.keyCount()).boxed().toList());
+            assertThat(checked).as("also for the history").hasSizeGreaterThan(300).isSorted()
+                    .containsAll(LongStream.rangeClosed(1, store.keyCount()).boxed().toList())
+                    .endsWith(store.keyCount());
         }
     }
 
