@@ -27,6 +27,9 @@ final class BackupWriter {
         Pace NONE = bytes -> {};
 
         void await(int bytes) throws IOException, InterruptedException;
+
+        /** Called before a file is read. */
+        default void begin(Path file) throws IOException {}
     }
 
     /** @param directory holds the files that the header names */
@@ -71,6 +74,7 @@ final class BackupWriter {
             throws IOException, InterruptedException {
         MessageDigest digest = SnapshotFormat.sha256();
         long left = file.size();
+        pace.begin(directory.resolve(file.path()));
         try (InputStream in = Files.newInputStream(
                 directory.resolve(file.path()), StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS)) {
             while (left > 0) {

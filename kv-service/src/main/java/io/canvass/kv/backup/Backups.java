@@ -1,6 +1,5 @@
 package io.canvass.kv.backup;
 
-import java.io.File;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,8 +10,10 @@ import java.security.MessageDigest;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Semaphore;
@@ -20,8 +21,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
+import io.canvass.kv.store.CopyReader;
 import io.canvass.kv.store.StateCopies;
 import io.canvass.kv.store.model.StoreException;
 import io.canvass.kv.store.model.StoreState;
@@ -115,12 +116,15 @@ public final class Backups {
     }
 
     private Backup begin(Digester digester) throws BackupRunningException, IOException, InterruptedException {
+        if (closed) {
+            throw new BrokenOffException("Cannot create a snapshot, because the node is stopping");
+        }
         if (!making.tryAcquire()) {
             throw new BackupRunningException("This node is already creating a snapshot.");
         }
         Turn turn = new Turn();
         try {
-            YieldingCopy copy = new YieldingCopy(source.copy(() -> closed), source.watchWrites());
+            YieldingCopy copy = new YieldingCopy(source.copy(), source.watchWrites());
             try {
                 return prepare(copy, turn, digester);
             } catch (IOException | InterruptedException | RuntimeException | Error e) {
@@ -128,9 +132,6 @@ public final class Backups {
                 copy.requireKept();
                 throw e;
             }
-        } catch (CancellationException e) {
-            making.release();
-            throw new BrokenOffException("Cannot create a snapshot, because the node is stopping");
         } catch (IOException | InterruptedException | RuntimeException | Error e) {
             making.release();
             throw e;
@@ -138,7 +139,13 @@ public final class Backups {
     }
 
     private Backup prepare(YieldingCopy copy, Turn turn, Digester digester) throws IOException, InterruptedException {
-        StoreState state = StateCopies.state(copy.directory());
+        StoreState state;
+        try {
+            state = StateCopies.state(copy.directory());
+        } catch (StoreException e) {
+            requireIntact(copy, copy.directory());
+            throw e;
+        }
         List<SnapshotHeader.File> files = copy.files().stream()
                 .map(file -> new SnapshotHeader.File(file.path(), file.size()))
                 .toList();
@@ -156,11 +163,35 @@ public final class Backups {
                     + state.appliedEpoch() + ", but should end at " + copy.base().position());
         }
         requireTimeFor(header.totalBytes());
-        BackupWriter writer = new BackupWriter(header, copy.directory(), bytes -> {
-            turn.await(bytes);
-            copy.requireKept();
+        BackupWriter writer = new BackupWriter(header, copy.directory(), new BackupWriter.Pace() {
+            private final Set<Path> verified = new HashSet<>();
+
+            @Override
+            public void await(int bytes) throws IOException, InterruptedException {
+                turn.await(bytes);
+                copy.requireKept();
+            }
+
+            // File by file, so that the download begins at once, and its read finds the file in the page cache.
+            @Override
+            public void begin(Path file) throws IOException {
+                if (verified.add(file)) {
+                    requireIntact(copy, file);
+                }
+            }
         });
         return new Backup(header, digester.digest(writer), writer, copy, turn);
+    }
+
+    /** Also call this after a failed read, so that the node learns of its damage. */
+    private void requireIntact(YieldingCopy copy, Path files) throws IOException {
+        try {
+            source.verify(files);
+        } catch (StoreException e) {
+            copy.requireKept();
+            throw new IOException("The checkpoint is unusable: " + e.getMessage(), e);
+        }
+        copy.requireKept();
     }
 
     /** Once a download has begun, the node can no longer tell the client why it ends. */
@@ -184,38 +215,39 @@ public final class Backups {
             cancelIf(stopped);
         } while (!making.tryAcquire(STOP_CHECK_MILLIS, TimeUnit.MILLISECONDS));
         Turn turn = new Turn();
-        Sorting sorted = new Sorting();
-        try (YieldingCopy copy = new YieldingCopy(source.copy(stopped), source.watchWrites())) {
-            EtcdSnapshot.write(copy.directory(), sorting, bytes -> {
-                cancelIf(stopped);
-                turn.await(bytes);
-                copy.requireKept();
-                sorted.count(bytes);
-            }, sink, Progress.NONE);
+        try (YieldingCopy copy = new YieldingCopy(source.copy(), source.watchWrites())) {
+            Reserve reserve = new Reserve();
+            // The rest is for the remaining keys, and for the node's writes.
+            long roomBytes = source.spareBytes() / 2 - CopyReader.SORT_BYTES;
+            try {
+                EtcdSnapshot.write(copy.directory(), sorting, roomBytes, (bytes, scratchBytes) -> {
+                    cancelIf(stopped);
+                    turn.await(bytes);
+                    copy.requireKept();
+                    reserve.require(bytes, scratchBytes);
+                }, sink, Progress.NONE);
+            } catch (StoreException e) {
+                requireIntact(copy, copy.directory());
+                throw e;
+            }
         } finally {
             making.release();
         }
     }
 
-    /** Keeps the temporary database that sorts the keys out of the reserve. Few keys are sorted in memory. */
-    private final class Sorting {
+    /** Keeps the file that sorts the keys out of the reserve. Few keys are sorted in memory. */
+    private final class Reserve {
         private long uncheckedBytes;
 
-        void count(int bytes) throws NoSpaceException {
+        void require(int bytes, long scratchBytes) throws NoSpaceException {
             uncheckedBytes += bytes;
             if (uncheckedBytes >= CHUNK_BYTES) {
                 uncheckedBytes = 0;
-                long usedBytes = size(sorting.toFile());
-                // That database's compactions need a second copy.
-                if (usedBytes > CHUNK_BYTES && usedBytes > source.spareBytes()) {
+                // The file grows in steps, and the next one must fit too.
+                if (scratchBytes > 0 && source.spareBytes() < Math.min(scratchBytes, CopyReader.SORT_BYTES)) {
                     throw new NoSpaceException("sort the keys");
                 }
             }
-        }
-
-        private static long size(File file) {
-            File[] inside = file.listFiles();
-            return inside == null ? file.length() : Stream.of(inside).mapToLong(Sorting::size).sum();
         }
     }
 
@@ -400,11 +432,16 @@ public final class Backups {
         /**
          * Copies the current state, blocking until it is done. The caller must close the copy.
          *
-         * @param stopped polled periodically; returning true cancels the copy
          * @throws IOException if the copy fails
-         * @throws java.util.concurrent.CancellationException if the copy was cancelled
          */
-        StateCopy copy(BooleanSupplier stopped) throws IOException, InterruptedException;
+        StateCopy copy() throws IOException, InterruptedException;
+
+        /**
+         * Verifies the checksums in a copy's directory, or in one of its files.
+         *
+         * @throws StoreException if it is damaged or cannot be read
+         */
+        default void verify(Path files) {}
 
         /** The disk space that temporary files may still take; negative if they must give some back. */
         default long spareBytes() {

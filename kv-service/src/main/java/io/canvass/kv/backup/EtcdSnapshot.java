@@ -32,7 +32,7 @@ public final class EtcdSnapshot {
             + " history, and the locks and elections of /v1.";
 
     /** The number of steps that {@link #convert} reports. */
-    public static final int STEPS = SnapshotCheck.STEPS + 2;
+    public static final int STEPS = SnapshotCheck.STEPS + 3;
 
     private static final int STAMP_BYTES = 2 * Long.BYTES + 1;
     private static final int LEASE_ID_FIELD = 1;
@@ -40,7 +40,6 @@ public final class EtcdSnapshot {
 
     private final CopyReader state;
     private final MessageDigest digest = SnapshotFormat.sha256();
-    private long sortedKeys;
     private long sequence;
     private long lastRevision;
     private long remainingBytes;
@@ -52,6 +51,12 @@ public final class EtcdSnapshot {
         void write(long revision, byte[] part, long remainingBytes) throws IOException, InterruptedException;
     }
 
+    /** Is called before each piece of work. It may block, and its exception ends the work. */
+    interface Pace {
+        /** @param scratchBytes the size of the temporary file so far */
+        void await(int bytes, long scratchBytes) throws IOException, InterruptedException;
+    }
+
     private EtcdSnapshot(CopyReader state) {
         this.state = state;
     }
@@ -59,23 +64,26 @@ public final class EtcdSnapshot {
     /**
      * Verifies a backup, and writes its state.
      *
-     * @param scratch an empty directory with space for the backup and its keys, which the caller deletes afterwards
+     * @param scratch an empty directory with space for the backup, which the caller deletes afterwards
      */
     public static SnapshotHeader convert(InputStream backup, Path scratch, OutputStream out, Progress progress)
             throws IOException, InterruptedException, InvalidSnapshotException, SnapshotTooLargeException {
         Path copy = scratch.resolve("state");
         SnapshotHeader header = new SnapshotCheck(copy, progress).extract(backup, Long.MAX_VALUE).header();
-        write(copy, scratch, _ -> {}, (_, part, _) -> out.write(part), progress);
+        // The result needs space too, and is usually on the same disk.
+        long roomBytes = Files.getFileStore(scratch).getUsableSpace() / 2 - header.totalBytes();
+        write(copy, scratch, roomBytes, (_, _) -> {}, (_, part, _) -> out.write(part), progress);
         return header;
     }
 
-    /** @param pace receives the size of each piece of work before the next one begins */
-    static void write(Path copy, Path scratch, Visitor<Integer> pace, Sink sink, Progress progress)
+    /** @param roomBytes see {@link CopyReader#sort} */
+    static void write(Path copy, Path scratch, long roomBytes, Pace pace, Sink sink, Progress progress)
             throws IOException, InterruptedException {
         // Only its owner can read a temporary directory.
         Path sorted = Files.createTempDirectory(Files.createDirectories(scratch), "keys");
         try {
-            CopyReader.read(copy, sorted, state -> new EtcdSnapshot(state).write(pace, sink, progress));
+            CopyReader.read(copy, sorted.resolve("rows"), state -> new EtcdSnapshot(state)
+                    .write(roomBytes, bytes -> pace.await(bytes, state.scratchBytes()), sink, progress));
         } finally {
             FileSystemUtils.deleteRecursively(sorted);
         }
@@ -85,14 +93,15 @@ public final class EtcdSnapshot {
      * The first pages point to the last one. So the database is built twice, which needs neither memory nor disk for
      * all of it. The first time, zeros stand for the keys and values.
      */
-    private void write(Visitor<Integer> pace, Sink sink, Progress progress) throws IOException, InterruptedException {
-        state.sort(pace, entry -> {
-            progress.report("Sorting", ++sortedKeys, state.keyCount());
-            return row(entry).getSerializedSize();
+    private void write(long roomBytes, Visitor<Integer> pace, Sink sink, Progress progress)
+            throws IOException, InterruptedException {
+        CopyReader.Sorted keys = state.sort(roomBytes, pace, entry -> row(entry).toByteArray(),
+                sorted -> progress.report("Sorting", sorted, state.keyCount()));
+        BoltWriter trial = new BoltWriter(_ -> {
+            pace.visit(0);
+            progress.report("Measuring", sequence, state.keyCount());
         });
-        BoltWriter trial = new BoltWriter(_ -> pace.visit(0));
-        byte[] start = fill(
-                trial, file -> state.sizes(key -> file.put(nextStamp(key.revision()), new byte[key.bytes()])));
+        byte[] start = fill(trial, file -> keys.blankRows((revision, row) -> file.put(nextStamp(revision), row)));
         remainingBytes = trial.bytes();
         Visitor<byte[]> send = part -> {
             pace.visit(part.length);
@@ -102,8 +111,7 @@ public final class EtcdSnapshot {
             progress.report("Writing", trial.bytes() - remainingBytes, trial.bytes());
         };
         send.visit(start);
-        fill(new BoltWriter(send),
-                file -> state.keys(entry -> file.put(nextStamp(entry.modRevision()), row(entry).toByteArray())));
+        fill(new BoltWriter(send), file -> keys.rows((revision, row) -> file.put(nextStamp(revision), row)));
         sink.write(state.revision(), digest.digest(), 0);
     }
 

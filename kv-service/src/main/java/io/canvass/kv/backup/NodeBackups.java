@@ -2,6 +2,7 @@ package io.canvass.kv.backup;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
@@ -56,11 +57,16 @@ public record NodeBackups(Backups requested, ScheduledBackups scheduled) impleme
         private static final long CATCH_UP_SECONDS = 30;
 
         @Override
-        public StateCopy copy(BooleanSupplier stopped) throws IOException, InterruptedException {
+        public StateCopy copy() throws IOException, InterruptedException {
             if (!replica.store().canFlush()) {
                 throw new Backups.NoSpaceException("copy the state");
             }
-            return replica.copyState(stopped);
+            return replica.copyStateUnverified();
+        }
+
+        @Override
+        public void verify(Path files) {
+            replica.store().verify(files);
         }
 
         @Override

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -283,9 +282,9 @@ public final class Replica implements RaftAccess, PeerAccess {
         return raftStore.sizeBytes();
     }
 
-    /** See {@link RaftNode#copyState}. */
-    public StateCopy copyState(BooleanSupplier stopped) throws IOException, InterruptedException {
-        return node.copyState(stopped);
+    /** See {@link RaftNode#copyStateUnverified}. */
+    public StateCopy copyStateUnverified() throws IOException, InterruptedException {
+        return node.copyStateUnverified();
     }
 
     @Override

@@ -1,12 +1,12 @@
 package io.canvass.kv.store;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
-import java.util.function.ToIntFunction;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
 
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.KeyState;
@@ -19,11 +19,16 @@ import io.canvass.raft.core.Bytes;
 import org.rocksdb.ReadOptions;
 
 /**
- * Reads the current keys and leases of a checkpoint, with about 32 MiB of native memory. Methods throw a {@link StoreException} if
- * the copy cannot be read. Not thread-safe.
+ * Reads the current keys and leases of a checkpoint, with about 50 MiB of native memory. Methods throw a
+ * {@link StoreException} if the copy cannot be read. Not thread-safe.
  */
 public final class CopyReader {
+    /** The memory for sorting. The scratch file grows in steps of about this size. */
+    public static final int SORT_BYTES = 32 << 20;
+
     private static final StoreLimits LIMITS = new StoreLimits(16 << 20, 8 << 20, StoreLimits.DEFAULT_REPLAY_BYTES);
+    /** A larger row is as quick to look up as to sort. */
+    private static final int MAX_SORTED_ROW_BYTES = 32 << 10;
 
     private final Database database;
     private final ReadOptions options;
@@ -36,8 +41,11 @@ public final class CopyReader {
         void visit(T item) throws IOException, InterruptedException;
     }
 
-    /** A key's last write, and the size that {@link #sort} measured. */
-    public record Sized(long revision, int bytes) {}
+    /** Receives the encoded form of a key, and the revision of its last write. */
+    @FunctionalInterface
+    public interface RowVisitor {
+        void visit(long revision, byte[] row) throws IOException, InterruptedException;
+    }
 
     private CopyReader(Database database, RevisionOrder order) {
         this.database = database;
@@ -50,13 +58,13 @@ public final class CopyReader {
     /**
      * Opens a copy for the duration of {@code work}. A copy that was made during a migration is refused.
      *
-     * @param scratch a new directory for the keys without their values, which the caller deletes afterwards
+     * @param scratch a new file for {@link #sort}, which the caller deletes afterwards
      */
     public static void read(Path copy, Path scratch, Visitor<CopyReader> work)
             throws IOException, InterruptedException {
         try (RocksDbOptions rocksOptions = new RocksDbOptions(LIMITS);
                 Database database = Database.openReadOnly(copy, rocksOptions);
-                RevisionOrder order = new RevisionOrder(scratch, rocksOptions)) {
+                RevisionOrder order = new RevisionOrder(scratch, SORT_BYTES)) {
             work.visit(new CopyReader(database, order));
         }
     }
@@ -87,25 +95,6 @@ public final class CopyReader {
         }
     }
 
-    /**
-     * Call it once, before {@link #keys} and {@link #sizes}.
-     *
-     * @param pace receives the size of each row that is read
-     * @param measure is called once for each existing key
-     */
-    public void sort(Visitor<Integer> pace, ToIntFunction<StoredValue> measure)
-            throws IOException, InterruptedException {
-        try (CopyScan versions = new CopyScan(database)) {
-            while (versions.next()) {
-                pace.visit(versions.bytes());
-                if (versions.isCurrent()) {
-                    StoredValue entry = versions.entry();
-                    order.add(entry.modRevision(), entry.key().array(), measure.applyAsInt(entry));
-                }
-            }
-        }
-    }
-
     public long revision() {
         return state.revision();
     }
@@ -114,26 +103,61 @@ public final class CopyReader {
         return state.keyCount();
     }
 
-    /** Like {@link #keys}, but reads no values, and so is many times faster. */
-    public void sizes(Visitor<Sized> visitor) throws IOException, InterruptedException {
-        try (Cursor rows = order.rows()) {
-            for (rows.first(); rows.isValid(); rows.next()) {
-                ByteBuffer row = ByteBuffer.wrap(rows.key());
-                visitor.visit(new Sized(row.getLong(), row.getInt(row.limit() - Integer.BYTES)));
-            }
-        }
+    /** The size of the scratch file. */
+    public long scratchBytes() {
+        return order.fileBytes();
     }
 
-    /** Visits the existing keys in the order of their last writes. */
-    public void keys(Visitor<StoredValue> visitor) throws IOException, InterruptedException {
-        try (Cursor rows = order.rows()) {
-            for (rows.first(); rows.isValid(); rows.next()) {
-                long revision = ByteBuffer.wrap(rows.key()).getLong();
-                byte[] key = rows.value();
-                visitor.visit(database.get(database.versions(), options, KeyLayout.versionKey(key, revision))
-                        .flatMap(record -> KeyLayout.stored(Bytes.wrap(key), revision, record))
-                        .orElseThrow(() -> StoreException.damaged("a key has no value at revision " + revision)));
+    /**
+     * Reads the copy from start to end, and sorts its existing keys by their last writes. Call it once.
+     *
+     * @param roomBytes the scratch file takes values up to this size. Beyond it, the file takes only keys, and their
+     *     values are looked up later, which is several times slower
+     * @param pace receives the size of each row that is read
+     * @param encode must give the same bytes each time
+     * @param sorted receives the number of keys so far
+     */
+    public Sorted sort(long roomBytes, Visitor<Integer> pace, Function<StoredValue, byte[]> encode, LongConsumer sorted)
+            throws IOException, InterruptedException {
+        long keys = 0;
+        long bytes = 0;
+        try (CopyScan versions = new CopyScan(database)) {
+            while (versions.next()) {
+                pace.visit(versions.bytes());
+                if (versions.isCurrent()) {
+                    StoredValue entry = versions.entry();
+                    byte[] row = encode.apply(entry);
+                    boolean whole = row.length <= MAX_SORTED_ROW_BYTES && bytes + row.length <= roomBytes;
+                    // A negative size marks a body that is only the key.
+                    byte[] body = whole ? row : entry.key().array();
+                    order.add(new RevisionOrder.Row(entry.modRevision(), whole ? row.length : ~row.length, body));
+                    bytes += body.length + RevisionOrder.HEAD_BYTES;
+                    keys++;
+                }
+                sorted.accept(keys);
             }
+        }
+        return new Sorted(encode);
+    }
+
+    /** The existing keys, in the order of their last writes. */
+    public final class Sorted {
+        private final Function<StoredValue, byte[]> encode;
+
+        private Sorted(Function<StoredValue, byte[]> encode) {
+            this.encode = encode;
+        }
+
+        public void rows(RowVisitor visitor) throws IOException, InterruptedException {
+            order.read(RevisionOrder.Parts.ALL, row -> visitor.visit(row.revision(), row.size() >= 0
+                    ? row.body()
+                    : encode.apply(Reads.version(database, options, Bytes.wrap(row.body()), row.revision()))));
+        }
+
+        /** Like {@link #rows}, but much faster, because zeros stand for their content. */
+        public void blankRows(RowVisitor visitor) throws IOException, InterruptedException {
+            order.read(RevisionOrder.Parts.HEADS,
+                    row -> visitor.visit(row.revision(), new byte[Math.max(row.size(), ~row.size())]));
         }
     }
 

@@ -62,9 +62,9 @@ final class Scrub {
         return verified;
     }
 
-    /** Verifies the SST files in an unchanging directory, without a rate limit. */
+    /** Verifies one SST file or those in an unchanging directory, without a rate limit. */
     static void verifyAll(Path directory) {
-        try (Stream<Path> files = Files.list(directory); Options options = new Options()) {
+        try (Stream<Path> files = Files.walk(directory); Options options = new Options()) {
             for (Path file : (Iterable<Path>) files::iterator) {
                 if (file.toString().endsWith(StateDirectories.TABLE_SUFFIX)) {
                     verify(options, new Table(file, 0));

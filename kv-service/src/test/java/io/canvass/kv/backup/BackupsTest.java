@@ -9,6 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
@@ -19,6 +22,8 @@ import io.canvass.raft.runtime.StateCopy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
@@ -55,7 +60,7 @@ class BackupsTest {
         byte[] snapshot = Copies.snapshot(temporary, KEYS);
         Backups.Source tight = new Backups.Source() {
             @Override
-            public StateCopy copy(BooleanSupplier stopped) {
+            public StateCopy copy() {
                 throw new UnsupportedOperationException();
             }
 
@@ -77,8 +82,8 @@ class BackupsTest {
         try (KvStore store = KvStore.open(temporary.resolve("store"))) {
             Backups.Source source = new Backups.Source() {
                 @Override
-                public StateCopy copy(BooleanSupplier stopped) throws IOException, InterruptedException {
-                    return Copies.of(store, copies()).copy(stopped);
+                public StateCopy copy() throws IOException, InterruptedException {
+                    return Copies.of(store, copies()).copy();
                 }
 
                 @Override
@@ -233,6 +238,35 @@ class BackupsTest {
                 backup.writeTo(out);
             }
             assertThat(backups.verify(new ByteArrayInputStream(out.toByteArray())).header().keyCount()).isEqualTo(KEYS);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"with a digest", "without a digest", "for etcd"})
+    void aDamagedBlockIsNeverSentAndMarksTheStore(String kind) throws Exception {
+        try (KvStore store = KvStore.open(temporary.resolve("store"))) {
+            byte[] value = new byte[50_000];
+            new Random(1).nextBytes(value);
+            store.apply(List.of(Copies.put(1, "key", Base64.getEncoder().encodeToString(value))));
+            store.flush();
+            Copies.damageLargestTable(temporary.resolve("store"));
+            Backups backups = backups(store, Copies.LIMITS);
+
+            if (kind.equals("without a digest")) {
+                try (Backups.Backup backup = backups.beginWithoutDigest()) {
+                    assertThat(store.damage()).as("nothing is read before the first byte").isEmpty();
+                    ByteArrayOutputStream out = new ByteArrayOutputStream();
+                    assertThatThrownBy(() -> backup.writeTo(out)).hasMessageContaining("is damaged");
+                    assertThat(out.size()).isLessThan(value.length);
+                }
+            } else if (kind.equals("for etcd")) {
+                assertThatThrownBy(() -> backups.writeForEtcd(() -> false, (_, _, _) -> {}))
+                        .isInstanceOf(IOException.class).hasMessageContaining("is damaged");
+            } else {
+                assertThatThrownBy(backups::begin).isInstanceOf(IOException.class).hasMessageContaining("is damaged");
+            }
+            assertThat(store.damage()).isPresent();
+            assertThat(copies()).isEmptyDirectory();
         }
     }
 

@@ -2,6 +2,7 @@ package io.canvass.kv.backup;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -11,9 +12,9 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
@@ -63,7 +64,12 @@ public final class Copies {
             private int made;
 
             @Override
-            public synchronized StateCopy copy(BooleanSupplier stopped) throws IOException {
+            public void verify(Path files) {
+                store.verify(files);
+            }
+
+            @Override
+            public synchronized StateCopy copy() throws IOException {
                 Files.createDirectories(root);
                 Path directory = root.resolve("copy-" + ++made);
                 store.checkpoint(directory);
@@ -103,6 +109,20 @@ public final class Copies {
             return Files.size(path);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Changes a byte in the middle of the largest SST file below a directory. */
+    public static void damageLargestTable(Path directory) throws IOException {
+        try (Stream<Path> all = Files.walk(directory)) {
+            Path table = all.filter(path -> path.toString().endsWith(".sst"))
+                    .max(Comparator.comparingLong(Copies::sizeOf)).orElseThrow();
+            try (RandomAccessFile file = new RandomAccessFile(table.toFile(), "rw")) {
+                file.seek(file.length() / 2);
+                int old = file.read();
+                file.seek(file.length() / 2);
+                file.write(old ^ 1);
+            }
         }
     }
 

@@ -22,6 +22,7 @@ final class Checkpoints implements AutoCloseable {
 
     private final Path directory;
     private final Maker maker;
+    private final Lister lister;
     /** Held while a checkpoint is created, so that other senders wait and share it. */
     private final Lock making = new ReentrantLock();
 
@@ -38,6 +39,11 @@ final class Checkpoints implements AutoCloseable {
          * @return the log position and configuration of the copy
          */
         LogBase make(Path empty) throws IOException, InterruptedException;
+    }
+
+    /** Lists the files of a new checkpoint. */
+    interface Lister {
+        SnapshotManifest list(Path checkpoint, BooleanSupplier stopped) throws IOException;
     }
 
     /** An immutable copy of the state and the list of its files. */
@@ -88,6 +94,11 @@ final class Checkpoints implements AutoCloseable {
      * @throws IOException if the directory cannot be emptied or created
      */
     Checkpoints(Path directory, Maker maker) throws IOException {
+        this(directory, maker, SnapshotFiles::manifest);
+    }
+
+    Checkpoints(Path directory, Maker maker, Lister lister) throws IOException {
+        this.lister = lister;
         this.directory = directory;
         this.maker = maker;
         SnapshotFiles.prepareEmpty(directory);
@@ -128,7 +139,7 @@ final class Checkpoints implements AutoCloseable {
         boolean done = false;
         try {
             LogBase base = maker.make(target);
-            Checkpoint checkpoint = new Checkpoint(target, base, SnapshotFiles.manifest(target, stopped));
+            Checkpoint checkpoint = new Checkpoint(target, base, lister.list(target, stopped));
             done = true;
             return checkpoint;
         } finally {

@@ -36,6 +36,19 @@ final class SnapshotFiles {
      * @throws CancellationException if the work was cancelled
      */
     static SnapshotManifest manifest(Path directory, BooleanSupplier stopped) throws IOException {
+        return manifest(directory, (name, path) -> entry(name, path, stopped));
+    }
+
+    /** Like {@link #manifest(Path, BooleanSupplier)}, but reads no file. All checksums are 0. */
+    static SnapshotManifest sizes(Path directory) throws IOException {
+        return manifest(directory, (name, path) -> new FileEntry(name, Files.size(path), 0));
+    }
+
+    private interface Describer {
+        FileEntry describe(String name, Path path) throws IOException;
+    }
+
+    private static SnapshotManifest manifest(Path directory, Describer describer) throws IOException {
         List<Path> found = new ArrayList<>();
         try (Stream<Path> all = Files.walk(directory)) {
             for (Path path : (Iterable<Path>) all::iterator) {
@@ -50,7 +63,9 @@ final class SnapshotFiles {
         found.sort(Comparator.naturalOrder());
         List<FileEntry> files = new ArrayList<>();
         for (Path path : found) {
-            files.add(entry(directory, path, stopped));
+            List<String> names = new ArrayList<>();
+            directory.relativize(path).forEach(name -> names.add(name.toString()));
+            files.add(describer.describe(String.join("/", names), path));
         }
         try {
             return new SnapshotManifest(files);
@@ -59,9 +74,7 @@ final class SnapshotFiles {
         }
     }
 
-    private static FileEntry entry(Path directory, Path path, BooleanSupplier stopped) throws IOException {
-        List<String> names = new ArrayList<>();
-        directory.relativize(path).forEach(name -> names.add(name.toString()));
+    private static FileEntry entry(String name, Path path, BooleanSupplier stopped) throws IOException {
         CRC32C crc = new CRC32C();
         long size = 0;
         ByteBuffer buffer = ByteBuffer.allocate(READ_BYTES);
@@ -75,7 +88,7 @@ final class SnapshotFiles {
                 buffer.clear();
             }
         }
-        return new FileEntry(String.join("/", names), size, (int) crc.getValue());
+        return new FileEntry(name, size, (int) crc.getValue());
     }
 
     /** Deletes the path recursively, if it exists. Deletes links, not their targets. */

@@ -14,6 +14,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 import io.canvass.raft.core.Effect;
 import io.canvass.raft.core.Lane;
@@ -84,7 +85,8 @@ final class Snapshots implements AutoCloseable {
         try {
             this.checkpoints =
                     new Checkpoints(policy.snapshots().resolve("outgoing"), empty -> copy(applier, inbox, empty));
-            this.exports = new Checkpoints(policy.snapshots().resolve("exported"), empty -> copy(applier, inbox, empty));
+            this.exports = new Checkpoints(policy.snapshots().resolve("exported"),
+                    empty -> copy(applier, inbox, empty, _ -> {}), (copy, _) -> SnapshotFiles.sizes(copy));
             this.receiver = new SnapshotReceiver(policy.snapshots().resolve("incoming"),
                     "raft-snapshot-receiver-" + name, host, applier::admitSnapshot);
         } catch (IOException e) {
@@ -98,13 +100,18 @@ final class Snapshots implements AutoCloseable {
 
     /** Creates and verifies a checkpoint, and asks the core for the checkpoint's epoch and configuration. Blocks the caller. */
     static LogBase copy(Applier<?> applier, Inbox inbox, Path empty) throws IOException, InterruptedException {
+        return copy(applier, inbox, empty, applier::verify);
+    }
+
+    private static LogBase copy(Applier<?> applier, Inbox inbox, Path empty, Consumer<Path> verify)
+            throws IOException, InterruptedException {
         try {
             // Flush first, so that the checkpoint pauses the apply thread only briefly.
             applier.flush();
             long index = applier.checkpoint(empty).get();
             CompletableFuture<LogBase> base = new CompletableFuture<>();
             inbox.offer(new Event.BaseAsked(index, base));
-            applier.verify(empty);
+            verify.accept(empty);
             return base.get();
         } catch (RuntimeException e) {
             throw new IOException("The checkpoint is unusable: " + e.getMessage(), e);
@@ -115,11 +122,11 @@ final class Snapshots implements AutoCloseable {
 
     /**
      * Creates a copy for a backup. It includes everything queued for the apply thread before this call. Checkpoints
-     * made for peers are not reused, because they may be older.
+     * made for peers are not reused, because they may be older. The copy is not verified.
      */
-    StateCopy export(BooleanSupplier stopped) throws IOException, InterruptedException {
+    StateCopy export() throws IOException, InterruptedException {
         // No existing checkpoint reaches this index, so a new one is always created.
-        Checkpoints.Share share = exports.take(Long.MAX_VALUE, stopped);
+        Checkpoints.Share share = exports.take(Long.MAX_VALUE, () -> false);
         exports.retire();
         return new Export(share);
     }

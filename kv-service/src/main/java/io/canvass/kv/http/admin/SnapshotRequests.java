@@ -33,6 +33,7 @@ import io.canvass.kv.service.Consistency;
 import io.canvass.kv.service.ReadBarrier;
 import io.canvass.kv.store.model.RequiredPermission;
 import io.canvass.kv.store.model.Right;
+import io.canvass.kv.store.model.StoreException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import org.springframework.http.MediaType;
@@ -90,6 +91,12 @@ final class SnapshotRequests implements Endpoints {
                 throw response.isCommitted() ? new IllegalStateException(e.getMessage(), e) : noSpace(e);
             } catch (Backups.BrokenOffException e) {
                 throw brokenOff(response, e);
+            } catch (IOException e) {
+                // An IOException would count as the client's, and leave the connection open.
+                if (response.isCommitted() && e.getCause() instanceof StoreException) {
+                    throw new IllegalStateException(e.getMessage(), e);
+                }
+                throw e;
             }
         });
     }

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Random;
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
 import io.canvass.kv.CanvassApplication;
 import io.canvass.kv.Shell;
 import io.canvass.kv.backup.Copies;
+import io.canvass.kv.config.DataPaths;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.etcd.EtcdNode;
 import io.canvass.kv.etcd.RawHttp;
@@ -172,6 +174,22 @@ class WayBackTest {
                 etcd.put("next", "", 0);
                 assertThat(etcd.eventsFrom(revision)).hasSize(1);
             }
+        }
+    }
+
+    @Test
+    void aNodeDoesNotSendADamagedFile(@TempDir Path folder) throws Exception {
+        try (EtcdNode damaged = EtcdNode.start()) {
+            byte[] value = new byte[500_000];
+            new Random(1).nextBytes(value);
+            new EtcdData(damaged.channel()).put("key", Base64.getEncoder().encodeToString(value), 0);
+            assertThat(kvctl("snapshot", "save", folder.resolve("intact"), "--url", damaged.httpUrl())).isZero();
+            Copies.damageLargestTable(DataPaths.state(Path.of(damaged.bean(KvProperties.class).dataDir())));
+
+            assertThat(kvctl("snapshot", "save", folder.resolve("damaged"), "--url", damaged.httpUrl(), "--timeout=50"))
+                    .isEqualTo(ExitStatus.UNAVAILABLE);
+            assertThat(said.toString()).as("the node closes the connection").doesNotContain("took longer");
+            assertThat(folder).isDirectoryNotContaining("glob:**/damaged*");
         }
     }
 
