@@ -61,6 +61,8 @@ public final class SyntaxCheck {
     /** Matches comments and valid escapes too, in order to skip them. */
     private static final Pattern ESCAPE =
             Pattern.compile("(?ms)^[ \\t\\f]*+[#!][^\\r\\n]*|\\\\(?:(u(?!\\p{XDigit}{4}))|.)");
+    private static final Pattern QUOTED_CIPHER =
+            Pattern.compile("(?m)^[ \\t]*+[^#!=:\\s][^=:\\s]*+[ \\t]*+[=:]?+[ \\t]*+['\"]\\{cipher}");
     /** What the starter's {@code Document} ignores, in lower case and without dashes and underscores. */
     private static final Pattern DIRECTIVE = Pattern.compile(
             "spring\\.(?!config\\.activate\\.on(profile|cloudplatform)\\b)"
@@ -108,7 +110,8 @@ public final class SyntaxCheck {
     public static Optional<Finding> warning(Format format, byte[] content) {
         SyntaxCheck check = new SyntaxCheck(format, content);
         return switch (format) {
-            case YAML, PROPERTIES -> find("Spring Boot cannot import this file: ", () -> check.load(format));
+            case YAML, PROPERTIES -> find("Spring Boot cannot import this file: ", () -> check.load(format))
+                    .or(() -> format == Format.YAML ? Optional.empty() : find("", check::refuseQuotedCipher));
             case JSON -> find("strict JSON does not allow ", () -> check.parseJson(
                     "a comment, a trailing comma or a repeated name",
                     JsonMapper.shared().reader().with(StreamReadFeature.STRICT_DUPLICATE_DETECTION)));
@@ -146,6 +149,11 @@ public final class SyntaxCheck {
         if (index >= 0) {
             throw new InvalidFileException((int) (text.substring(0, index) + ".").lines().count(), 0, problem);
         }
+    }
+
+    private void refuseQuotedCipher() {
+        QUOTED_CIPHER.matcher(text).results().forEach(found -> refuseAt(
+                found.start(), "a {cipher} value in quotes is not decrypted. Only YAML needs them"));
     }
 
     private void parseJson(String problem, ObjectReader reader) {

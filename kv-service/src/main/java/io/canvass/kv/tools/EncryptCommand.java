@@ -100,6 +100,10 @@ final class EncryptCommand implements Callable<Integer> {
             spec.commandLine().getErr()
                     .println("Warning: The value begins or ends with white space, which is part of the secret.");
         }
+        if (value.contains("${")) {
+            spec.commandLine().getErr().println("Warning: The value contains ${, which Spring reads as a placeholder"
+                    + " after it has decrypted the value. Choose a secret without it.");
+        }
         Output.of(spec).println("{cipher}" + alias.map(name -> "{key:" + name + "}").orElse("") + key.encrypt(value));
         return ExitStatus.DONE;
     }

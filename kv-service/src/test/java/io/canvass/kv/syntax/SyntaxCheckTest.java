@@ -95,6 +95,18 @@ class SyntaxCheckTest {
         assertThat(SyntaxCheck.warning(format, text.getBytes(StandardCharsets.UTF_8))).isPresent();
     }
 
+    @Test
+    void onlyAPropertiesFileMustNotQuoteAnEncryptedValue() {
+        for (String line : List.of("a='{cipher}ab'", " a = \"{cipher}ab\"", "a: '{cipher}ab'", "a '{cipher}ab'")) {
+            assertThat(SyntaxCheck.warning(Format.PROPERTIES, ("b=1\n" + line).getBytes(StandardCharsets.UTF_8)))
+                    .map(String::valueOf).get().asString().startsWith("line 2: a {cipher} value in quotes");
+        }
+        for (String line : List.of("a={cipher}ab", "#a='{cipher}ab'", "a=write '{cipher}'")) {
+            assertThat(SyntaxCheck.warning(Format.PROPERTIES, line.getBytes(StandardCharsets.UTF_8))).isEmpty();
+        }
+        assertThat(SyntaxCheck.warning(Format.YAML, "a: '{cipher}ab'".getBytes(StandardCharsets.UTF_8))).isEmpty();
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"- !a b\n\n- [c", "a: &x 1\n---\nb: *x", "a: 1\na: 2\n b: 3", "\n\na: \"\\UFFFFFFFF\""})
     void aWarningHidesNoError(String text) {

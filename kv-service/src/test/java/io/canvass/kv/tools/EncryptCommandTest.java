@@ -86,6 +86,14 @@ class EncryptCommandTest {
     }
 
     @Test
+    void aPlaceholderInAValueIsNamed() throws IOException {
+        encrypt("k9$a{b}Q".getBytes(UTF_8), SECRET, "--shared-key @");
+        warning = "Warning: The value contains ${, which Spring reads as a placeholder after it has decrypted the"
+                + " value. Choose a secret without it.";
+        encrypt("k9${a:b}Q".getBytes(UTF_8), SECRET, "--shared-key @");
+    }
+
+    @Test
     void aValueIsTextOfAtMost64KiB() throws IOException {
         String longest = "x".repeat(65_536);
         String text = encrypt(longest.getBytes(UTF_8), SECRET, "--shared-key @");
