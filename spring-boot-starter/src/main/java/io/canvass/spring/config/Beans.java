@@ -16,15 +16,17 @@ import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.boot.autoconfigure.service.connection.ConnectionDetails;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.BindMethod;
 import org.springframework.context.Lifecycle;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringUtils;
 
-/** Finds the beans that a change concerns. Of Spring's own, only those of Spring Cloud expect changes. */
+/** Finds the beans that a change concerns. Spring's own expect none, unless a refresh uses them. */
 final class Beans {
     private final ConfigurableListableBeanFactory factory;
 
@@ -54,8 +56,21 @@ final class Beans {
 
     private Optional<String> prefix(String bean) {
         return Optional.ofNullable(AnnotatedElementUtils.findMergedAnnotation(type(bean), ConfigurationProperties.class))
-                .filter(annotation -> !isSprings(type(bean)))
+                .filter(annotation -> !isSprings(type(bean)) || (!isSpringClouds(bean) && feedsRefreshScope(bean, 3)))
                 .map(ConfigurationProperties::prefix);
+    }
+
+    /** Whether a scoped bean is made from this one, also through connection details or a configuration class. */
+    private boolean feedsRefreshScope(String bean, int depth) {
+        return depth > 0 && Stream.of(factory.getDependentBeans(bean)).filter(factory::containsBeanDefinition)
+                .anyMatch(user -> isInRefreshScope(user)
+                        ? !isSpringClouds(user) && !SpringCloud.isEurekas(type(user))
+                        : passesValuesOn(type(user)) && feedsRefreshScope(user, depth - 1));
+    }
+
+    private static boolean passesValuesOn(Class<?> type) {
+        return ConnectionDetails.class.isAssignableFrom(type)
+                || AnnotatedElementUtils.isAnnotated(type, Configuration.class);
     }
 
     List<String> inRefreshScope() {
@@ -83,10 +98,15 @@ final class Beans {
                 .anyMatch(name -> name != null && name.startsWith("org.springframework.cloud."));
     }
 
+    /** Spring Cloud's properties beans. */
+    List<String> ofSpringCloud() {
+        return Stream.of(factory.getBeanNamesForAnnotation(ConfigurationProperties.class))
+                .filter(bean -> isSprings(type(bean)) && isSpringClouds(bean)).toList();
+    }
+
     /** Spring Cloud's existing properties beans with a changed property. */
     List<String> ofSpringCloudAffectedBy(Difference names) {
-        return Stream.of(factory.getBeanNamesForAnnotation(ConfigurationProperties.class))
-                .filter(bean -> factory.containsSingleton(bean) && isSprings(type(bean)) && isSpringClouds(bean))
+        return ofSpringCloud().stream().filter(factory::containsSingleton)
                 .filter(bean -> Stream.ofNullable(factory.findAnnotationOnBean(bean, ConfigurationProperties.class))
                         .anyMatch(annotation -> names.anyUnder(annotation.prefix())))
                 .toList();

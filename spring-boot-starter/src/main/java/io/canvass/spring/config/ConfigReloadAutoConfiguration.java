@@ -105,8 +105,19 @@ public final class ConfigReloadAutoConfiguration {
     @ConditionalOnClass(name = REFRESH_SCOPE)
     static class ForSpringCloud {
         @Bean
-        SpringCloudBridge canvassSpringCloud(ConfigurableApplicationContext context) {
-            return new SpringCloudBridge(context);
+        static EurekaGuard canvassEurekaGuard() {
+            return new EurekaGuard();
+        }
+
+        @Bean
+        GatewayRoutes canvassGatewayRoutes() {
+            return new GatewayRoutes();
+        }
+
+        @Bean(SpringCloud.BEAN)
+        SpringCloudBridge canvassSpringCloud(
+                ConfigurableApplicationContext context, EurekaGuard eureka, GatewayRoutes routes) {
+            return new SpringCloudBridge(context, eureka, routes);
         }
 
         @Bean

@@ -6,8 +6,6 @@ import java.util.Map;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.factory.BeanFactoryInitializer;
-import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.InstantiationAwareBeanPostProcessor;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -16,11 +14,11 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
- * Goes further back if a start from the history has values that the properties beans refuse. The import cannot know
+ * Goes back to earlier values if a start has values that the properties beans refuse. The import cannot know
  * that, because it is read before the beans are defined. The check runs once, before the first of them or the ordinary
  * singletons are created.
  */
-final class HistoryCheck implements InstantiationAwareBeanPostProcessor, BeanFactoryInitializer<ListableBeanFactory> {
+final class HistoryCheck implements InstantiationAwareBeanPostProcessor {
     private static final Log LOG = LogFactory.getLog(HistoryCheck.class);
 
     private final ConfigurableListableBeanFactory factory;
@@ -35,32 +33,33 @@ final class HistoryCheck implements InstantiationAwareBeanPostProcessor, BeanFac
 
     @Override
     public @Nullable Object postProcessBeforeInstantiation(Class<?> type, String bean) {
-        if (imports.provenance().kind() == Imports.Provenance.Kind.HISTORY
-                && AnnotatedElementUtils.hasAnnotation(type, ConfigurationProperties.class)) {
-            initialize(factory);
+        // Spring freezes the definitions just before it creates the ordinary singletons.
+        if (imports.offersEarlier() && (factory.isConfigurationFrozen()
+                || AnnotatedElementUtils.hasAnnotation(type, ConfigurationProperties.class))) {
+            imports.takeEarlier().ifPresent(this::choose);
         }
         return null;
     }
 
-    @Override
-    public void initialize(ListableBeanFactory ignored) {
-        imports.takeEarlier().ifPresent(this::choose);
+    private long refusals(Map<Location, Content> contents) {
+        long ofScope = !factory.containsBean(SpringCloud.BEAN) ? 0 : new ScopedBeans(
+                factory, imports, factory.getBean(SpringCloud.BEAN, SpringCloud.class)).refusals(contents);
+        return ofScope + new LiveProperties(factory, imports).refusals(contents);
     }
 
     /** Takes the newest values that the fewest beans refuse, because a lazy bean may never have been valid. */
     private void choose(Iterator<Imports.Earlier> earlier) {
         ConfigurationPropertyCaching.get(environment).disable();
-        LiveProperties properties = new LiveProperties(factory, imports);
         Sources sources = new Sources(imports, environment);
-        long fewest = properties.refusals(imports.visible());
+        long fewest = refusals(imports.visible());
         while (fewest > 0 && earlier.hasNext()) {
             Imports.Earlier next = earlier.next();
             Map<Location, Content> contents = next.contents();
             if (contents.entrySet().stream().allMatch(file -> sources.extend(file.getKey(), file.getValue()))) {
-                long refusals = properties.refusals(contents);
+                long refusals = refusals(contents);
                 if (refusals < fewest) {
                     fewest = refusals;
-                    imports.publish(contents);
+                    imports.goBack(next);
                     imports.logLevels().apply(imports.logLevels().bind(environment));
                     LOG.warn("Going back to " + next.name() + " of the configuration " + imports.entries()
                             + ", because the later values cannot be bound");

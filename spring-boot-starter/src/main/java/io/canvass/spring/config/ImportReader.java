@@ -21,9 +21,13 @@ import io.canvass.spring.config.Imports.Provenance;
 import org.apache.commons.logging.Log;
 import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.util.ClassUtils;
 
 /** Reads the imports at startup, from the store, from its history or from the fallback copy. */
 final class ImportReader {
+    private static final String FROM_HISTORY = "canvass.config.start-from-history";
+    private static final String CLOUDS_DECRYPTOR =
+            "org.springframework.cloud.bootstrap.encrypt.DecryptEnvironmentPostProcessor";
     private static final int MAX_ATTEMPTS = 10;
     private static final int MAX_EARLIER_VERSIONS = 100;
 
@@ -90,12 +94,42 @@ final class ImportReader {
                     .or(() -> saved).orElseThrow(() -> e);
             log.warn("Starting with " + valid.map(found -> "revision " + found.number()).orElse("the fallback copy")
                     + " of the configuration " + imports + ". " + e.getMessage());
-            valid.ifPresent(found -> earlier.offerEarlier(before(found, imports, snapshot, saved)));
+            valid.ifPresent(found -> earlier.offerEarlier(before(found, imports, snapshot, saved).iterator()));
             return warnOfIgnored(earlier);
         }
         imports.forEach(entry -> report(entry, read, snapshot));
         new FolderAdvice(client, binder, read, snapshot).warnings().forEach(log::warn);
+        // Not by default: a new version of the application with stricter classes would start on old values.
+        if (binder.bind(FROM_HISTORY, Boolean.class).orElseGet(() -> false)) {
+            offer(read, before(current, imports, snapshot, saved));
+        } else if (saved.isPresent() && !readCopy(imports).texts().equals(snapshot.texts())) {
+            offer(read, saved.stream().map(ImportReader::asEarlier));
+        }
         return read;
+    }
+
+    /** Goes back at once for a mistake that would stop the start before {@link HistoryCheck} runs. */
+    private void offer(Imports read, Stream<Imports.Earlier> newestFirst) {
+        Iterator<Imports.Earlier> usable = newestFirst.filter(values -> canStart(read, values.contents())).iterator();
+        if (!canStart(read, read.visible()) && usable.hasNext()) {
+            Imports.Earlier values = usable.next();
+            read.goBack(values);
+            log.warn("Starting with " + values.name() + " of the configuration " + read.entries()
+                    + ", because the current revision has an invalid log level or {cipher} value");
+        }
+        read.offerEarlier(usable);
+    }
+
+    private boolean canStart(Imports read, Map<Location, Content> contents) {
+        boolean needsSecrets = secrets.hasKey() && binder.bind("encrypt.fail-on-error", Boolean.class).orElseGet(
+                () -> secrets.hasDecrypted() || ClassUtils.isPresent(CLOUDS_DECRYPTOR, getClass().getClassLoader()));
+        boolean encrypted = Content.winners(read.order(), contents).entrySet().stream().anyMatch(winner ->
+                winner.getValue().encrypted().keySet().stream().map(Document::group).anyMatch(winner.getKey()::equals));
+        return !(needsSecrets && encrypted) && read.with(contents, () -> LogLevels.areValid(read));
+    }
+
+    private static Imports.Earlier asEarlier(Imports copy) {
+        return new Imports.Earlier("the fallback copy", Provenance.Kind.FALLBACK_COPY, copy.visible());
     }
 
     /**
@@ -111,16 +145,16 @@ final class ImportReader {
     }
 
     /** The revisions before this one, and then the copy. Each is read only when {@link HistoryCheck} asks for it. */
-    private Iterator<Imports.Earlier> before(
+    private Stream<Imports.Earlier> before(
             Feed.Revision start, List<Import> imports, Snapshot now, Optional<Imports> saved) {
         Stream<Imports.Earlier> history = Stream.iterate(Optional.of(start), Optional::isPresent, later -> {
             try (CanvassClient client = settings.clientBuilder(binder).build()) {
                 return lastValidBefore(client, imports, later.orElseThrow(), now);
             }
         }).skip(1).map(Optional::orElseThrow).map(found -> new Imports.Earlier(
-                "revision " + found.number(), parse(imports, Provenance.Kind.HISTORY, found.snapshot()).visible()));
-        return Stream.concat(history, saved.stream()
-                .map(copy -> new Imports.Earlier("the fallback copy", copy.visible()))).iterator();
+                "revision " + found.number(), Provenance.Kind.HISTORY,
+                parse(imports, Provenance.Kind.HISTORY, found.snapshot()).visible()));
+        return Stream.concat(history, saved.stream().map(ImportReader::asEarlier));
     }
 
     private Optional<Feed.Revision> lastValidBefore(

@@ -19,7 +19,7 @@ final class Imports {
 
     private final List<Import> imports;
     private final Activation activation;
-    private final Provenance provenance;
+    private volatile Provenance provenance;
     private final Neighbours neighbours;
     private final Secrets secrets;
     private final LogLevels logLevels = new LogLevels();
@@ -31,8 +31,8 @@ final class Imports {
     private volatile List<String> warnings = List.of();
     private final AtomicReference<Optional<Iterator<Earlier>>> earlier = new AtomicReference<>(Optional.empty());
 
-    /** Values that a start from the history can go back to, with their name for the log. */
-    record Earlier(String name, Map<Location, Content> contents) {}
+    /** Values that a start can go back to, with their name for the log. */
+    record Earlier(String name, Provenance.Kind kind, Map<Location, Content> contents) {}
 
     /** Where the values came from at startup. */
     record Provenance(Kind kind, List<String> nodes, Optional<String> cluster) {
@@ -105,7 +105,17 @@ final class Imports {
         earlier.set(Optional.of(newestFirst));
     }
 
-    /** Present only once, and only at a start from the history. */
+    boolean offersEarlier() {
+        return earlier.get().isPresent();
+    }
+
+    /** Only for the start, before any bean has the values. */
+    void goBack(Earlier values) {
+        provenance = new Provenance(values.kind(), provenance.nodes(), provenance.cluster());
+        publish(values.contents());
+    }
+
+    /** Present only once, and only if the start has something to go back to. */
     Optional<Iterator<Earlier>> takeEarlier() {
         return earlier.getAndSet(Optional.empty());
     }

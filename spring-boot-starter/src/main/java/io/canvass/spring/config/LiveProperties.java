@@ -160,9 +160,17 @@ public final class LiveProperties {
         }
     }
 
+    /** For a bean that Spring Cloud binds in place. Before its version 5.0.2, that keeps deleted values. */
+    synchronized void copyChanges(String bean, Map<Location, Content> from, Map<Location, Content> to) {
+        attempt(() -> bound(bean, from)).ifPresent(before -> attempt(() -> bound(bean, to)).ifPresent(after ->
+                beans.mutableInstance(bean)
+                        .ifPresent(target -> BeanUpdate.copyChanges(before, after, target, List.of()))));
+    }
+
     /** The number of properties beans that cannot be bound to these values. It creates no other bean. */
     synchronized long refusals(Map<Location, Content> contents) {
-        Set<String> all = Set.copyOf(beans.reloadable());
+        Set<String> all = new HashSet<>(beans.reloadable());
+        all.addAll(beans.ofSpringCloud());
         return all.stream().filter(bean -> {
             StandIns standIns = new StandIns(factory, imports, all);
             try {

@@ -73,6 +73,11 @@ final class Neighbours {
             walk.warnings().forEach(warnings);
         });
         Content.byFile(locations, contents).forEach((file, content) -> ignored(file, content).ifPresent(warnings));
+        for (Document document : Content.ranked(locations, contents)) {
+            Stream.of(document.names()).filter(name -> Secrets.isQuoted(document.value(name)))
+                    .forEach(name -> warnings.accept(Messages.oneLine(document.file() + " has quotes around the"
+                            + " {cipher} value of " + name + ", so it is not decrypted. Only YAML needs them")));
+        }
         return contents;
     }
 

@@ -60,7 +60,7 @@ final class Reloader implements ConfigStatus {
     public Optional<String> problem(Duration wait) throws InterruptedException {
         var unused = firstAttempt.await(wait.toNanos(), TimeUnit.NANOSECONDS);
         return problem.or(() -> Optional.ofNullable(feed).flatMap(Feed::outage).map(this::cannotWatch)).or(this::heldUp)
-                .or(updater::undecrypted);
+                .or(updater::rejected).or(updater::undecrypted);
     }
 
     private Optional<String> heldUp() {

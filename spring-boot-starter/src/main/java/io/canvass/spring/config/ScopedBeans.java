@@ -60,6 +60,13 @@ final class ScopedBeans {
         }
     }
 
+    /** The number of {@code @Value}s that fail with these values. */
+    long refusals(Map<Location, Content> contents) {
+        return beans.inRefreshScope().stream().flatMap(bean -> injectionPoints(bean).stream())
+                .filter(point -> expression(point).isPresent())
+                .filter(point -> imports.with(contents, () -> failure(point)).isPresent()).count();
+    }
+
     private List<DependencyDescriptor> injectionPoints(String bean) {
         Class<?> type = beans.type(bean);
         List<DependencyDescriptor> points = new ArrayList<>();
@@ -98,6 +105,7 @@ final class ScopedBeans {
     /** The beans that were made from a changed property or properties bean, also indirectly. Each comes after those that it uses. */
     List<String> outdated(Difference difference, Set<String> changedBeans) {
         Map<String, Reads.Inputs> inputs = new TreeMap<>(cloud.inputs());
+        inputs.keySet().removeIf(cloud::spares);
         Set<String> changed = new HashSet<>(changedBeans);
         Map<String, Set<String>> used = new HashMap<>();
         inputs.forEach((bean, read) -> {
@@ -114,7 +122,8 @@ final class ScopedBeans {
     /** Spring Cloud's own beans, such as Feign's options, look up their properties beans unseen. */
     List<String> ofSpringCloud() {
         return cloud.inputs().keySet().stream()
-                .filter(ScopedProxyUtils::isScopedTarget).filter(beans::isSpringClouds).sorted().toList();
+                .filter(ScopedProxyUtils::isScopedTarget).filter(beans::isSpringClouds)
+                .filter(bean -> !cloud.spares(bean)).sorted().toList();
     }
 
     /** A bean may read values at its first use and keep them: if it keeps a way to look them up, or has one and was not seen to use it. */

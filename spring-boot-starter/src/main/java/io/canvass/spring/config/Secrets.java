@@ -59,6 +59,10 @@ final class Secrets {
         return value instanceof String text && text.startsWith(PREFIX);
     }
 
+    static boolean isQuoted(@Nullable Object value) {
+        return value instanceof String text && (text.startsWith("'" + PREFIX) || text.startsWith("\"" + PREFIX));
+    }
+
     boolean hasKey() {
         return decryptor.isPresent();
     }
@@ -79,8 +83,11 @@ final class Secrets {
         Set<String> used = Stream.concat(contents.values().stream(), published.values().stream())
                 .flatMap(content -> content.documents().stream())
                 .flatMap(document -> document.encrypted().values().stream()).collect(Collectors.toSet());
-        plain.keySet().retainAll(used);
-        failures.keySet().retainAll(used);
+        // A start parses several revisions, and may go back to any of them.
+        if (!published.isEmpty()) {
+            plain.keySet().retainAll(used);
+            failures.keySet().retainAll(used);
+        }
         if (used.isEmpty()) {
             return contents;
         }

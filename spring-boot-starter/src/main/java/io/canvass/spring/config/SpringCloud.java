@@ -2,16 +2,33 @@ package io.canvass.spring.config;
 
 import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** What a change needs from Spring Cloud Context, without its types, which may be missing. */
 interface SpringCloud {
+    String BEAN = "canvassSpringCloud";
     String SCOPE = "refresh";
     /** This post-processor must see no copy, or Spring Cloud would bind the copy again in place of the bean. */
     String REGISTRY = "org.springframework.cloud.context.properties.ConfigurationPropertiesBeans";
 
+    static boolean isEurekas(Class<?> type) {
+        return Stream.of("com.netflix.discovery.", "com.netflix.appinfo.", "org.springframework.cloud.netflix.eureka.")
+                .anyMatch(type.getName()::startsWith);
+    }
+
     /** False with {@code spring.cloud.refresh.enabled=false}. */
     boolean refreshes();
+
+    /** Runs the steps of a change so that they disturb no costly component whose own settings are unchanged. */
+    void sparing(Difference difference, Runnable steps);
+
+    /** Whether the change in progress must leave this bean of the refresh scope alone. */
+    boolean spares(String name);
+
+    /** Why a component has rejected the values in use. */
+    Optional<String> problem();
 
     /** Binds these properties beans again, as {@code /actuator/refresh} does. Returns the failures by bean. */
     Map<String, Throwable> rebind(Collection<String> names);

@@ -26,11 +26,15 @@ import org.springframework.core.Ordered;
 final class SpringCloudBridge implements SpringCloud, ApplicationListener<EnvironmentChangeEvent>, Ordered {
     private final ConfigurableApplicationContext context;
     private final ConfigurableListableBeanFactory beans;
+    private final EurekaGuard eureka;
+    private final GatewayRoutes routes;
     private volatile Runnable afterManualRefresh = () -> {};
 
-    SpringCloudBridge(ConfigurableApplicationContext context) {
+    SpringCloudBridge(ConfigurableApplicationContext context, EurekaGuard eureka, GatewayRoutes routes) {
         this.context = context;
         this.beans = context.getBeanFactory();
+        this.eureka = eureka;
+        this.routes = routes;
     }
 
     /** Spring Cloud's own would undo the levels that were set through Actuator, at each change of the store. */
@@ -46,6 +50,31 @@ final class SpringCloudBridge implements SpringCloud, ApplicationListener<Enviro
     @Override
     public boolean refreshes() {
         return scope().isPresent();
+    }
+
+    @Override
+    public void sparing(Difference difference, Runnable steps) {
+        // Eureka's listener ignores this switch.
+        String enabled = context.getEnvironment().getProperty("eureka.client.refresh.enable");
+        if (!"false".equalsIgnoreCase(enabled) && difference.anyUnder("eureka")) {
+            steps.run();
+        } else {
+            eureka.mute(steps);
+        }
+    }
+
+    @Override
+    public boolean spares(String name) {
+        return eureka.isMuted() && isEurekas(name);
+    }
+
+    private boolean isEurekas(String name) {
+        return beans.containsBeanDefinition(name) && SpringCloud.isEurekas(new Beans(beans).type(name));
+    }
+
+    @Override
+    public Optional<String> problem() {
+        return routes.problem();
     }
 
     @Override
@@ -85,6 +114,9 @@ final class SpringCloudBridge implements SpringCloud, ApplicationListener<Enviro
         if (names.stream().allMatch(ScopedProxyUtils::isScopedTarget)) {
             names.forEach(name -> refresh(scope -> scope.refresh(name)));
             return names;
+        }
+        if (inputs().keySet().stream().anyMatch(this::isEurekas)) {
+            eureka.unmute();
         }
         // Spring Cloud cannot refresh a single bean that has no proxy.
         refresh(RecordingScope::refreshAll);

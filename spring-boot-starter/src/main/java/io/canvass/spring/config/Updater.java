@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 import org.apache.commons.logging.Log;
@@ -62,6 +62,11 @@ final class Updater {
     /** Names the values in use that nothing has decrypted. */
     Optional<String> undecrypted() {
         return undecrypted;
+    }
+
+    /** Why a component has rejected the values in use. */
+    Optional<String> rejected() {
+        return cloud.flatMap(SpringCloud::problem);
     }
 
     private void reportUndecrypted() {
@@ -138,7 +143,14 @@ final class Updater {
         components.forEach(bean -> properties.checkBinding(bean, applied, next));
 
         change.apply(applied, next);
-        scoped.ifPresent(beans -> refresh(beans, difference, change, components, next));
+        Runnable steps = () -> {
+            scoped.ifPresent(beans -> refresh(beans, difference, change, components, next));
+            finish(difference, levels);
+        };
+        cloud.ifPresentOrElse(present -> present.sparing(difference, steps), steps);
+    }
+
+    private void finish(Difference difference, Map<String, LogLevel> levels) {
         try {
             imports.logLevels().apply(levels);
         } catch (RuntimeException e) {
@@ -154,7 +166,8 @@ final class Updater {
         Set<String> changed = new HashSet<>(change.beans());
         changed.addAll(components);
         Set<String> outdated = new LinkedHashSet<>();
-        Supplier<Map<String, Throwable>> recreate = () -> {
+        Function<Map<Location, Content>, Map<String, Throwable>> recreate = from -> {
+            components.forEach(bean -> properties.copyChanges(bean, from, imports.visible()));
             Map<String, Throwable> failed = new LinkedHashMap<>();
             cloud.ifPresent(present -> failed.putAll(present.rebind(components)));
             // Asked after each publication, because other threads create beans too.
@@ -163,14 +176,14 @@ final class Updater {
             failed.putAll(beans.recreate(outdated));
             return failed;
         };
-        Map<String, Throwable> failures = recreate.get();
+        Map<String, Throwable> failures = recreate.apply(applied);
         if (!failures.isEmpty() && undo(change, next)) {
-            failures.keySet().removeAll(recreate.get().keySet());
+            failures.keySet().removeAll(recreate.apply(next).keySet());
             if (!failures.isEmpty()) {
                 throw new InitializationException(failures.values().iterator().next());
             }
             change.apply(applied, next);
-            failures = recreate.get();
+            failures = recreate.apply(applied);
         }
         failures.forEach((bean, failure) -> LOG.error("The bean " + bean + " cannot be created, and the previous configuration does not"
                 + " work either. Its next use tries again. " + imports.secrets().describe(failure)));

@@ -1,0 +1,103 @@
+package io.canvass.spring;
+
+import java.nio.file.Path;
+import java.util.List;
+
+import io.canvass.test.CanvassServer;
+import io.canvass.test.CanvassTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
+import org.springframework.cloud.context.config.annotation.RefreshScope;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.util.Assert;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+/** An instance that starts while the running ones refuse the current revision gets the values that they have kept. */
+@CanvassTest
+@Timeout(300)
+@Tag("full")
+@ExtendWith(OutputCaptureExtension.class)
+class ConfigRestartIT {
+    private static final String DAMAGED =
+            "password: '{cipher}abababababababababababababababababababababababababababababababab'";
+
+    private final StoredFolder folder;
+
+    @TempDir
+    private Path copies;
+
+    ConfigRestartIT(CanvassServer server) {
+        folder = new StoredFolder(server);
+    }
+
+    @ConfigurationProperties("shop")
+    record Shop(String color, @DefaultValue("1") int limit) {
+        Shop {
+            Assert.isTrue(limit <= 1000, "Too many");
+        }
+    }
+
+    @EnableConfigurationProperties(Shop.class)
+    @ImportAutoConfiguration(RefreshAutoConfiguration.class)
+    static class App {
+        @Bean
+        @RefreshScope
+        List<Integer> sizes(@Value("${size:1}") int size) {
+            return List.of(size);
+        }
+    }
+
+    private ConfigurableApplicationContext start(String setting) {
+        return folder.start(App.class, setting, "encrypt.key=key");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"shop.limit: 7o", "shop.limit: 1001", "size: 7o", "logging.level.shop: lound", DAMAGED})
+    void aRestartUsesTheCopyOrWithASettingTheHistory(String mistake) {
+        String withCopy = "canvass.config.fallback-dir=" + copies;
+        folder.put("shop.yml", "shop.color: grey");
+        try (var running = start(withCopy)) {
+            folder.change(running, "shop.yml", "shop.color: green");
+            folder.put("shop.yml", "shop.color: pink\n" + mistake);
+            folder.put("shop.yml", "shop.color: red\n" + mistake);
+            StoredFolder.awaitStale(running, "is not valid");
+        }
+        assertThatThrownBy(() -> start("without=both").close()).isInstanceOf(RuntimeException.class);
+        try (var fromHistory = start("canvass.config.start-from-history=true"); var fromCopy = start(withCopy)) {
+            assertThat(fromHistory.getBean(Shop.class).color()).isEqualTo("green");
+            assertThat(fromCopy.getBean(Shop.class).color()).isEqualTo("green");
+            StoredFolder.awaitStale(fromHistory, "from the history");
+            StoredFolder.awaitStale(fromCopy, "from the fallback copy");
+
+            folder.change(fromCopy, "shop.yml", "shop.color: blue");
+            assertThat(StoredFolder.health(fromCopy)).startsWith("UP");
+        }
+        folder.put("shop.yml", "shop.color: newer than the copy");
+        try (var app = start(withCopy)) {
+            assertThat(app.getBean(Shop.class).color()).isEqualTo("newer than the copy");
+        }
+    }
+
+    @Test
+    void quotesAroundAnEncryptedValueInAPropertiesFileAreNamed(CapturedOutput log) {
+        folder.put("shop.properties", "shop.color=green\none='{cipher}ab'\ntwo=\"{cipher}ab\"\nthree=a '{cipher}'");
+        start("quotes=true").close();
+        assertThat(log).contains("quotes around the {cipher} value of one", "value of two").doesNotContain("of three");
+    }
+}
