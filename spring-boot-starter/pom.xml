@@ -25,18 +25,27 @@
       <version>${project.version}</version>
     </dependency>
     <dependency>
+      <!-- Gradle takes the highest version of all, so a required Boot would replace the application's. -->
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter</artifactId>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <!-- For encrypted values. This module has no dependencies, and does not turn on Spring Security. -->
       <groupId>org.springframework.security</groupId>
       <artifactId>spring-security-crypto</artifactId>
+      <!-- That of the oldest supported Boot, for the same reason. The application's Boot chooses a later one. -->
+      <version>6.3.10</version>
     </dependency>
 
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-health</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-core</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -154,7 +163,7 @@
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <excludes>
-            <!-- An interface of Spring Boot 3, for the compiler. -->
+            <!-- Types of Spring Boot 3, for the compiler. -->
             <exclude>org/**</exclude>
           </excludes>
         </configuration>

@@ -51,7 +51,8 @@ public final class CanvassAutoConfiguration {
         @ConditionalOnMissingBean(name = "canvassHealthIndicator")
         HealthIndicator canvassHealthIndicator(CanvassClient client, ObjectProvider<ConfigStatus> configuration,
                 ObjectProvider<ElectionStatus> election, Environment environment) {
-            return new CanvassHealthIndicator(client, configuration, election, Binder.get(environment));
+            return new CanvassHealthIndicator(
+                    new HealthCheck(client, configuration, election, Binder.get(environment)));
         }
     }
 }

@@ -37,7 +37,13 @@ class NewProjectIT {
               <groupId>demo</groupId>
               <artifactId>demo</artifactId>
               @bom@
-              <dependencies>@starter@</dependencies>
+              <dependencies>
+                <dependency>
+                  <groupId>org.springframework.boot</groupId>
+                  <artifactId>spring-boot-starter</artifactId>
+                </dependency>
+                @starter@
+              </dependencies>
               <build><finalName>demo</finalName></build>
             </project>
             """;
