@@ -11,4 +11,14 @@ public interface ConfigStatus {
      * @param wait how long to wait for the first attempt to load them, if the application started without the store
      */
     Optional<String> problem(Duration wait) throws InterruptedException;
+
+    /** The revision of the store whose values the application has, or 0 if it has applied none yet. */
+    default long revision() {
+        return 0;
+    }
+
+    /** The latest revision, if the application has refused it or a part of it. Otherwise 0. */
+    default long refusedRevision() {
+        return 0;
+    }
 }

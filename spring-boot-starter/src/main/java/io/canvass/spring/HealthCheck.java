@@ -56,6 +56,11 @@ final class HealthCheck {
             election.stream().flatMap(candidacy -> candidacy.problem().stream())
                     .forEach(reason -> details.put("election", reason));
             String code = failure.isPresent() ? "DOWN" : details.isEmpty() ? "UP" : STALE;
+            if (status != null) {
+                details.put("revision", status.revision());
+                details.put("refusedRevision", status.refusedRevision());
+                details.values().removeIf(Long.valueOf(0)::equals);
+            }
             failure.ifPresent(reason -> {
                 details.put("error", reason.getClass().getName() + ": " + reason.getMessage());
                 details.put("canvass.health.key", key);

@@ -95,6 +95,17 @@ class ConfigRestartIT {
     }
 
     @Test
+    void aDamagedSecretThatAnotherSourceOutranksIsNoReasonToGoBack() {
+        folder.put("shop.yml", "shop.color: grey");
+        folder.put("shop.yml", "shop.color: green\n" + DAMAGED);
+        try (var app = folder.start(App.class, "canvass.config.start-from-history=true", "encrypt.key=key",
+                "spring.cloud.decrypt-environment-post-processor.enabled=false", "canvass.config.decrypt=true",
+                "password=local")) {
+            assertThat(app.getBean(Shop.class).color()).isEqualTo("green");
+        }
+    }
+
+    @Test
     void quotesAroundAnEncryptedValueInAPropertiesFileAreNamed(CapturedOutput log) {
         folder.put("shop.properties", "shop.color=green\none='{cipher}ab'\ntwo=\"{cipher}ab\"\nthree=a '{cipher}'");
         start("quotes=true").close();

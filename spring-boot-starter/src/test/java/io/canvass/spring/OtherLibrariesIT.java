@@ -54,7 +54,8 @@ class OtherLibrariesIT {
                         files, NEWEST, BOOT + "webmvc", CLOUD + "netflix-eureka-client:" + CLOUD_VERSION)) {
             Running registry = servers.start("Registry", "canvass.enabled=false", "eureka.instance.hostname=127.0.0.1",
                     "eureka.client.register-with-eureka=false", "eureka.client.fetch-registry=false",
-                    "eureka.client.service-url.defaultZone=");
+                    // A URL with its own host name keeps the server from looking for a peer.
+                    "eureka.client.service-url.defaultZone=http://127.0.0.1:${server.port}/eureka/");
             folder.put("shop.yml", "shop.limit: 1");
             Running app = clients.start("Shop", folder.settings(nodes, "eureka.instance.instance-id=one",
                     "eureka.instance.hostname=127.0.0.1",
@@ -125,10 +126,15 @@ class OtherLibrariesIT {
             String[] settings = folder.settings(nodes, "canvass.config.fallback-dir=" + files);
             Running app = project.start("Shop", settings);
             app.awaitAt(HEALTH, "\"UP\"");
-            change(app, "shop.limit: 2");
-            folder.put("shop.yml", "shop.limit: 7o");
+            app.awaitAt("/actuator/metrics/canvass.config.stale", "\"value\":0.0");
+            long applied = folder.client.put(folder.prefix + "shop.yml", "shop.limit: 2").revision();
+            app.awaitAt(HEALTH, "\"revision\":" + applied);
+            long refused = folder.client.put(folder.prefix + "shop.yml", "shop.limit: 7o").revision();
+            app.awaitAt(HEALTH, "\"refusedRevision\":" + refused);
+            app.awaitAt("/actuator/metrics/canvass.config.revision", "\"value\":" + applied + ".0");
             for (Running each : List.of(app, project.start("Shop", settings))) {
                 each.awaitAt(HEALTH, "STALE", "shop.limit");
+                each.awaitAt("/actuator/metrics/canvass.config.stale", "\"value\":1.0");
                 assertThat(each.get("/limit")).endsWith("\n2");
             }
         }

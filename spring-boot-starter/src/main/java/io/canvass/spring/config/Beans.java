@@ -106,7 +106,18 @@ final class Beans {
 
     /** Spring Cloud's existing properties beans with a changed property. */
     List<String> ofSpringCloudAffectedBy(Difference names) {
-        return ofSpringCloud().stream().filter(factory::containsSingleton)
+        return existingAffectedBy(names, ofSpringCloud().stream());
+    }
+
+    /** Spring Boot's existing properties classes with a changed property. */
+    List<String> ofBootAffectedBy(Difference names) {
+        return existingAffectedBy(names, Stream.of(factory.getBeanNamesForAnnotation(ConfigurationProperties.class))
+                .filter(bean -> factory.containsBeanDefinition(bean) && isSprings(type(bean)) && !isSpringClouds(bean))
+                .filter(bean -> AnnotatedElementUtils.hasAnnotation(type(bean), ConfigurationProperties.class)));
+    }
+
+    private List<String> existingAffectedBy(Difference names, Stream<String> beans) {
+        return beans.filter(factory::containsSingleton)
                 .filter(bean -> Stream.ofNullable(factory.findAnnotationOnBean(bean, ConfigurationProperties.class))
                         .anyMatch(annotation -> names.anyUnder(annotation.prefix())))
                 .toList();

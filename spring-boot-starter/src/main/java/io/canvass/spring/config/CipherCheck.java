@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
+import io.canvass.spring.config.InvalidConfigException.Kind;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -64,7 +65,7 @@ record CipherCheck(Imports imports, ConfigurableEnvironment environment) {
             if (source(value).filter(this::isCopy).isPresent() && !values(applied, group).equals(values(next, group))) {
                 throw new InvalidConfigException(value.file(), "has " + value.name()
                         + ", which another library decrypts only at startup. Restart the application to change it"
-                        + (Document.isInList(value.name()) ? " or its list" : ""));
+                        + (Document.isInList(value.name()) ? " or its list" : ""), Kind.NEEDS_RESTART, value.name());
             }
         }
     }
@@ -86,7 +87,8 @@ record CipherCheck(Imports imports, ConfigurableEnvironment environment) {
         Value first = unread.get(0);
         List<String> others = unread.stream().skip(1).map(Value::name).toList();
         return new InvalidConfigException(first.file(), "has a {cipher} value that cannot be decrypted: " + first.name()
-                + ". " + imports.secrets().reason(first.text()) + (others.isEmpty() ? "" : ". Also check " + others));
+                + ". " + imports.secrets().reason(first.text()) + (others.isEmpty() ? "" : ". Also check " + others),
+                Kind.SECRET, first.name());
     }
 
     private List<Value> encrypted(Map<Location, Content> contents) {

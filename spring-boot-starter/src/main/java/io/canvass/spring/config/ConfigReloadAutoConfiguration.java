@@ -9,6 +9,8 @@ import io.canvass.spring.CanvassAutoConfiguration;
 import io.canvass.spring.CanvassConnectionDetails;
 import io.canvass.spring.CanvassProperties;
 import io.canvass.spring.ConditionalOnCanvassEnabled;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.binder.MeterBinder;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
@@ -51,6 +53,11 @@ public final class ConfigReloadAutoConfiguration {
     @Bean
     static ConfigurationPropertiesBindHandlerAdvisor canvassFreshNames() {
         return FreshNames::new;
+    }
+
+    @Bean
+    static ConfigurationPropertiesBindHandlerAdvisor canvassProposalGuard() {
+        return Trial::guard;
     }
 
     @Bean
@@ -99,6 +106,34 @@ public final class ConfigReloadAutoConfiguration {
     BackgroundTasks canvassConfigWatchers(Reloader reloader, ConfigurableApplicationContext context) {
         List<Runnable> tasks = imports(context).entries().isEmpty() ? List.of() : List.of(reloader::run);
         return new BackgroundTasks("canvass-config", tasks);
+    }
+
+    /** Reads the setting itself, because Spring AOT would fix a condition at build time. */
+    @Bean
+    BackgroundTasks canvassConfigReporters(
+            CanvassClient client, Reloader reloader, ConfigurableApplicationContext context) {
+        Binder binder = Binder.get(context.getEnvironment());
+        Imports imports = imports(context);
+        Proposals proposals = new Proposals(client, imports, reloader.updater());
+        String application = String.join(",", Import.applicationNames(binder));
+        boolean reports = binder.bind(Reporter.SETTING, Boolean.class).orElseGet(() -> false);
+        return new BackgroundTasks("canvass-report", !reports ? List.of() : Reporter.folders(imports).stream()
+                .map(folder -> new Reporter(client, imports, reloader, proposals, application, folder)).toList());
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(MeterBinder.class)
+    static class ForMicrometer {
+        @Bean
+        MeterBinder canvassConfigGauges(ObjectProvider<Reloader> reloaders, ConfigurableApplicationContext context) {
+            // The reloader needs the client, which needs the registries. So only a reading asks for it.
+            return imports(context).entries().isEmpty() ? registry -> {} : registry -> {
+                Gauge.builder("canvass.config.revision", () -> reloaders.getObject().revision())
+                        .description("The revision of the configuration in use").register(registry);
+                Gauge.builder("canvass.config.stale", () -> reloaders.getObject().problem().isPresent() ? 1 : 0)
+                        .description("1 if the configuration is not the store's current one").register(registry);
+            };
+        }
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -78,7 +78,10 @@ final class Copies extends DefaultListableBeanFactory {
         this.processors = processors;
         this.initialized = initialized;
         copyConfigurationFrom(application);
-        addEmbeddedValueResolver(application::resolveEmbeddedValue);
+        // Spring evaluates an expression in the result, so a proposal must not fill it.
+        addEmbeddedValueResolver(text -> Trial.current().isEmpty() ? application.resolveEmbeddedValue(text)
+                : imports.withPublished(() -> Optional.ofNullable(application.resolveEmbeddedValue(text)))
+                        .orElse(null));
         getBeanPostProcessors().removeIf(processor -> !(processor instanceof InitDestroyAnnotationBeanPostProcessor));
         AutowiredAnnotationBeanPostProcessor injection = new AutowiredAnnotationBeanPostProcessor();
         injection.setBeanFactory(this);

@@ -99,7 +99,11 @@ final class Document {
 
     @Nullable Object value(String name) {
         Object value = properties.get(name);
-        return value instanceof OriginTrackedValue tracked ? tracked.getValue() : value;
+        Object plain = value instanceof OriginTrackedValue tracked ? tracked.getValue() : value;
+        if (plain instanceof String text) {
+            Trial.current().ifPresent(trial -> trial.read(text));
+        }
+        return plain;
     }
 
     @Nullable Origin origin(String name) {

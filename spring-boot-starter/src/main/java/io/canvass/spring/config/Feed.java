@@ -125,6 +125,13 @@ final class Feed implements AutoCloseable {
         return new Revision(delivered, new Snapshot(cluster, texts));
     }
 
+    /** The last write of a key that has a value in this snapshot, which must be the one that was delivered last. */
+    synchronized long lastWrite(Snapshot snapshot) {
+        return streams.stream().flatMap(stream -> stream.entries.values().stream().filter(entry ->
+                        stream.locations.stream().anyMatch(place -> snapshot.of(place).containsKey(entry.key()))))
+                .mapToLong(Entry::revision).max().orElse(0);
+    }
+
     private void read(Stream stream) {
         synchronized (this) {
             // The read is linearizable, so it sees at least every revision that has been reported.

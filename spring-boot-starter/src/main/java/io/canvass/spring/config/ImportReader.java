@@ -123,8 +123,11 @@ final class ImportReader {
     private boolean canStart(Imports read, Map<Location, Content> contents) {
         boolean needsSecrets = secrets.hasKey() && binder.bind("encrypt.fail-on-error", Boolean.class).orElseGet(
                 () -> secrets.hasDecrypted() || ClassUtils.isPresent(CLOUDS_DECRYPTOR, getClass().getClassLoader()));
-        boolean encrypted = Content.winners(read.order(), contents).entrySet().stream().anyMatch(winner ->
-                winner.getValue().encrypted().keySet().stream().map(Document::group).anyMatch(winner.getKey()::equals));
+        boolean encrypted = Content.winners(read.order(), contents).entrySet().stream()
+                .flatMap(winner -> winner.getValue().encrypted().keySet().stream()
+                        .filter(name -> Document.group(name).equals(winner.getKey())))
+                .anyMatch(name -> activation.sources().stream().takeWhile(source -> !(source instanceof PendingImport))
+                        .noneMatch(local -> local.containsProperty(name)));
         return !(needsSecrets && encrypted) && read.with(contents, () -> LogLevels.areValid(read));
     }
 

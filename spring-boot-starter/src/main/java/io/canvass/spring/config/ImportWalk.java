@@ -19,6 +19,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.canvass.client.CanvassException;
+import io.canvass.spring.config.InvalidConfigException.Kind;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.config.ConfigData;
 import org.springframework.boot.context.config.ConfigDataLocation;
@@ -172,7 +173,8 @@ final class ImportWalk {
                 List<Location> existing = existing(entry, suffix);
                 if (existing.isEmpty() && suffix.isEmpty() && !entry.isOptional() && !hasFileOfProfile(entry)) {
                     throw new InvalidConfigException(file, "imports " + entry
-                            + ", which was not found. Store that file, or import optional:" + entry);
+                            + ", which was not found. Store that file, or import optional:" + entry,
+                            Kind.MISSING_IMPORT, "");
                 }
                 existing.forEach(other ->
                         found.add(new StoredFile(other, suffix.isEmpty() ? Role.NEIGHBOUR : Role.PROFILE_NEIGHBOUR)));

@@ -133,7 +133,9 @@ final class Imports {
         for (Import entry : imports) {
             if (entry.isMissingIn(snapshot)) {
                 throw new InvalidConfigException(entry, "was not found. The store has none of "
-                        + entry.locations().stream().map(Location::key).toList() + ". Correct the location, or import optional:" + entry);
+                        + entry.locations().stream().map(Location::key).toList()
+                        + ". Correct the location, or import optional:" + entry,
+                        InvalidConfigException.Kind.MISSING, "");
             }
         }
         List<String> ignored = new ArrayList<>();
@@ -141,10 +143,13 @@ final class Imports {
         for (Import entry : imports) {
             if (!entry.entry().isOptional() && entry.isEmptyIn(next) && !entry.isEmptyIn(current)) {
                 throw new InvalidConfigException(
-                        entry, "has no properties left. Restore them, or import optional:" + entry);
+                        entry, "has no properties left. Restore them, or import optional:" + entry,
+                        InvalidConfigException.Kind.MISSING, "");
             }
         }
-        warnings = ignored;
+        if (Trial.current().isEmpty()) {
+            warnings = ignored;
+        }
         return secrets.decrypt(order(), next, current);
     }
 
@@ -176,6 +181,13 @@ final class Imports {
                 candidate.set(outer);
             }
         }
+    }
+
+    /** Inside {@link #with}, shows the calling thread other values. Returns the previous ones. */
+    Map<Location, Content> swap(Map<Location, Content> contents) {
+        Map<Location, Content> previous = Objects.requireNonNull(candidate.get());
+        candidate.set(contents);
+        return previous;
     }
 
     /** Shows the calling thread what all others see, while it does the work. */

@@ -36,7 +36,7 @@ record Location(String key, Format format) {
     enum Format { KEYS, YAML, PROPERTIES }
 
     boolean contains(String candidate) {
-        return format == Format.KEYS ? candidate.startsWith(key) : candidate.equals(key);
+        return format == Format.KEYS ? candidate.startsWith(key) && !Reporter.owns(candidate) : candidate.equals(key);
     }
 
     List<Entry> read(CanvassClient client, ReadOption... options) {
@@ -62,7 +62,8 @@ record Location(String key, Format format) {
     }
 
     private static boolean isState(String key, String text) {
-        return (key.contains("shedlock/") && SHEDLOCK_EXPIRY.matcher(text).matches())
+        return Reporter.owns(key)
+                || (key.contains("shedlock/") && SHEDLOCK_EXPIRY.matcher(text).matches())
                 || SERVICE_INSTANCE.matcher(text).matches();
     }
 

@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -35,12 +37,20 @@ final class Reloader implements ConfigStatus {
     private volatile Optional<String> problem = Optional.empty();
     private volatile Optional<Long> applyingSinceNanos = Optional.empty();
     private volatile @Nullable Feed feed;
+    private volatile Progress progress = new Progress(0, 0, Optional.empty());
+    private final List<Runnable> observers = new CopyOnWriteArrayList<>();
     /** What was last logged as a problem. Used only by the reloader's thread. */
     private String logged = "";
     /** Where the values came from. Used only by the reloader's thread. */
     private Imports.Provenance.Kind origin;
     /** The files that the stored files import. Used only by the reloader's thread. */
     private Set<Location> neighbours = Set.of();
+
+    /**
+     * @param applied 0 before the first revision
+     * @param refused 0 if the latest revision was applied
+     */
+    record Progress(long applied, long refused, Optional<Feed.Revision> latest) {}
 
     Reloader(CanvassClient client, Imports imports, Updater updater, Fallback fallback, ApplicationEventPublisher events) {
         this.client = client;
@@ -59,8 +69,52 @@ final class Reloader implements ConfigStatus {
     @Override
     public Optional<String> problem(Duration wait) throws InterruptedException {
         var unused = firstAttempt.await(wait.toNanos(), TimeUnit.NANOSECONDS);
+        return problem();
+    }
+
+    Optional<String> problem() {
         return problem.or(() -> Optional.ofNullable(feed).flatMap(Feed::outage).map(this::cannotWatch)).or(this::heldUp)
                 .or(updater::rejected).or(updater::undecrypted);
+    }
+
+    @Override
+    public long revision() {
+        return progress().applied();
+    }
+
+    @Override
+    public long refusedRevision() {
+        return progress().refused();
+    }
+
+    Updater updater() {
+        return updater;
+    }
+
+    Progress progress() {
+        Progress now = progress;
+        return now.refused() == 0 && updater.rejected().isPresent()
+                ? new Progress(now.applied(), now.applied(), now.latest()) : now;
+    }
+
+    /** The observer runs on the reloader's thread after each revision, and must not block. */
+    void observe(Runnable observer) {
+        observers.add(observer);
+    }
+
+    private void advance(Progress next) {
+        progress = next;
+        observers.forEach(Runnable::run);
+    }
+
+    /**
+     * The watches also see keys that are no configuration, such as locks and reports. If these raised the number, each
+     * report could cause the next.
+     */
+    private Feed.Revision numbered(Feed.Revision revision) {
+        long written = Objects.requireNonNull(feed).lastWrite(revision.snapshot());
+        return progress.latest().filter(last -> last.snapshot().equals(revision.snapshot()) && written <= last.number())
+                .orElse(revision);
     }
 
     private Optional<String> heldUp() {
@@ -141,6 +195,7 @@ final class Reloader implements ConfigStatus {
     /** Returns false if the check refused the revision. Only the check is repeated, because it has no side effects. */
     private boolean apply(Feed.Revision revision) {
         List<ConfigChangedEvent> changes;
+        Feed.Revision latest = numbered(revision);
         try {
             changes = updater.apply(revision);
         } catch (RuntimeException | Error e) {
@@ -152,6 +207,7 @@ final class Reloader implements ConfigStatus {
                         case STORE, NOTHING -> ". ";
                     };
             report(text + summary(e), text, () -> LOG.error(text + imports.secrets().describe(e)));
+            advance(new Progress(progress.applied(), latest.number(), Optional.of(latest)));
             return e instanceof InitializationException;
         }
         origin = Imports.Provenance.Kind.STORE;
@@ -166,6 +222,7 @@ final class Reloader implements ConfigStatus {
         }
         problem = Optional.empty();
         logged = "";
+        advance(new Progress(latest.number(), 0, Optional.of(latest)));
         firstAttempt.countDown();
         changes.forEach(this::publish);
         return true;

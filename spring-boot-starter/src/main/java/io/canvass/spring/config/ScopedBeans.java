@@ -93,7 +93,8 @@ final class ScopedBeans {
         try {
             // An expression can call any bean, and the conversion to a stream opens it.
             if (!String.valueOf(factory.resolveEmbeddedValue(expression(point).orElseThrow())).contains("#{")
-                    && !AutoCloseable.class.isAssignableFrom(point.getDependencyType())) {
+                    && !AutoCloseable.class.isAssignableFrom(point.getDependencyType())
+                    && !(Trial.current().isPresent() && Trial.mayLoad(point.getResolvableType()))) {
                 factory.resolveDependency(point, null);
             }
             return Optional.empty();

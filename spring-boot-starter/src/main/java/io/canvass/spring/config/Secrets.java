@@ -80,9 +80,7 @@ final class Secrets {
     /** @param order the first location has the highest precedence */
     synchronized Map<Location, Content> decrypt(
             List<Location> order, Map<Location, Content> contents, Map<Location, Content> published) {
-        Set<String> used = Stream.concat(contents.values().stream(), published.values().stream())
-                .flatMap(content -> content.documents().stream())
-                .flatMap(document -> document.encrypted().values().stream()).collect(Collectors.toSet());
+        Set<String> used = encrypted(Stream.concat(contents.values().stream(), published.values().stream()));
         // A start parses several revisions, and may go back to any of them.
         if (!published.isEmpty()) {
             plain.keySet().retainAll(used);
@@ -95,6 +93,16 @@ final class Secrets {
         Map<Location, Content> decrypted = new HashMap<>(contents);
         decrypted.replaceAll((location, content) -> content.map(document -> decrypt(document, winners)));
         return decrypted;
+    }
+
+    private static Set<String> encrypted(Stream<Content> contents) {
+        return contents.flatMap(content -> content.documents().stream())
+                .flatMap(document -> document.encrypted().values().stream()).collect(Collectors.toSet());
+    }
+
+    /** Forgets the secrets of a proposal. */
+    synchronized void keepOnly(Map<Location, Content> published) {
+        plain.keySet().retainAll(encrypted(published.values().stream()));
     }
 
     private Document decrypt(Document document, Map<String, Document> winners) {
@@ -114,10 +122,13 @@ final class Secrets {
     }
 
     private Optional<String> decrypt(String text) {
+        if (hasKey() && !plain.containsKey(text)) {
+            Trial.current().ifPresent(Trial::decrypt);
+        }
         try {
             Optional<String> result = decryptor.map(
                     keys -> plain.computeIfAbsent(text, absent -> keys.decrypt(text.substring(PREFIX.length()))));
-            decryptedAny |= result.isPresent();
+            decryptedAny |= result.isPresent() && Trial.current().isEmpty();
             return result;
         } catch (IllegalArgumentException e) {
             failures.put(text, String.valueOf(e.getMessage()));

@@ -61,6 +61,20 @@ final class Sources {
         return true;
     }
 
+    /** Returns what removes the sources that are added from now on. */
+    synchronized Runnable mark() {
+        Map<Location, Integer> before = Map.copyOf(counts);
+        int size = live.size();
+        return () -> {
+            synchronized (this) {
+                List<PropertySource<?>> added = live.subList(size, live.size());
+                added.forEach(source -> environment.getPropertySources().remove(source.getName()));
+                added.clear();
+                counts.putAll(before);
+            }
+        };
+    }
+
     /** A library that reloads all configuration may have put what it has read in the place of a source. */
     synchronized void restore() {
         MutablePropertySources sources = environment.getPropertySources();

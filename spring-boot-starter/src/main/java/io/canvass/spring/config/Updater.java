@@ -10,9 +10,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
+import io.canvass.spring.config.InvalidConfigException.Kind;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.springframework.beans.BeansException;
@@ -36,10 +39,12 @@ final class Updater {
     private final Optional<SpringCloud> cloud;
     private final Beans allBeans;
     private final CipherCheck ciphers;
+    /** Fair, so that a revision waits for at most one check of a proposal. */
+    private final Lock turn = new ReentrantLock(true);
     private volatile Optional<String> undecrypted = Optional.empty();
     /** The warnings of the applied revision. Used only by the reloader's thread. */
     private List<String> warned;
-    /** Not taken from the imports, which the context may share with its parent. Used only by the reloader's thread. */
+    /** Not taken from the imports, which the context may share with its parent. Guarded by the turn. */
     private Map<Location, Content> applied;
 
     Updater(ConfigurableApplicationContext context, LiveProperties properties, RandomValues randomValues, Optional<SpringCloud> cloud) {
@@ -79,6 +84,42 @@ final class Updater {
 
     /** Returns an event for each location that changed. If the revision is not valid, this throws, and the last values remain. */
     List<ConfigChangedEvent> apply(Feed.Revision revision) {
+        turn.lock();
+        try {
+            return applyInTurn(revision);
+        } finally {
+            turn.unlock();
+        }
+    }
+
+    /** Throws if the application would refuse these files. It keeps nothing of them. */
+    void check(Snapshot proposed, Trial trial) throws InterruptedException {
+        turn.lockInterruptibly();
+        Runnable shrink = sources.mark();
+        try {
+            sources.restore();
+            trial.run(() -> {
+                Map<Location, Content> next = imports.parse(proposed);
+                checkReloadable(next);
+                Difference difference = difference(next);
+                trial.compare(difference, applied);
+                var unused = check(difference, next);
+                // A running application ignores these, but they would stop the next start.
+                allBeans.ofBootAffectedBy(difference).forEach(bean -> properties.checkBinding(bean, applied, next));
+                return next;
+            });
+        } finally {
+            try {
+                shrink.run();
+                randomValues.prune();
+                imports.secrets().keepOnly(applied);
+            } finally {
+                turn.unlock();
+            }
+        }
+    }
+
+    private List<ConfigChangedEvent> applyInTurn(Feed.Revision revision) {
         sources.restore();
         Map<Location, Content> next = imports.parse(revision.snapshot());
         List<ConfigChangedEvent> events = new ArrayList<>();
@@ -122,30 +163,40 @@ final class Updater {
         next.forEach((location, after) -> {
             if (!Objects.requireNonNull(applied.get(location)).differences(after).isEmpty()
                     && (!sources.isLive(location) || !sources.extend(location, after))) {
-                throw new InvalidConfigException(location, NOT_LIVE);
+                throw new InvalidConfigException(location, NOT_LIVE, Kind.NEEDS_RESTART, "");
             }
         });
     }
 
-    private void update(Map<Location, Content> next) {
+    private record Checked(Map<String, LogLevel> levels, LiveProperties.Change change, List<String> components) {}
+
+    private Difference difference(Map<Location, Content> next) {
         // Concurrent binders can leave Spring Boot's cache of names enabled, and it would hide the new ones.
         ConfigurationPropertyCaching.get(environment).disable();
+        return new Difference(environment, imports, applied, next);
+    }
+
+    private Checked check(Difference difference, Map<Location, Content> next) {
         ciphers.requireNotCopied(applied, next);
         // Without a key and without Spring Cloud, a new instance would get the encrypted text too.
         if (imports.secrets().hasKey() || scoped.isPresent()) {
             ciphers.requireDecrypted(applied, next);
         }
-        Difference difference = new Difference(environment, imports, applied, next);
         Map<String, LogLevel> levels = imports.with(next, () -> imports.logLevels().bind(environment));
         LiveProperties.Change change = properties.check(difference, applied, next);
         scoped.ifPresent(beans -> beans.check(applied, next));
         List<String> components = cloud.isPresent() ? allBeans.ofSpringCloudAffectedBy(difference) : List.of();
         components.forEach(bean -> properties.checkBinding(bean, applied, next));
+        return new Checked(levels, change, components);
+    }
 
-        change.apply(applied, next);
+    private void update(Map<Location, Content> next) {
+        Difference difference = difference(next);
+        Checked checked = check(difference, next);
+        checked.change().apply(applied, next);
         Runnable steps = () -> {
-            scoped.ifPresent(beans -> refresh(beans, difference, change, components, next));
-            finish(difference, levels);
+            scoped.ifPresent(beans -> refresh(beans, difference, checked.change(), checked.components(), next));
+            finish(difference, checked.levels());
         };
         cloud.ifPresentOrElse(present -> present.sparing(difference, steps), steps);
     }

@@ -1,0 +1,326 @@
+package io.canvass.spring;
+
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import io.canvass.client.Entry;
+import io.canvass.client.WriteOption;
+import io.canvass.spring.config.LiveProperties;
+import io.canvass.test.CanvassServer;
+import io.canvass.test.CanvassTest;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.task.TaskExecutionProperties;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
+import org.springframework.cloud.context.config.annotation.RefreshScope;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.io.Resource;
+import org.springframework.security.crypto.encrypt.Encryptors;
+import org.springframework.util.Assert;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** What an instance reports, and how it answers a proposal. */
+@CanvassTest
+@Timeout(300)
+@Tag("full")
+class ConfigAskIT {
+    private static final Duration LIMIT = Duration.ofMinutes(1);
+    private static final String GOOD = "shop.limit: 5\n";
+    private static final String DAMAGED = "password: '{cipher}" + "ab".repeat(32) + "'\n";
+    private static final List<Object> LOADED = new CopyOnWriteArrayList<>();
+
+    private final CanvassServer server;
+    private final StoredFolder folder;
+    private final String beside;
+
+    @TempDir
+    private Path files;
+
+    ConfigAskIT(CanvassServer server) {
+        this.server = server;
+        folder = new StoredFolder(server);
+        beside = folder.prefix.replace("/", ".canvass/");
+    }
+
+    @ConfigurationProperties("shop")
+    record Shop(int limit, @Nullable Class<?> type, @Nullable Path file, @DefaultValue List<Resource> pages) {
+        Shop {
+            Assert.isTrue(limit <= 1000, () -> "Too many: " + limit);
+            Stream.of(type, file, pages.isEmpty() ? null : pages).filter(Objects::nonNull).forEach(LOADED::add);
+        }
+    }
+
+    @ConfigurationProperties("global")
+    static class Global {
+        static volatile String color = "";
+
+        void setColor(String value) {
+            color = value;
+        }
+    }
+
+    @ConfigurationProperties("banner")
+    static class Banner {
+        @Value("${banner.text:}")
+        String text = "";
+    }
+
+    @EnableConfigurationProperties({Shop.class, Global.class, Banner.class, TaskExecutionProperties.class})
+    @ImportAutoConfiguration(RefreshAutoConfiguration.class)
+    static class App {
+        @Bean
+        @RefreshScope
+        List<Integer> sizes(@Value("${size:1}") int size, @Value("${kind:java.lang.String}") Class<?> kind) {
+            return List.of(size);
+        }
+    }
+
+    private ConfigurableApplicationContext start(String... settings) {
+        folder.put("shop.yml", GOOD);
+        var app = folder.start(App.class, Stream.concat(Stream.of(settings), Stream.of("canvass.config.report=true",
+                "canvass.config.follow-imports=true", "encrypt.key=key", "local.secret=hunter2"))
+                .toArray(String[]::new));
+        awaitReport(report -> report.path("revision").asLong() > 0);
+        return app;
+    }
+
+    private List<Entry> reports() {
+        return folder.client.list(beside + "instances/").toList();
+    }
+
+    private JsonNode awaitReport(Predicate<JsonNode> wanted) {
+        return await().atMost(LIMIT).until(() -> reports().stream()
+                .map(entry -> JsonMapper.shared().readTree(entry.value())).findFirst(),
+                report -> report.filter(wanted).isPresent()).orElseThrow();
+    }
+
+    /** @param namesAndTexts a file without text is deleted */
+    private long propose(String... namesAndTexts) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        DataOutputStream out = new DataOutputStream(bytes);
+        out.writeUTF("canvass-proposal-1");
+        for (int i = 0; i < namesAndTexts.length; i += 2) {
+            out.writeUTF(namesAndTexts[i]);
+            out.writeInt(namesAndTexts[i + 1].isEmpty() ? -1 : namesAndTexts[i + 1].length());
+            out.writeBytes(namesAndTexts[i + 1]);
+        }
+        return folder.client.put(beside + "proposal", bytes.toByteArray(), WriteOption.ttl(LIMIT)).revision();
+    }
+
+    private JsonNode ask(String... namesAndTexts) throws IOException {
+        long id = propose(namesAndTexts);
+        JsonNode report = awaitReport(found -> found.at("/answer/proposal").asLong(0) == id);
+        assertThat(report.toString()).doesNotContain("hunter2");
+        return report.path("answer");
+    }
+
+    private String refusal(String text) throws IOException {
+        return ask("shop.yml", text).path("refusal").asString();
+    }
+
+    private static List<String> sources(ConfigurableApplicationContext app) {
+        return app.getEnvironment().getPropertySources().stream().map(PropertySource::getName).toList();
+    }
+
+    @Test
+    void anAnswerNamesThePropertyAndTheKindOfErrorAndChangesNothing() throws IOException {
+        try (var app = start()) {
+            List<String> sources = sources(app);
+            assertThat(refusal("shop.limit: ${local.secret}")).isEqualTo("shop.limit does not fit its type");
+            assertThat(refusal("shop.limit: 1001")).isEqualTo("shop is rejected by the application");
+            assertThat(refusal(GOOD + "size: ${local.secret}")).endsWith("sizes does not fit its type");
+            assertThat(refusal("logging.level.a: ${local.secret}")).isEqualTo("logging.level.a does not fit its type");
+            assertThat(refusal("spring.task.execution.pool.core-size: 7o")).endsWith("core-size does not fit its type");
+            assertThat(refusal(DAMAGED + "another: '{cipher}0'")).endsWith("cannot be decrypted: password");
+            assertThat(refusal("spring.config.import: ${local.secret}.yml")).endsWith("imports a file that is missing");
+            assertThat(refusal("spring.config.import: file:${local.secret}")).contains("invalid import");
+            assertThat(refusal("spring.config.activate.on-profile: ${local.secret}&|\na: 1")).contains("invalid");
+            assertThat(refusal("")).endsWith("would be missing or empty");
+            assertThat(refusal("a: 1\n---\nb: 1\n---\nshop.limit: 7o")).isEqualTo("shop.limit does not fit its type");
+            assertThat(refusal("a: 1\n---\nlogging.level.asked: trace\n---\nshop.limit: 1000")).isEmpty();
+
+            String importer = "spring.config.import: db.yml\n";
+            assertThat(ask("shop.yml", importer, "db.yml", "size: 7o").path("refusal").asString()).contains("sizes");
+            JsonNode answer = ask("shop.yml", importer, "db.yml", "size: 7", "billing.yml", "shop.limit: 7o");
+            assertThat(answer.path("refusal").asString()).isEmpty();
+            assertThat(answer.path("files").toString()).contains("shop.yml", "db.yml").doesNotContain("billing");
+
+            assertThat(app.getBean(LiveProperties.class).get(Shop.class).limit()).isEqualTo(5);
+            assertThat(app.getEnvironment().getProperty("a")).isNull();
+            assertThat(LogFactory.getLog("asked").isTraceEnabled()).isFalse();
+            assertThat(sources(app)).isEqualTo(sources);
+            assertThat(StoredFolder.health(app)).startsWith("UP");
+            folder.client.delete(beside + "proposal");
+            awaitReport(report -> !report.has("answer"));
+            folder.change(app, "shop.yml", "a: 1\n---\nshop.limit: 6");
+            assertThat(app.getBean(LiveProperties.class).get(Shop.class).limit()).isEqualTo(6);
+        }
+        await().atMost(LIMIT).until(() -> reports().isEmpty());
+    }
+
+    @Test
+    void aCheckLoadsNothingThatTheProposalNamesAndRunsNoExpression() throws IOException {
+        try (var app = start()) {
+            String named = """
+                    shop: {type: java.util.BitSet, file: page.txt, pages: [a, b], limit: %s}
+                    kind: no.Such
+                    global.color: red
+                    banner.text: "#{T(System).setProperty('asked', 'yes')}"
+                    """;
+            JsonNode answer = ask("shop.yml", named.replace("%s", "6"));
+            assertThat(answer.path("refusal").asString()).isEmpty();
+            assertThat(answer.path("unchecked").toString()).contains("shop.type", "shop.file", "shop.pages", "Global");
+            assertThat(refusal(named.replace("%s", "1001"))).isNotEmpty();
+            assertThat(LOADED).isEmpty();
+            assertThat(Global.color).isEmpty();
+            assertThat(System.getProperty("asked")).isNull();
+
+            folder.change(app, "shop.yml", "shop: {type: java.util.BitSet, pages: [a]}\nglobal.color: red");
+            assertThat(LOADED).contains(BitSet.class);
+            assertThat(Global.color).isEqualTo("red");
+            assertThat(ask("shop.yml", "shop: {type: java.util.BitSet, pages: [b, c, d]}").toString())
+                    .contains("\"refusal\":\"\"", "shop.pages").doesNotContain("shop.type");
+        } finally {
+            LOADED.clear();
+            Global.color = "";
+        }
+    }
+
+    @Test
+    @SuppressWarnings("deprecation")
+    void aProposalHasLimits() throws IOException {
+        try (var app = start()) {
+            String doubling = IntStream.range(0, 40)
+                    .mapToObj(i -> "a" + i + ": ${a" + (i + 1) + "}${a" + (i + 1) + "}\n")
+                    .collect(Collectors.joining("", "", "a40: x\n"));
+            assertThat(refusal(doubling + "shop.limit: ${a0}")).contains("too many placeholders");
+            assertThat(refusal(doubling + "spring.config.import: ${a0}")).contains("too many placeholders");
+            assertThat(refusal(IntStream.range(0, 1000).mapToObj(i -> "a" + i + ": ${size:1}\n")
+                    .collect(Collectors.joining()))).isEmpty();
+            // With the format's name and the file's name and length, this takes 1 MiB.
+            assertThat(refusal(("a:\n" + (" " + "x".repeat(99) + "\n").repeat(11_000)).substring(0, (1 << 20) - 34)))
+                    .isEmpty();
+
+            String valid = "password: '{cipher}" + Encryptors.text("key", "deadbeef").encrypt("a") + "'";
+            for (int i = 0; i < 10; i++) {
+                assertThat(refusal(i == 9 ? valid : GOOD)).isEmpty();
+                assertThat(refusal(DAMAGED)).contains("cannot be decrypted: password");
+            }
+            assertThat(refusal(DAMAGED)).contains("Ask again in an hour").isEqualTo(refusal(valid));
+            assertThat(refusal(GOOD)).isEmpty();
+            folder.change(app, "shop.yml", valid);
+        }
+    }
+
+    @Test
+    void aChangeIsAppliedAndReportedDuringAFloodOfProposals() throws IOException {
+        try (var app = start()) {
+            long revision = 0;
+            for (int i = 0; i < 200; i++) {
+                propose("shop.yml", "shop.limit: " + i);
+                revision = i == 100 ? folder.client.put(folder.prefix + "shop.yml", "a: 1").revision() : revision;
+            }
+            folder.client.put(beside + "proposal", "not a proposal", WriteOption.ttl(LIMIT));
+            long changed = revision;
+            awaitReport(report -> report.path("revision").asLong() == changed);
+            assertThat(app.getEnvironment().getProperty("a")).isEqualTo("1");
+            assertThat(refusal("shop.limit: 7o")).isNotEmpty();
+        }
+    }
+
+    @Test
+    void theImportOfAParentFolderReadsNoReportOrProposal() {
+        folder.put("config/shop.yml", GOOD);
+        String parent = "canvass:" + folder.prefix;
+        try (var app = Applications.start(App.class, "spring.application.name=shop", "canvass.config.report=true",
+                "spring.config.import=" + parent + "," + parent + "config/*")) {
+            String reports = folder.prefix + "config.canvass/instances/";
+            long revision = folder.client.put(folder.prefix + "config/shop.yml", "shop.limit: 6").revision();
+            await().atMost(LIMIT).until(() -> app.getBean(ConfigStatus.class).revision() >= revision
+                    && folder.client.list(reports).findAny().isPresent());
+            folder.client.put(folder.prefix + "config.canvass/proposal", "text");
+            folder.change(app, "config/shop.yml", "shop.limit: 7");
+            assertThat(app.getEnvironment().getProperty("config.canvass.proposal")).isNull();
+            long last = folder.client.get(folder.prefix + "config/shop.yml").orElseThrow().revision();
+            await().atMost(LIMIT).until(() -> folder.client.list(reports)
+                    .anyMatch(report -> report.text().contains("\"revision\":" + last + ",")));
+            assertThat(app.getBean(ConfigStatus.class).revision()).isEqualTo(last);
+        }
+    }
+
+    private String kvctl(int status, String... arguments) throws Exception {
+        Path jar = files.resolve("kvctl.jar");
+        if (Files.notExists(jar)) {
+            try (InputStream in = CanvassServer.class.getResourceAsStream("canvass-kv-service.jar")) {
+                Files.copy(Objects.requireNonNull(in), jar);
+            }
+        }
+        String java = ProcessHandle.of(server.pid()).flatMap(node -> node.info().command()).orElseThrow();
+        Process kvctl = new ProcessBuilder(Stream.concat(
+                Stream.of(java, "-XX:TieredStopAtLevel=1", "-jar", jar.toString(), "kvctl", "--url=" + server.url()),
+                Stream.of(arguments)).toList()).redirectErrorStream(true).start();
+        String output = new String(kvctl.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(kvctl.waitFor()).as(output).isEqualTo(status);
+        return output;
+    }
+
+    private String push(int status, String text, String option) throws Exception {
+        Path config = Files.createDirectories(files.resolve("config"));
+        Files.writeString(config.resolve("shop.yml"), text);
+        return kvctl(status, "push", config.toString(), folder.prefix, "--wait", "--max-wait=2m", option);
+    }
+
+    @Test
+    void kvctlAsksWaitsAndLists() throws Exception {
+        try (var app = start()) {
+            assertThat(push(1, "shop.limit: 7o", "--ask")).contains("Refused by shop@", "shop.limit does not fit");
+            assertThat(folder.client.get(folder.prefix + "shop.yml").orElseThrow().text()).isEqualTo(GOOD);
+            assertThat(push(0, "shop.limit: 7", "--ask")).contains("Accepted by 1 instance.", "Applied by 1 instance.");
+            assertThat(app.getBean(LiveProperties.class).get(Shop.class).limit()).isEqualTo(7);
+            assertThat(kvctl(0, "instances", folder.prefix)).containsPattern("shop@\\S+ +prod +\\d+ +current");
+
+            assertThat(push(7, "shop.limit: 7o", "--strict")).contains("Pushed as", "Refused by shop@", "shop.limit");
+            assertThat(kvctl(0, "instances", folder.prefix)).containsPattern("refused +Revision \\d+ .*shop.limit");
+            assertThat(push(0, "shop.limit: 8", "--ask")).contains("Applied by 1 instance.");
+        }
+    }
+
+    @Test
+    void withoutTheSettingNothingIsWritten() {
+        folder.put("shop.yml", GOOD);
+        try (var app = folder.start(App.class)) {
+            folder.change(app, "shop.yml", "shop.limit: 6");
+            assertThat(app.getBean("canvassConfigReporters", BackgroundTasks.class).isRunning()).isFalse();
+            assertThat(reports()).isEmpty();
+        }
+    }
+}
