@@ -12,6 +12,7 @@ import { deletionBanners, failedDeletions } from './deletion.js';
 import { closeLink, Detail } from './detail.js';
 import { drafts } from './drafts.js';
 import { Editor, newDraft } from './editor.js';
+import { Instances } from './instances.js';
 import { Listing } from './listing.js';
 import { MAX_SHORT_KEY_BYTES } from './store.js';
 import { Watch } from './watch.js';
@@ -41,6 +42,8 @@ class KeysPage {
     #detail;
     /** @type {Slot<Editor>} */
     #newKey;
+    /** @type {Slot<Instances>} */
+    #instances;
     /** @type {Slot<Watch>} */
     #watch;
     #root;
@@ -58,6 +61,7 @@ class KeysPage {
         this.#listing = new Slot(scope);
         this.#detail = new Slot(scope);
         this.#newKey = new Slot(scope);
+        this.#instances = new Slot(scope);
         this.#watch = new Slot(scope);
         connection.onChange(scope.draw, signal);
         unconfirmed.onChange(scope.draw, signal);
@@ -94,6 +98,7 @@ class KeysPage {
     #refresh() {
         this.#listing.content?.refresh();
         this.#detail.content?.refresh();
+        this.#instances.content?.refresh();
         this.#draw();
     }
 
@@ -119,6 +124,9 @@ class KeysPage {
         const { principal } = identity.value;
         this.#listing.show([range, principal, may('read', toArray(range.prefix))], (scope) => new Listing(range, scope));
         this.#detail.show([key, principal, key && mayUseKey('read', toArray(key))], (scope) => key ? new Detail(key, scope, host) : undefined);
+        const overview = !key && !creating;
+        this.#instances.show([folder, principal, overview],
+            (scope) => overview ? new Instances(folder, scope) : undefined);
         this.#watch.show([watched, principal], ({ signal }) => watched === undefined ? undefined : new Watch(watched, host.changed, signal));
         this.#newKey.show([creating, principal], (scope) => !creating ? undefined : new Editor(drafts.get('') ?? newDraft(folder), scope, {
             refused: host.changed,
@@ -166,7 +174,8 @@ class KeysPage {
     #side() {
         const editor = this.#newKey.content;
         if (!editor) {
-            return this.#detail.content?.view(this.#address) ?? recentChanges(this.#watch.content, this.#address);
+            return this.#detail.content?.view(this.#address)
+                ?? html`${this.#instances.content?.view()}${recentChanges(this.#watch.content, this.#address)}`;
         }
         return html`
             <div class="card-header"><h2>New key</h2>${closeLink(this.#address)}</div>
