@@ -21,6 +21,7 @@ import io.canvass.kv.tools.cli.Output;
 import io.canvass.kv.tools.cli.Printable;
 import io.canvass.kv.tools.cli.ToolException;
 import io.canvass.kv.tools.declared.AccessCommand;
+import io.canvass.kv.tools.folder.InstancesCommand;
 import io.canvass.kv.tools.folder.PullCommand;
 import io.canvass.kv.tools.folder.PushCommand;
 import io.canvass.kv.tools.init.InitCommand;
@@ -83,6 +84,7 @@ public final class Kvctl {
             entry("identity", () -> IdentityCommand.class),
             entry("import", () -> ImportCommand.class),
             entry("init", () -> InitCommand.class),
+            entry("instances", () -> InstancesCommand.class),
             entry("leader", () -> LeaderCommand.class),
             entry("lease", () -> LeaseCommand.class),
             entry("list", () -> ListCommand.class),
@@ -109,7 +111,8 @@ public final class Kvctl {
     /** These use no library that logs, so they save the time that logging takes to start. */
     private static final Set<String> WITHOUT_LOGGING = Set.of(
             "alarms", "context", "del", "export", "get", "history", "import", "leader", "lease", "list", "lock", "put", "role", "safe-to-stop",
-            "pull", "status", "token", "watch", "whoami", "identity", "login", "logout", "encrypt", "usage");
+            "pull", "status", "token", "watch", "whoami", "identity", "login", "logout", "encrypt", "usage",
+            "instances");
 
     private Kvctl() {}
 

@@ -2,6 +2,7 @@ package io.canvass.kv.tools.folder;
 
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -82,6 +83,9 @@ public final class PushCommand implements Callable<Integer> {
     private List<String> hidden = new ArrayList<>();
 
     @Mixin
+    private Fleet.Options instances = new Fleet.Options();
+
+    @Mixin
     private ClusterOptions.WithJson cluster = new ClusterOptions.WithJson();
 
     @Override
@@ -89,6 +93,9 @@ public final class PushCommand implements Callable<Integer> {
         String prefix = StoredFiles.prefix(prefixArgument);
         Problems.requireUsage(!folder.toString().isEmpty(), "DIR is empty. Write '.' for the current folder.");
         Problems.requireUsage(detail.matches("(?i)masked|full|none"), "--diff must be masked, full or none.");
+        Problems.requireUsage(!instances.await || (!dryRun && !check), "--wait cannot be used in a dry run.");
+        Problems.requireUsage(instances.maxWait.isPositive() && instances.maxWait.compareTo(Duration.ofHours(1)) <= 0,
+                "--max-wait must be between 1ms and 1h.");
         NavigableMap<String, Bytes> files = new SourceFolder(prefix, hidden, this::note).read(folder);
         GitIndex.ignored(folder).filter(files::containsKey)
                 .forEach(name -> note("Warning: Git ignores " + Printable.key(name) + ", but push includes it."));
@@ -122,15 +129,31 @@ public final class PushCommand implements Callable<Integer> {
         Output.require(out);
         boolean differs = !plan.changes.isEmpty();
         boolean writes = differs && !dryRun && !check;
-        if (differs && !writes) {
+        if (differs && (!writes || instances.ask)) {
             plan.requireFit(client);
         }
-        long revision = writes ? plan.commit(client) : stored.revision();
-        ObjectNode totals = ApiJson.object().put("revision", revision).put("pushed", writes);
-        List.of(Action.values()).forEach(action -> totals.put(action.word(), plan.count(action)));
-        cluster.print(out, totals.put("unchanged", unchanged),
-                writes ? "Pushed as revision " + revision + "." : "Nothing was changed.");
+        // Opened before the commit, so that a missing right changes nothing.
+        try (Fleet fleet = instances.ask || instances.await
+                ? new Fleet(client, stored, plan.changes, instances, this::note) : null) {
+            if (fleet != null && instances.ask && differs) {
+                printCount("accepted", "Accepted", fleet.ask());
+            }
+            long revision = writes ? plan.commit(client) : stored.revision();
+            ObjectNode totals = ApiJson.object().put("revision", revision).put("pushed", writes);
+            List.of(Action.values()).forEach(action -> totals.put(action.word(), plan.count(action)));
+            cluster.print(out, totals.put("unchanged", unchanged),
+                    writes ? "Pushed as revision " + revision + "." : "Nothing was changed.");
+            if (fleet != null && instances.await) {
+                out.flush();
+                printCount("applied", "Applied", fleet.await(revision));
+            }
+        }
         return check && differs ? DIFFERS : ExitStatus.DONE;
+    }
+
+    private void printCount(String field, String verb, int count) {
+        cluster.print(Output.of(spec), ApiJson.object().put(field, count),
+                verb + " by " + count + (count == 1 ? " instance." : " instances."));
     }
 
     /** A file that is stored already gets only a warning, so that a push after a pull succeeds. */
