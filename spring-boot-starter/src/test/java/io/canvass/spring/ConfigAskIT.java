@@ -92,6 +92,10 @@ class ConfigAskIT {
     static class Banner {
         @Value("${banner.text:}")
         String text = "";
+
+        void setWidth(int width) {
+            Assert.isTrue(width < 80, "Too wide");
+        }
     }
 
     @EnableConfigurationProperties({Shop.class, Global.class, Banner.class, TaskExecutionProperties.class})
@@ -157,6 +161,7 @@ class ConfigAskIT {
             List<String> sources = sources(app);
             assertThat(refusal("shop.limit: ${local.secret}")).isEqualTo("shop.limit does not fit its type");
             assertThat(refusal("shop.limit: 1001")).isEqualTo("shop is rejected by the application");
+            assertThat(refusal("banner.width: 80")).isEqualTo("banner.width is rejected by the application");
             assertThat(refusal(GOOD + "size: ${local.secret}")).endsWith("sizes does not fit its type");
             assertThat(refusal("logging.level.a: ${local.secret}")).isEqualTo("logging.level.a does not fit its type");
             assertThat(refusal("spring.task.execution.pool.core-size: 7o")).endsWith("core-size does not fit its type");

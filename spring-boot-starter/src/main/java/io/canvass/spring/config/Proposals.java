@@ -3,6 +3,7 @@ package io.canvass.spring.config;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,7 @@ import org.springframework.beans.TypeMismatchException;
 import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.validation.BindValidationException;
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.core.convert.ConversionException;
 import org.springframework.validation.FieldError;
 
@@ -133,12 +135,20 @@ final class Proposals {
                         .filter(FieldError.class::isInstance)
                         .map(error -> invalid.getValidationErrors().getName() + "." + ((FieldError) error).getField()))
                 .sorted().findFirst()
-                .or(() -> cause(failure, BindException.class).map(binding -> binding.getName().toString()))
+                .or(() -> cause(failure, BindException.class).map(Proposals::property))
                 .or(() -> cause(failure, BeanCreationException.class).map(bean -> "A value of " + bean.getBeanName()))
                 .orElse(failure instanceof DeniedException ? "An import that the token may not read" : "A value");
         boolean ofType = cause(failure, ConversionException.class).isPresent()
                 || cause(failure, TypeMismatchException.class).isPresent();
         return subject + (ofType ? " does not fit its type" : " is rejected by the application");
+    }
+
+    /** If a setter throws, Spring Boot names the whole class. The property that it has read last is the setter's. */
+    private static String property(BindException failure) {
+        return Optional.ofNullable(failure.getProperty()).map(ConfigurationProperty::getName)
+                .filter(name -> failure.getName().isAncestorOf(name)
+                        && cause(failure, InvocationTargetException.class).isPresent())
+                .orElse(failure.getName()).toString();
     }
 
     private static <T> Optional<T> cause(Throwable failure, Class<T> type) {
