@@ -25,16 +25,17 @@
       <version>${project.version}</version>
     </dependency>
     <dependency>
-      <!-- Gradle takes the highest version of all, so a required Boot would replace the application's. -->
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter</artifactId>
-      <scope>provided</scope>
+      <!-- The application's BOM chooses the version. Gradle takes the highest of all, so this one is older than any
+           supported Boot. It has no classes, and this build's BOM still chooses those of its dependencies. -->
+      <version>2.7.18</version>
     </dependency>
     <dependency>
       <!-- For encrypted values. This module has no dependencies, and does not turn on Spring Security. -->
       <groupId>org.springframework.security</groupId>
       <artifactId>spring-security-crypto</artifactId>
-      <!-- That of the oldest supported Boot, for the same reason. The application's Boot chooses a later one. -->
+      <!-- That of the oldest supported Boot, for the same reason. -->
       <version>6.3.10</version>
     </dependency>
 

@@ -32,10 +32,6 @@
 
   <dependencies>
     <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter</artifactId>
-    </dependency>
-    <dependency>
       <groupId>io.canvass</groupId>
       <artifactId>canvass-spring-boot-starter</artifactId>
     </dependency>

@@ -19,6 +19,7 @@ class DependenciesTest {
                 .filter(text -> !text.matches("(?s).*(<optional>true|<scope>test|<scope>provided).*"))
                 .map(text -> text.replaceAll("(\\s*<[^>]*>\\s*)+", " ").strip()))
                 .containsExactly("io.canvass canvass-client ${project.version}",
+                        "org.springframework.boot spring-boot-starter 2.7.18",
                         "org.springframework.security spring-security-crypto 6.3.10");
     }
 }

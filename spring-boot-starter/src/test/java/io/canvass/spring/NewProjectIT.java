@@ -37,13 +37,7 @@ class NewProjectIT {
               <groupId>demo</groupId>
               <artifactId>demo</artifactId>
               @bom@
-              <dependencies>
-                <dependency>
-                  <groupId>org.springframework.boot</groupId>
-                  <artifactId>spring-boot-starter</artifactId>
-                </dependency>
-                @starter@
-              </dependencies>
+              <dependencies>@starter@</dependencies>
               <build><finalName>demo</finalName></build>
             </project>
             """;
