@@ -32,7 +32,7 @@ import static org.awaitility.Awaitility.await;
 
 /**
  * Takes a large store through the tasks of its operator, and prints their times. It has one node, and for a while two,
- * because each copy of the state needs its disk space. No time fails the run, but any wrong answer or failed write does.
+ * because each copy of the state needs its disk space. A wrong answer or a failed write fails the run.
  */
 public final class LargeStore {
     private static final String ROOT = "canvass.bench.root";
@@ -165,8 +165,9 @@ public final class LargeStore {
 
     private void restore(Path backup) {
         cluster.wipe(node);
+        String voters = node.id() + "@" + node.address() + ":" + NamespacedNode.PEER_PORT;
         report("A restore", seconds(() -> kvctl("restore", backup.toString(), "--data-dir", node.data().toString(),
-                "--node-id", node.id(), "--voters", node.id() + "@" + node.address() + ":" + NamespacedNode.PEER_PORT)));
+                "--node-id", node.id(), "--voters", voters)));
         report("The start of the restored node", seconds(this::start));
     }
 
@@ -184,12 +185,14 @@ public final class LargeStore {
 
     private void underWrites(String title, Runnable work) throws InterruptedException {
         Sample sample = SizeRuns.underWrites(store, List.of(store.channel(0)), work);
-        progress("%s: %.1f s; p99 of the writes meanwhile %,.0f ms".formatted(title, sample.value(), sample.p99Millis()));
+        progress("%s: %.1f s; p99 of the writes meanwhile %,.0f ms"
+                .formatted(title, sample.value(), sample.p99Millis()));
         assertThat(sample.failed()).as("the failed writes").isZero();
     }
 
     private static void repeat(String title, IntConsumer call) {
-        double[] millis = IntStream.range(0, REPEATS).mapToDouble(turn -> 1000 * seconds(() -> call.accept(turn))).toArray();
+        double[] millis =
+                IntStream.range(0, REPEATS).mapToDouble(turn -> 1000 * seconds(() -> call.accept(turn))).toArray();
         progress("%s: %,.1f ms; the first took %,.0f ms"
                 .formatted(title, Sample.median(Arrays.stream(millis)), millis[0]));
     }

@@ -110,7 +110,7 @@ final class SizeRuns {
     }
 
     private static Load writesTo(Store store, List<Channel> nodes) {
-        return store.load().atRandom(WRITES_PER_SECOND,
-                turn -> store.calls().put(KVGrpc.newStub(nodes.get(turn % nodes.size())).withDeadlineAfter(CALL_LIMIT)));
+        return store.load().atRandom(WRITES_PER_SECOND, turn -> store.calls()
+                .put(KVGrpc.newStub(nodes.get(turn % nodes.size())).withDeadlineAfter(CALL_LIMIT)));
     }
 }
