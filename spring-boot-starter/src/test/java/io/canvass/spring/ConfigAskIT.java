@@ -320,6 +320,19 @@ class ConfigAskIT {
     }
 
     @Test
+    void onlyTheLastReportSaysThatTheInstanceStops() {
+        String key;
+        try (var app = start()) {
+            folder.change(app, "shop.yml", "shop.limit: 6");
+            key = reports().get(0).key();
+        }
+        await().atMost(LIMIT).until(() -> reports().isEmpty());
+        List<Boolean> newestFirst = folder.client.history(key).stream().flatMap(version -> version.value().stream())
+                .map(entry -> JsonMapper.shared().readTree(entry.value()).path("stopping").asBoolean(false)).toList();
+        assertThat(newestFirst).startsWith(true, false).containsOnlyOnce(true);
+    }
+
+    @Test
     void withoutTheSettingNothingIsWritten() {
         folder.put("shop.yml", GOOD);
         try (var app = folder.start(App.class)) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -95,7 +96,7 @@ final class Reporter implements Runnable {
         try {
             while (true) {
                 try {
-                    byte[] first = report();
+                    byte[] first = report(false);
                     follow(client.register(name, first, TTL), first);
                 } catch (CanvassException e) {
                     Thread.sleep(warn("report to " + stem + REPORTS, e));
@@ -128,7 +129,7 @@ final class Reporter implements Runnable {
             for (byte[] written = first; ; wakeUps.drainPermits()) {
                 watchProposals();
                 answerProposal();
-                byte[] report = report();
+                byte[] report = report(false);
                 if (!Arrays.equals(report, written)) {
                     // The key repeats a write that fails.
                     var unused = key.updateAsync(report);
@@ -138,8 +139,14 @@ final class Reporter implements Runnable {
             }
         } finally {
             stopWatching();
-            key.closeAsync().handle((done, failure) -> true).completeOnTimeout(false, 2, TimeUnit.SECONDS).join();
+            // Without this report, a push would take the end of the key for a crash.
+            awaitBriefly(key.updateAsync(report(true)));
+            awaitBriefly(key.closeAsync());
         }
+    }
+
+    private static void awaitBriefly(CompletableFuture<?> call) {
+        call.handle((done, failure) -> true).completeOnTimeout(false, 2, TimeUnit.SECONDS).join();
     }
 
     /** In a flood, the watch is closed for the rest of each second, so that the nodes need not send every value. */
@@ -190,7 +197,7 @@ final class Reporter implements Runnable {
         }
     }
 
-    private byte[] report() {
+    private byte[] report(boolean stopping) {
         Reloader.Progress progress = reloader.progress();
         Stream<Location> read = Stream.concat(imports.locations().stream(),
                 progress.latest().stream().flatMap(latest -> latest.snapshot().texts().keySet().stream()));
@@ -203,7 +210,7 @@ final class Reporter implements Runnable {
                         + given.proposal() + ",\"base\":" + given.base() + ",\"files\":" + json(given.files())
                         + ",\"refusal\":" + json(given.refusal()) + ",\"unchecked\":" + json(given.unchecked()) + "}")
                         .orElse("")
-                + "}").getBytes(StandardCharsets.UTF_8);
+                + (stopping ? ",\"stopping\":true}" : "}")).getBytes(StandardCharsets.UTF_8);
     }
 
     private static String json(List<String> texts) {

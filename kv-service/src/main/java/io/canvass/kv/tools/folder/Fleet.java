@@ -54,7 +54,8 @@ final class Fleet implements AutoCloseable {
     private final Options options;
     private final Consumer<String> notes;
     private final PrefixCache cache;
-    private final Map<String, Report> parsed = new HashMap<>();
+    /** By key. It also keeps the last report of an instance whose key is gone. */
+    private final Map<String, Instance> instances = new HashMap<>();
     /** The reports before the push has written anything. */
     private final List<Report> initial;
 
@@ -83,6 +84,12 @@ final class Fleet implements AutoCloseable {
     /** @param refusal empty for a yes */
     private record Verdict(String refusal, List<String> files) {}
 
+    private record Instance(Report report, boolean gone) {
+        String name() {
+            return report.name();
+        }
+    }
+
     Fleet(CanvassClient client, StoredFiles stored, List<Change> changes, Options options, Consumer<String> notes) {
         this.client = client;
         this.stored = stored;
@@ -91,7 +98,8 @@ final class Fleet implements AutoCloseable {
         this.options = options;
         this.notes = notes;
         this.cache = client.cache(Report.prefix(stored.prefix()));
-        this.initial = reports();
+        cache.addListener((_, reports) -> note(reports));
+        this.initial = instances().stream().map(Instance::report).toList();
     }
 
     /**
@@ -180,25 +188,26 @@ final class Fleet implements AutoCloseable {
                 });
     }
 
-    /** Waits for each instance that reads a changed file, also for one that starts meanwhile, unless it stops. */
+    /** Waits for each instance that reads a changed file, also for one that starts meanwhile, until its key is gone. */
     private int collect(int status, String conclusion, Function<Report, Optional<Verdict>> judge) {
         Map<String, Report> concerned = new TreeMap<>();
         initial.stream().filter(this::isConcerned).forEach(report -> concerned.put(report.name(), report));
         Map<String, Verdict> verdicts = new TreeMap<>();
         Map<String, Long> seen = new HashMap<>();
-        List<String> silent;
+        List<Instance> silent;
         for (long began = System.nanoTime(); ; pause(20)) {
-            List<Report> running = reports();
-            for (Report report : running) {
+            List<Instance> all = instances();
+            for (Instance instance : all) {
+                Report report = instance.report();
                 if (!Objects.equals(seen.put(report.name(), report.written()), report.written())
                         && (concerned.containsKey(report.name()) || isConcerned(report))) {
                     concerned.putIfAbsent(report.name(), report);
                     judge.apply(report).ifPresent(verdict -> verdicts.put(report.name(), verdict));
                 }
             }
-            silent = running.stream().map(Report::name)
-                    .filter(name -> concerned.containsKey(name) && !verdicts.containsKey(name)).toList();
-            if ((silent.isEmpty() && cache.isCurrent()) || isOver(began)) {
+            silent = all.stream().filter(instance -> !instance.report().isStopping()
+                    && concerned.containsKey(instance.name()) && !verdicts.containsKey(instance.name())).toList();
+            if ((silent.stream().allMatch(Instance::gone) && cache.isCurrent()) || isOver(began)) {
                 break;
             }
         }
@@ -214,15 +223,20 @@ final class Fleet implements AutoCloseable {
         return keys.isEmpty() || keys.stream().anyMatch(report::reads);
     }
 
-    private List<String> problems(Map<String, Report> concerned, Map<String, Verdict> verdicts, List<String> silent) {
+    private List<String> problems(Map<String, Report> concerned, Map<String, Verdict> verdicts, List<Instance> silent) {
         List<String> problems = new ArrayList<>();
         verdicts.keySet().stream().collect(Collectors.groupingBy(
                 name -> Objects.requireNonNull(verdicts.get(name)).refusal(), TreeMap::new, Collectors.toList()))
                 .tailMap("", false)
                 .forEach((refusal, names) -> problems.add("Refused by " + list(names) + ": " + refusal));
-        if (!silent.isEmpty() || !cache.isCurrent()) {
-            problems.add("No answer in time (--max-wait) from "
-                    + (silent.isEmpty() ? "the store" : list(silent)) + ".");
+        List<String> late = silent.stream().filter(instance -> !instance.gone()).map(Instance::name).sorted().toList();
+        if (!late.isEmpty() || !cache.isCurrent()) {
+            problems.add("No answer in time (--max-wait) from " + (late.isEmpty() ? "the store" : list(late)) + ".");
+        }
+        List<String> lost = silent.stream().filter(Instance::gone).map(Instance::name).sorted().toList();
+        if (!lost.isEmpty()) {
+            problems.add("Lost contact with " + list(lost) + " before an answer. Check for a crash, a hang or a"
+                    + " broken connection. The next push leaves out an instance that no longer reports.");
         }
         if (!problems.isEmpty()) {
             return problems;
@@ -252,11 +266,16 @@ final class Fleet implements AutoCloseable {
         return problems;
     }
 
-    private List<Report> reports() {
-        return cache.snapshot().entries().values().stream().filter(entry -> entry.lease().isPresent())
-                .map(entry -> parsed.compute(entry.key(), (_, known) -> known != null
-                        && known.written() == entry.revision() ? known : Report.of(stored.prefix(), entry)))
-                .toList();
+    private synchronized void note(List<io.canvass.client.Change> reports) {
+        for (var change : reports) {
+            change.value().filter(entry -> entry.lease().isPresent()).ifPresentOrElse(
+                    entry -> instances.put(entry.key(), new Instance(Report.of(stored.prefix(), entry), false)),
+                    () -> instances.computeIfPresent(change.key(), (_, last) -> new Instance(last.report(), true)));
+        }
+    }
+
+    private synchronized List<Instance> instances() {
+        return List.copyOf(instances.values());
     }
 
     private static String list(List<String> names) {

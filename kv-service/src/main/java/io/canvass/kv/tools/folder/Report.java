@@ -63,6 +63,11 @@ record Report(String name, long written, JsonNode json) {
         return json.path("problem").asString("");
     }
 
+    /** Only this tells an orderly stop from a crash or a hang, because the key is deleted in each case. */
+    boolean isStopping() {
+        return json.path("stopping").asBoolean(false);
+    }
+
     boolean reads(String key) {
         return json.path("reads").valueStream().map(place -> place.asString(""))
                 .anyMatch(place -> place.endsWith("/") ? key.startsWith(place) : key.equals(place));

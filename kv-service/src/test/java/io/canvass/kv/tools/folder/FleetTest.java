@@ -52,6 +52,11 @@ class FleetTest extends FolderCommands {
         report(name, "'answer':{'proposal':" + proposal + ",'base':" + proposal + ",'refusal':'" + refusal + "'}");
     }
 
+    private void stop(String name) {
+        report(name, "'stopping':true");
+        client.delete(REPORTS + name);
+    }
+
     private CompletableFuture<String> start(int status, String... options) {
         return CompletableFuture.supplyAsync(() -> push(status, options), task -> new Thread(task).start());
     }
@@ -107,14 +112,44 @@ class FleetTest extends FolderCommands {
         Stream.of("shop1", "shop2").forEach(name -> report(name, "'revision':1"));
         var accepted = start(0, "--ask", "--dry-run", PATIENT);
         answer("shop1", awaitValue(PROPOSAL, "a: 2"), "");
-        client.delete(REPORTS + "shop2");
+        stop("shop2");
         assertThat(accepted.join()).contains("Accepted by 1 instance.");
 
         report("billing", "'revision':1");
         var refused = start(1, "--ask", PATIENT);
         answer("shop1", awaitValue(PROPOSAL, "a: 2"), "");
-        client.delete(REPORTS + "billing");
+        stop("billing");
         assertThat(refused.join()).contains("Every instance of billing (prod) has stopped");
+    }
+
+    /** The report of an instance that hangs, is cut off or was killed ends with its lease. */
+    @Test
+    void anInstanceWhoseReportExpiresFailsThisPushButNotTheNext() {
+        Stream.of("shop1", "shop2").forEach(name -> report(name, "'revision':1"));
+        var asking = start(1, "--ask", PATIENT);
+        answer("shop1", awaitValue(PROPOSAL, "a: 2"), "");
+        client.delete(REPORTS + "shop2");
+        assertThat(asking.join()).contains("Lost contact with shop2 before");
+        assertThat(stored()).isEqualTo("a: 1");
+
+        report("shop2", "'revision':1");
+        var waiting = start(7, "--wait", PATIENT);
+        report("shop1", "'revision':" + awaitValue("app/shop.yml", "a: 2"));
+        client.delete(REPORTS + "shop2");
+        assertThat(waiting.join()).contains("Lost contact with shop2 before");
+        assertThat(push(0, "--wait", PATIENT)).contains("Applied by 1 instance.");
+    }
+
+    @Test
+    void anInstanceThatReturnsAfterItsReportExpiredIsHeard() {
+        Stream.of("shop1", "shop2").forEach(name -> report(name, "'revision':1"));
+        var push = start(1, "--ask", PATIENT);
+        long proposal = awaitValue(PROPOSAL, "a: 2");
+        client.delete(REPORTS + "shop2");
+        answer("shop2", proposal, "No");
+        client.delete(REPORTS + "shop2");
+        answer("shop1", proposal, "");
+        assertThat(push.join()).contains("Refused by shop2: No").doesNotContain("Lost contact");
     }
 
     @Test
