@@ -2,6 +2,7 @@ package io.canvass.spring;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
 import io.canvass.test.CanvassServer;
 import io.canvass.test.CanvassTest;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -23,6 +25,10 @@ import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.security.crypto.encrypt.Encryptors;
 import org.springframework.util.Assert;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -91,6 +97,37 @@ class ConfigRestartIT {
         folder.put("shop.yml", "shop.color: newer than the copy");
         try (var app = start(withCopy)) {
             assertThat(app.getBean(Shop.class).color()).isEqualTo("newer than the copy");
+        }
+    }
+
+    /** Only the complete environment shows whether a value stays encrypted. */
+    @Test
+    @SuppressWarnings("deprecation")
+    void withoutSpringCloudsDecryptorOnlyAValueThatNothingDecryptsIsAReasonToGoBack() {
+        String secret = "token: '{cipher}" + Encryptors.text("key", "deadbeef").encrypt("a") + "'\n";
+        String[] settings = {"canvass.config.fallback-dir=" + copies, "encrypt.key=key", "canvass.config.decrypt=true",
+            "spring.cloud.decrypt-environment-post-processor.enabled=false"};
+        folder.put("shop.yml", "shop.color: grey");
+        try (var app = folder.start(App.class, settings)) {
+            folder.change(app, "shop.yml", secret + "shop.color: green\n---\nshop.limit: 2");
+        }
+
+        folder.put("shop.yml", secret + "shop.color: red\n" + DAMAGED);
+        try (var app = folder.start(App.class, settings)) {
+            assertThat(app.getBean(Shop.class)).isEqualTo(new Shop("green", 2));
+            StoredFolder.awaitStale(app, "from the fallback copy");
+        }
+        try (var app = folder.start(OwnDecryptor.class, settings)) {
+            assertThat(app.getBean(Shop.class).color()).isEqualTo("red");
+        }
+    }
+
+    @Import(App.class)
+    static class OwnDecryptor {
+        @Bean
+        static BeanFactoryPostProcessor decryptor(ConfigurableEnvironment environment) {
+            return beans -> environment.getPropertySources()
+                    .addFirst(new MapPropertySource("own", Map.of("password", "plain")));
         }
     }
 

@@ -2,6 +2,7 @@ package io.canvass.spring.config;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -9,7 +10,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 import io.canvass.spring.config.InvalidConfigException.Kind;
+import org.apache.commons.logging.LogFactory;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyCaching;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
@@ -26,14 +29,33 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 record CipherCheck(Imports imports, ConfigurableEnvironment environment) {
     private record Value(Location file, String name, String text) {}
 
-    /** @throws InvalidConfigException if the configured key does not fit a value that is in use */
+    /**
+     * Goes back to earlier values if the configured key does not fit a value that is in use.
+     *
+     * @throws InvalidConfigException if there are none
+     */
     void atStartup() {
         if (imports.secrets().hasKey() && setting("encrypt.fail-on-error", imports.secrets().hasDecrypted())) {
             List<Value> unread = unread(imports.visible());
             if (!unread.isEmpty()) {
-                throw refusal(unread);
+                goBack(refusal(unread));
             }
         }
+    }
+
+    private void goBack(InvalidConfigException reason) {
+        Iterator<Imports.Earlier> earlier = imports.takeEarlier().filter(Iterator::hasNext).orElseThrow(() -> reason);
+        Imports.Earlier values = earlier.next();
+        ConfigurationPropertyCaching.get(environment).disable();
+        requireNotCopied(imports.visible(), values.contents());
+        if (!new Sources(imports, environment).extend(values.contents())) {
+            throw reason;
+        }
+        imports.goBack(values);
+        imports.offerEarlier(earlier);
+        imports.logLevels().apply(imports.logLevels().bind(environment));
+        LogFactory.getLog(CipherCheck.class).warn("Going back to " + values.name() + " of the configuration "
+                + imports.entries() + ". " + reason.getMessage());
     }
 
     /** Names the values that the application has, and that nothing has decrypted. */

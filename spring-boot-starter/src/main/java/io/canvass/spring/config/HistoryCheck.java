@@ -55,7 +55,7 @@ final class HistoryCheck implements InstantiationAwareBeanPostProcessor {
         while (fewest > 0 && earlier.hasNext()) {
             Imports.Earlier next = earlier.next();
             Map<Location, Content> contents = next.contents();
-            if (contents.entrySet().stream().allMatch(file -> sources.extend(file.getKey(), file.getValue()))) {
+            if (sources.extend(contents)) {
                 long refusals = refusals(contents);
                 if (refusals < fewest) {
                     fewest = refusals;

@@ -108,10 +108,15 @@ final class ImportReader {
         return read;
     }
 
-    /** Goes back at once for a mistake that would stop the start before {@link HistoryCheck} runs. */
+    /** Goes back at once for a mistake that would stop the start before {@link CipherCheck} runs. */
     private void offer(Imports read, Stream<Imports.Earlier> newestFirst) {
-        Iterator<Imports.Earlier> usable = newestFirst.filter(values -> canStart(read, values.contents())).iterator();
-        if (!canStart(read, read.visible()) && usable.hasNext()) {
+        boolean byCloud = ClassUtils.isPresent(CLOUDS_DECRYPTOR, getClass().getClassLoader())
+                && binder.bind(Secrets.CLOUDS_SETTING, Boolean.class).orElseGet(() -> true);
+        boolean strict = secrets.hasKey() && binder.bind("encrypt.fail-on-error", Boolean.class)
+                .orElseGet(() -> byCloud || secrets.hasDecrypted());
+        Iterator<Imports.Earlier> usable =
+                newestFirst.filter(values -> canStart(read, values.contents(), strict)).iterator();
+        if (!canStart(read, read.visible(), strict && byCloud) && usable.hasNext()) {
             Imports.Earlier values = usable.next();
             read.goBack(values);
             log.warn("Starting with " + values.name() + " of the configuration " + read.entries()
@@ -120,9 +125,7 @@ final class ImportReader {
         read.offerEarlier(usable);
     }
 
-    private boolean canStart(Imports read, Map<Location, Content> contents) {
-        boolean needsSecrets = secrets.hasKey() && binder.bind("encrypt.fail-on-error", Boolean.class).orElseGet(
-                () -> secrets.hasDecrypted() || ClassUtils.isPresent(CLOUDS_DECRYPTOR, getClass().getClassLoader()));
+    private boolean canStart(Imports read, Map<Location, Content> contents, boolean needsSecrets) {
         boolean encrypted = Content.winners(read.order(), contents).entrySet().stream()
                 .flatMap(winner -> winner.getValue().encrypted().keySet().stream()
                         .filter(name -> Document.group(name).equals(winner.getKey())))

@@ -30,6 +30,7 @@ import org.springframework.util.StringUtils;
  */
 final class Secrets {
     static final String SETTING = "canvass.config.decrypt";
+    static final String CLOUDS_SETTING = "spring.cloud.decrypt-environment-post-processor.enabled";
     static final String MASK = "******";
     private static final String PREFIX = "{cipher}";
     private static final String LIBRARY = "org.springframework.security.crypto.encrypt.Encryptors";
@@ -47,7 +48,7 @@ final class Secrets {
     Secrets(Binder binder) {
         // An application that has turned off Spring Cloud's decryption has its own.
         boolean enabled = binder.bind(SETTING, Boolean.class).orElseGet(() -> binder
-                .bind("spring.cloud.decrypt-environment-post-processor.enabled", Boolean.class).orElseGet(() -> true));
+                .bind(CLOUDS_SETTING, Boolean.class).orElseGet(() -> true));
         boolean present = ClassUtils.isPresent(LIBRARY, Secrets.class.getClassLoader());
         decryptor = enabled && present ? Optional.of(new Decryptor(binder)).filter(Decryptor::hasKey)
                 : Optional.empty();

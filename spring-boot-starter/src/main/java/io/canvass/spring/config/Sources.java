@@ -43,6 +43,10 @@ final class Sources {
         return names(location).allMatch(this::isLive);
     }
 
+    boolean extend(Map<Location, Content> contents) {
+        return contents.entrySet().stream().allMatch(file -> extend(file.getKey(), file.getValue()));
+    }
+
     /** Adds the sources that the content needs, and returns whether it could. They are empty until the content is visible. */
     synchronized boolean extend(Location location, Content content) {
         MutablePropertySources sources = environment.getPropertySources();
