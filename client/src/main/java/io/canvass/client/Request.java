@@ -32,6 +32,7 @@ final class Request {
     private volatile boolean stopped;
     private CallerThread caller = CallerThread.NONE;
     private boolean urgent;
+    private boolean withRenewals;
     private boolean withRevision;
     private final Set<String> expected = new HashSet<>();
 
@@ -161,6 +162,15 @@ final class Request {
         return this;
     }
 
+    /**
+     * Marks a rare request for a key, which takes a connection that renewals keep open. A direct socket would have
+     * closed, so an event for a thousand clients would cause a thousand TLS handshakes at once.
+     */
+    Request withRenewals() {
+        withRenewals = true;
+        return this;
+    }
+
     /** Marks a batch, which has this idempotency key and no deadline. */
     Request series(String key) {
         repetition = Repetition.SERIES;
@@ -182,9 +192,10 @@ final class Request {
         return repetition == Repetition.NONE;
     }
 
-    /** Whether this reads or writes keys, and does not wait at the node. */
+    /** Whether this reads or writes keys, does not wait at the node, and needs no connection of the renewals. */
     boolean isAboutKeys() {
-        return wait.isZero() && (path.startsWith("/v1/kv") || path.startsWith("/v1/counters") || path.equals("/v1/txn"));
+        return wait.isZero() && !withRenewals
+                && (path.startsWith("/v1/kv") || path.startsWith("/v1/counters") || path.equals("/v1/txn"));
     }
 
     boolean isUrgent() {
