@@ -36,6 +36,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 @Tag("gate")
 class CompatibilityTest {
     private static final String CLASS_PATH = System.getProperty("java.class.path");
+    /** These are public only for the starter's other packages, and the manual does not show them. */
+    private static final List<String> INTERNAL = List.of(
+            "io.canvass.spring.BackgroundTasks", "io.canvass.spring.ConditionalOnCanvassEnabled",
+            "io.canvass.spring.ConfigStatus", "io.canvass.spring.ElectionStatus");
 
     /** The oldest release had none of these libraries. */
     static Stream<String> releases() throws IOException {
@@ -75,6 +79,7 @@ class CompatibilityTest {
         Options report = Options.newDefault();
         report.setOutputOnlyModifications(true);
         List<JApiClass> broken = new ArrayList<>(types);
+        broken.removeIf(type -> INTERNAL.contains(type.getFullyQualifiedName().replaceFirst("\\$.*", "")));
         // Removes the members that are neither public nor protected.
         new OutputFilter(report).filter(broken);
         broken.removeIf(type -> type.isBinaryCompatible() && type.isSourceCompatible());

@@ -87,8 +87,8 @@ class MonitoringTest {
     }
 
     /**
-     * Each line of released-metrics.txt names a series and its labels, as a single node of release 0.1 (commit b863167) reports
-     * them. A library upgrade can also remove a series or a label.
+     * Each line of released-metrics.txt names a series and its labels, as a single node of commit b863167 or 83dda8c7
+     * reports them. A library upgrade can also remove a series or a label.
      */
     @Test
     void releasedMetricsKeepTheirNamesAndLabels() throws IOException {

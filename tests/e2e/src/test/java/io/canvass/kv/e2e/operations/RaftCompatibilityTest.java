@@ -2,7 +2,6 @@ package io.canvass.kv.e2e.operations;
 
 import java.io.File;
 import java.io.IOException;
-import java.lang.reflect.Modifier;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -11,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.spi.ToolProvider;
-import java.util.stream.Collectors;
 
 import io.canvass.kv.e2e.harness.Repository;
 import io.canvass.raft.runtime.RaftNode;
@@ -22,49 +20,102 @@ import japicmp.config.Options;
 import japicmp.model.JApiClass;
 import japicmp.output.OutputFilter;
 import japicmp.output.stdout.StdoutOutputGenerator;
+import javassist.ClassPool;
+import javassist.CtClass;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/**
- * Compares the public types of {@code canvass-raft} with those of earlier releases, using japicmp. Packages that are
- * named {@code internal} are exempt.
- */
+/** Compares the types of {@code canvass-raft} that the manual shows with those of earlier releases, using japicmp. */
 @Tag("gate")
 class RaftCompatibilityTest {
+    private static final String LIBRARY = "io.canvass.raft.";
+    /** What a program imports that follows docs/java/embedding.md of the last release. Nested types count too. */
+    private static final Set<String> PROMISED = Set.of(
+            "embed.Replica", "embed.ReplicaBuilder", "embed.ReplicatedState",
+            "core.Configuration", "core.MemberChange", "core.ReplicaKey",
+            "runtime.LogPolicy", "runtime.RaftException", "runtime.RaftListener", "runtime.RaftNode",
+            "runtime.StateMachine", "progress.HandoverSettings",
+            "transport.PeerIdentity", "transport.PeerSecurity", "transport.PeerTls",
+            // The library passes these to a program's listener and state machine.
+            "core.Bytes", "core.Entry", "core.EntryKind", "core.RoleName", "core.RoundSummary",
+            "runtime.Election", "runtime.SnapshotEnding");
+    /** The other members of {@link RaftNode} are for the key-value service. */
+    private static final Set<String> PROMISED_OF_NODE = Set.of("changeMembers", "configuration");
+    private static final Path CLASSES = Repository.root().resolve("raft-module/target/classes");
+
+    @TempDir
+    private Path folder;
+
     static List<String> olderReleases() {
         return Repository.releases().subList(0, Repository.releases().size() - 1);
     }
 
     @Test
-    void programsWrittenForTheLastReleaseStillCompileAndLink(@TempDir Path folder) throws Exception {
-        requireCompatible(Repository.releases().getLast(), folder);
+    void programsWrittenForTheLastReleaseStillCompileAndLink() throws IOException {
+        List<JApiClass> types = compare(Repository.releases().getLast(), jarOf(CLASSES, "-c"));
+
+        assertThat(types).map(RaftCompatibilityTest::outerName).containsAll(PROMISED);
+        requireCompatible(types);
     }
 
     @ParameterizedTest
     @MethodSource("olderReleases")
     @Tag("full")
-    void programsWrittenForAnOlderReleaseStillCompileAndLink(String release, @TempDir Path folder) throws Exception {
-        requireCompatible(release, folder);
+    void programsWrittenForAnOlderReleaseStillCompileAndLink(String release) throws IOException {
+        requireCompatible(compare(release, jarOf(CLASSES, "-c")));
     }
 
-    private static void requireCompatible(String release, Path folder) throws Exception {
+    @ParameterizedTest
+    @CsvSource({
+        "embed.Replica, propose", "core.MemberChange$Promote, maxLag", "runtime.RaftNode, changeMembers",
+        "core.Entry, index"})
+    void removingAPromisedMethodFails(String type, String method) throws Exception {
+        List<JApiClass> types = compareWithout(type, method);
+
+        assertThatThrownBy(() -> requireCompatible(types)).hasMessageContainingAll(type, method + "(");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"runtime.RaftNode, status", "transport.GrpcTransport, close"})
+    void removingAMethodThatTheManualDoesNotShowPasses(String type, String method) throws Exception {
+        requireCompatible(compareWithout(type, method));
+    }
+
+    private List<JApiClass> compareWithout(String type, String method) throws Exception {
+        CtClass changed = new ClassPool(true).get(LIBRARY + type);
+        changed.removeMethod(changed.getDeclaredMethod(method));
+        changed.writeFile(folder.resolve("changed").toString());
+        jarOf(CLASSES, "-c");
+        return compare(Repository.releases().getLast(), jarOf(folder.resolve("changed"), "-u"));
+    }
+
+    /** Returns the promised types that the release has, with their promised members. */
+    private List<JApiClass> compare(String release, JApiCmpArchive current) throws IOException {
         JarArchiveComparatorOptions comparison = new JarArchiveComparatorOptions();
         comparison.getClassPathEntries().addAll(List.of(System.getProperty("java.class.path").split(File.pathSeparator)));
-        List<JApiClass> types = new ArrayList<>(new JarArchiveComparator(comparison).compare(released(release, folder), current(folder)));
-        // A record in a package-private interface is public only in its class file.
-        Set<String> visible = types.stream()
-                .filter(type -> type.getOldClass().filter(old -> Modifier.isPublic(old.getModifiers())).isPresent())
-                .map(JApiClass::getFullyQualifiedName)
-                .collect(Collectors.toSet());
-        types.removeIf(type -> !visible.contains(type.getFullyQualifiedName().replaceFirst("\\$.*", "")));
-        types.removeIf(type -> type.getFullyQualifiedName().contains(".internal."));
-        assertThat(types).anyMatch(type -> type.getOldClass().isPresent() && type.getFullyQualifiedName().equals(RaftNode.class.getName()));
+        List<JApiClass> types =
+                new ArrayList<>(new JarArchiveComparator(comparison).compare(released(release), current));
+        types.removeIf(type -> type.getOldClass().isEmpty() || !PROMISED.contains(outerName(type)));
+        JApiClass node = types.stream()
+                .filter(type -> type.getFullyQualifiedName().equals(RaftNode.class.getName()))
+                .findAny().orElseThrow();
+        node.getMethods().removeIf(method -> !PROMISED_OF_NODE.contains(method.getName()));
+        node.getFields().clear();
+        return types;
+    }
 
+    private static String outerName(JApiClass type) {
+        return type.getFullyQualifiedName().replace(LIBRARY, "").replaceFirst("\\$.*", "");
+    }
+
+    private static void requireCompatible(List<JApiClass> types) {
         Options report = Options.newDefault();
         report.setOutputOnlyModifications(true);
         // Removes the members that are neither public nor protected.
@@ -74,18 +125,19 @@ class RaftCompatibilityTest {
     }
 
     /** The release is in no Maven repository, but its server contains the library. */
-    private static JApiCmpArchive released(String release, Path folder) throws IOException {
+    private JApiCmpArchive released(String release) throws IOException {
         try (FileSystem jar = FileSystems.newFileSystem(Repository.releasedJar(release));
                 var libraries = Files.newDirectoryStream(jar.getPath("BOOT-INF/lib"), "canvass-raft-*.jar")) {
             return new JApiCmpArchive(Files.copy(libraries.iterator().next(), folder.resolve("released.jar")).toFile(), release);
         }
     }
 
-    private static JApiCmpArchive current(Path folder) {
+    /** @param operation {@code -c} creates the jar, and {@code -u} replaces classes in it */
+    private JApiCmpArchive jarOf(Path classes, String operation) {
         File jar = folder.resolve("current.jar").toFile();
         ToolProvider tool = ToolProvider.findFirst("jar").orElseThrow();
-        String classes = Repository.root().resolve("raft-module/target/classes").toString();
-        assertThat(tool.run(System.out, System.err, "-c", "-0", "-f", jar.getPath(), "-C", classes, "io")).isZero();
+        assertThat(tool.run(System.out, System.err, operation, "-0", "-f", jar.getPath(), "-C", "" + classes, "io"))
+                .isZero();
         return new JApiCmpArchive(jar, "current");
     }
 }

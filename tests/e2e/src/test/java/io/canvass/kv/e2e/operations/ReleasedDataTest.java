@@ -31,7 +31,7 @@ import static org.awaitility.Awaitility.await;
 class ReleasedDataTest {
     static final List<String> FIXTURES = List.of(
             "state-format-3", "state-format-5", "padded-log", "state-format-8", "state-format-9", "state-format-10",
-            "state-format-11", "release-3022bded");
+            "state-format-11", "release-3022bded", "release-83dda8c7");
 
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final String AUTHENTICATION = "--kv.security.authentication=true";

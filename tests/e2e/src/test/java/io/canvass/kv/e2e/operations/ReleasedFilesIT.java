@@ -54,7 +54,17 @@ class ReleasedFilesIT {
 
     @Test
     void theFilesAndTheKvctlOfTheLastReleaseWorkWithACurrentNode() throws IOException {
-        continueAfterASignIn(Repository.releases().getLast(), TOKEN_ORIGIN);
+        continueWithATokenEndpoint(Repository.releases().getLast());
+    }
+
+    @Test
+    @Tag("full")
+    void theFirstSavedTokenEndpointKeepsWorking() throws IOException {
+        continueWithATokenEndpoint("3022bded");
+    }
+
+    private void continueWithATokenEndpoint(String release) throws IOException {
+        continueAfterASignIn(release, TOKEN_ORIGIN);
         // Only the release's saved file names this origin.
         String ca = folder.resolve("cluster/admin/ca.crt").toString();
         Shell.Result console = Shell.run(folder, PATIENCE, List.of(
