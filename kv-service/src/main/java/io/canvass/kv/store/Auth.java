@@ -134,7 +134,12 @@ final class Auth {
     }
 
     Result.Builder put(RolePut put) throws RocksDBException {
+        Role before = state.roles().get(put.getName());
         Role role = Role.of(put);
+        return put(before != null && role.declaredBy().isEmpty() ? role.withDeclaredBy(before.declaredBy()) : role);
+    }
+
+    Result.Builder put(Role role) throws RocksDBException {
         boolean existed = state.roles().containsKey(role.name());
         if (!existed && state.roles().size() >= ApplyLimits.MAX_ROLES) {
             return refused(CommandRefusals.bound(
@@ -209,7 +214,10 @@ final class Auth {
                         put.getExpiresMillis(),
                         batch.system().timeMillis,
                         same.map(Principal::since).orElse(revision),
-                        leaseName(put, before, revision)),
+                        leaseName(put, before, revision),
+                        put.getDeclaredBy().isEmpty()
+                                ? before.map(Principal::declaredBy).orElse("")
+                                : put.getDeclaredBy()),
                 before.isPresent());
     }
 
@@ -249,7 +257,8 @@ final class Auth {
                         rotate.getExpiresMillis(),
                         before.createdMillis(),
                         before.since(),
-                        Optional.of(before.leaseOwner())),
+                        Optional.of(before.leaseOwner()),
+                        before.declaredBy()),
                 true);
     }
 

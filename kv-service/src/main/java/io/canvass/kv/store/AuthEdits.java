@@ -47,8 +47,18 @@ final class AuthEdits {
             case GRANT_ROLE -> grant(edit.getGrantRole());
             case REVOKE_ROLE -> revoke(edit.getRevokeRole());
             case REQUIRE -> edit.getRequire() == state.isRequired() ? unchanged() : toggleRequired();
+            case DECLARE -> declare(edit.getDeclare());
             case KIND_NOT_SET -> throw new AssertionError("A change without a kind passed validation");
         };
+    }
+
+    private Result.Builder declare(AuthEdit.Declare declare) throws RocksDBException {
+        if (declare.hasRole()) {
+            Role role = state.roles().get(declare.getRole());
+            return role == null ? noRole() : auth.put(role.withDeclaredBy(declare.getDeclaredBy()));
+        }
+        Principal principal = state.principals().get(declare.getPrincipal());
+        return principal == null ? noUser() : auth.put(principal.withDeclaredBy(declare.getDeclaredBy()), true);
     }
 
     private Result.Builder permit(AuthEdit.Permit permit) throws RocksDBException {
@@ -82,7 +92,9 @@ final class AuthEdits {
         Credential credential = user.getCertificateOnly() ? new Credential.User("", Bytes.EMPTY, true) : credential(user.getPassword());
         long since = state.revision() + 1;
         Optional<String> leaseName = Optional.of(user.getName() + "@" + since);
-        return auth.put(new Principal(user.getName(), credential, user.getRoleList(), 0, timeMillis, since, leaseName), false);
+        Principal added = new Principal(
+                user.getName(), credential, user.getRoleList(), 0, timeMillis, since, leaseName, user.getDeclaredBy());
+        return auth.put(added, false);
     }
 
     private static Credential credential(AuthEdit.Password password) {
@@ -100,7 +112,7 @@ final class AuthEdits {
         }
         Principal after = new Principal(
                 before.name(), credential(change.getPassword()), before.roles(), 0, before.createdMillis(), state.revision() + 1,
-                before.leaseName());
+                before.leaseName(), before.declaredBy());
         return user.certificateOnly() ? unchanged() : auth.put(after, true);
     }
 

@@ -36,6 +36,7 @@ import org.rocksdb.ReadOptions;
  *   <li>User (from format 8): the kind is 5, or 6 if it never gets a password. The salt takes the place of the previous secrets.
  *   <li>Identity (from format 11): the kind is 7. The issuer takes the place of the hash, and the claims that of the
  *       previous secrets, as fields with each name and its value.
+ *   <li>Role or principal of a declaration (from format 12): a zero byte and the declaration's name come first.
  * </ul>
  */
 final class AuthRows {
@@ -47,6 +48,9 @@ final class AuthRows {
     private static final byte CERTIFICATE_USER = 4;
 
     private static final byte IDENTITY = 5;
+    /** Neither a right nor a kind has this number. */
+    private static final byte DECLARED = 0;
+
     private static final int RANGE = 64;
     /** A flag in the kind byte: the row also contains a lease owner name and previous secrets. */
     private static final byte WITH_LEASE_NAME = 2;
@@ -73,6 +77,7 @@ final class AuthRows {
 
     static byte[] encode(Role role) {
         ByteArrayOutputStream row = new ByteArrayOutputStream();
+        row.writeBytes(declaration(role.declaredBy()));
         for (Role.Grant grant : role.grants()) {
             row.write(grant.right().wire().getNumber() + (grant.isPrefix() ? 0 : RANGE));
             row.writeBytes(field(grant.span().start()));
@@ -83,12 +88,26 @@ final class AuthRows {
         return row.toByteArray();
     }
 
+    private static byte[] declaration(String name) {
+        if (name.isEmpty()) {
+            return new byte[0];
+        }
+        byte[] field = field(Bytes.ofUtf8(name));
+        return ByteBuffer.allocate(1 + field.length).put(DECLARED).put(field).array();
+    }
+
+    private static String declaration(ByteBuffer in) {
+        boolean declared = in.hasRemaining() && in.get(0) == DECLARED;
+        return declared ? new String(get(in.position(1)), StandardCharsets.UTF_8) : "";
+    }
+
     private static byte[] field(Bytes bytes) {
         return put(ByteBuffer.allocate(LENGTH_BYTES + bytes.size()), bytes.array()).array();
     }
 
     private static Role role(String name, byte[] row) {
         return read(row, in -> {
+            String declaredBy = declaration(in);
             List<Role.Grant> grants = new ArrayList<>();
             while (in.hasRemaining()) {
                 byte number = in.get();
@@ -99,7 +118,7 @@ final class AuthRows {
                         ? KeySpan.prefix(start)
                         : new KeySpan(start, Optional.of(Bytes.wrap(get(in))).filter(end -> end.size() > 0), 0)));
             }
-            return new Role(name, grants);
+            return new Role(name, grants, declaredBy);
         });
     }
 
@@ -127,7 +146,10 @@ final class AuthRows {
         });
         principal.roles().forEach(role -> texts.add(role.getBytes(StandardCharsets.UTF_8)));
         int bytes = texts.stream().mapToInt(text -> LENGTH_BYTES + text.length).sum();
-        ByteBuffer row = ByteBuffer.allocate(1 + LENGTH_BYTES + credential.length + 3 * Long.BYTES + bytes);
+        byte[] declaration = declaration(principal.declaredBy());
+        ByteBuffer row = ByteBuffer
+                .allocate(declaration.length + 1 + LENGTH_BYTES + credential.length + 3 * Long.BYTES + bytes)
+                .put(declaration);
         put(row.put(principal.leaseName().isPresent() ? (byte) (kind + WITH_LEASE_NAME) : kind), credential)
                 .putLong(principal.expiresMillis())
                 .putLong(principal.createdMillis())
@@ -172,6 +194,7 @@ final class AuthRows {
 
     private static Principal principal(String name, byte[] row) {
         return read(row, in -> {
+            String declaredBy = declaration(in);
             byte kind = in.get();
             boolean withLeaseName = kind > CERTIFICATE;
             byte[] credential = get(in);
@@ -193,7 +216,7 @@ final class AuthRows {
             while (in.hasRemaining()) {
                 roles.add(new String(get(in), StandardCharsets.UTF_8));
             }
-            return new Principal(name, known, roles, expiresMillis, createdMillis, since, leaseName);
+            return new Principal(name, known, roles, expiresMillis, createdMillis, since, leaseName, declaredBy);
         });
     }
 

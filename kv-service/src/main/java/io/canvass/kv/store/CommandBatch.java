@@ -183,6 +183,9 @@ final class CommandBatch implements AutoCloseable {
             if (version >= Commands.IDENTITIES_VERSION) {
                 batch.raiseFormat(KeyLayout.IDENTITIES_FORMAT);
             }
+            if (version >= Commands.DECLARATIONS_VERSION) {
+                batch.raiseFormat(KeyLayout.DECLARATIONS_FORMAT);
+            }
         } else if (version >= RaftConfig.LOCK_CLAIMS_VERSION) {
             batch.raiseFormat(KeyLayout.CLAIMS_FORMAT);
         } else if (version >= RaftConfig.PRINCIPALS_VERSION) {

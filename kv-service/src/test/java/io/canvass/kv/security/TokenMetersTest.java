@@ -58,7 +58,8 @@ class TokenMetersTest {
 
     private void token(String name, long expiresMillis) {
         auth.updateAndGet(state -> state.with(
-                new Principal(name, new Principal.Credential.Token(Bytes.EMPTY, List.of()), List.of(), expiresMillis, 0, 0, Optional.empty())));
+                new Principal(name, new Principal.Credential.Token(Bytes.EMPTY, List.of()),
+                        List.of(), expiresMillis, 0, 0, Optional.empty(), "")));
     }
 
     private Map<String, Double> days() {

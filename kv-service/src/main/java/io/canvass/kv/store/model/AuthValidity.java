@@ -21,6 +21,7 @@ import io.canvass.proto.kv.v1.TokenRotate;
 /** Validates role and principal commands without reading the store. Used by {@link Validity}. */
 public final class AuthValidity {
     public static final int HASH_BYTES = 32;
+    public static final int MAX_DECLARED_BY_BYTES = 16 * 1024;
     public static final String COMMON_NAME = "cn:";
 
     /** The allowed prefixes of a certificate name. */
@@ -55,7 +56,16 @@ public final class AuthValidity {
     }
 
     public static Optional<Refused> ofRole(RolePut put) {
-        return ofName(put.getName()).or(() -> ofGrants(put.getGrantList()));
+        return ofName(put.getName())
+                .or(() -> ofGrants(put.getGrantList()))
+                .or(() -> ofDeclaration(put.getDeclaredBy()));
+    }
+
+    private static Optional<Refused> ofDeclaration(String names) {
+        return names.length() <= MAX_DECLARED_BY_BYTES && names.chars().allMatch(c -> c >= ' ' && c <= '~')
+                ? Optional.empty()
+                : invalid("The names of an entry's declarations must be printable ASCII, and have at most "
+                        + MAX_DECLARED_BY_BYTES + " bytes in total.");
     }
 
     private static Optional<Refused> ofGrants(List<Grant> grants) {
@@ -82,7 +92,7 @@ public final class AuthValidity {
     }
 
     static Optional<Refused> ofPrincipal(PrincipalPut put) {
-        Optional<Refused> name = ofName(put.getName());
+        Optional<Refused> name = ofName(put.getName()).or(() -> ofDeclaration(put.getDeclaredBy()));
         if (name.isPresent()) {
             return name;
         }
@@ -114,11 +124,15 @@ public final class AuthValidity {
     /** A name that is only looked up needs no check. */
     static Optional<Refused> ofEdit(AuthEdit edit) {
         return switch (edit.getKindCase()) {
-            case ADD_ROLE -> edit.getAddRole().getGrantCount() == 0 ? ofName(edit.getAddRole().getName()) : ofRole(edit.getAddRole());
+            case ADD_ROLE -> edit.getAddRole().getGrantCount() == 0
+                    ? ofName(edit.getAddRole().getName()).or(() -> ofDeclaration(edit.getAddRole().getDeclaredBy()))
+                    : ofRole(edit.getAddRole());
             case PERMIT -> Validity.ofRange(edit.getPermit().getRange());
             case ADD_USER -> ofUserName(edit.getAddUser().getName())
                     .or(() -> ofPassword(edit.getAddUser().getPassword()))
-                    .or(() -> ofRoles(edit.getAddUser().getRoleList()));
+                    .or(() -> ofRoles(edit.getAddUser().getRoleList()))
+                    .or(() -> ofDeclaration(edit.getAddUser().getDeclaredBy()));
+            case DECLARE -> ofDeclaration(edit.getDeclare().getDeclaredBy());
             case SET_PASSWORD -> ofPassword(edit.getSetPassword().getPassword());
             case REMOVE_ROLE, GRANT_ROLE, REVOKE_ROLE, REQUIRE -> Optional.empty();
             case KIND_NOT_SET -> invalid("The change has no kind.");

@@ -19,6 +19,7 @@ import io.canvass.raft.core.Bytes;
  * @param since the auth revision that created it, which distinguishes principals that have had the same name
  * @param leaseName a unique owner name for its leases. Empty if an earlier release created the principal; its leases
  *     are then owned by its name, and it may not use unowned leases
+ * @param declaredBy the name of the declaration that manages it; empty if there is none
  */
 public record Principal(
         String name,
@@ -27,7 +28,8 @@ public record Principal(
         long expiresMillis,
         long createdMillis,
         long since,
-        Optional<String> leaseName) {
+        Optional<String> leaseName,
+        String declaredBy) {
     public Principal {
         roles = List.copyOf(roles);
     }
@@ -37,11 +39,16 @@ public record Principal(
         List<String> roles = identities.stream().flatMap(identity -> identity.roles.stream()).distinct().toList();
         return identities.stream()
                 .max(Comparator.comparingLong(Principal::since))
-                .map(last -> new Principal(subject, last.credential, roles, 0, 0, last.since, Optional.of(subject)));
+                .map(last -> new Principal(
+                        subject, last.credential, roles, 0, 0, last.since, Optional.of(subject), ""));
     }
 
     public Principal withRoles(List<String> others) {
-        return new Principal(name, credential, others, expiresMillis, createdMillis, since, leaseName);
+        return new Principal(name, credential, others, expiresMillis, createdMillis, since, leaseName, declaredBy);
+    }
+
+    public Principal withDeclaredBy(String declaration) {
+        return new Principal(name, credential, roles, expiresMillis, createdMillis, since, leaseName, declaration);
     }
 
     public boolean isExpired(long nowMillis) {

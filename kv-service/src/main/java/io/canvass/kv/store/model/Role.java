@@ -7,8 +7,12 @@ import io.canvass.proto.kv.v1.KeyRange;
 import io.canvass.proto.kv.v1.RolePut;
 import io.canvass.raft.core.Bytes;
 
-/** A named set of rights. Immutable. */
-public record Role(String name, List<Grant> grants) {
+/**
+ * A named set of rights. Immutable.
+ *
+ * @param declaredBy the name of the declaration that manages it; empty if there is none
+ */
+public record Role(String name, List<Grant> grants, String declaredBy) {
     /** etcd's role for admins. A user can have it before a role of this name is created. */
     public static final Role ROOT = new Role("root", List.of(new Grant(Right.ADMIN, Bytes.EMPTY)));
 
@@ -16,13 +20,26 @@ public record Role(String name, List<Grant> grants) {
         grants = List.copyOf(grants);
     }
 
+    /** A role that no declaration manages. */
+    public Role(String name, List<Grant> grants) {
+        this(name, grants, "");
+    }
+
+    public Role withDeclaredBy(String declaration) {
+        return new Role(name, grants, declaration);
+    }
+
     /** @param put a role that passed {@link Validity} */
     public static Role of(RolePut put) {
-        return new Role(put.getName(), put.getGrantList().stream().map(Grant::of).toList());
+        return new Role(put.getName(), put.getGrantList().stream().map(Grant::of).toList(), put.getDeclaredBy());
     }
 
     public RolePut wire() {
-        return RolePut.newBuilder().setName(name).addAllGrant(grants.stream().map(Grant::wire).toList()).build();
+        return RolePut.newBuilder()
+                .setName(name)
+                .addAllGrant(grants.stream().map(Grant::wire).toList())
+                .setDeclaredBy(declaredBy)
+                .build();
     }
 
     boolean covers(RequiredPermission need) {
