@@ -754,7 +754,9 @@ paths:
         - {name: name, in: path, required: true, schema: {type: string, pattern: "^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$"}}
       responses:
         "200":
-          description: The identity, with a `warning` if others may be able to match it, or this node lacks its issuer
+          description: >-
+            The identity. With `missingClaim`, it names no owner and matches nothing. It has a `warning` if users can
+            edit its claims, or this node lacks its issuer
           content:
             application/json: {schema: {type: object}}
         default: {$ref: '#/components/responses/Problem'}

@@ -32,6 +32,7 @@ public final class Jwt {
     private static final String CUT = "...";
 
     private final String issuer;
+    private final String iss;
     private final String subject;
     private final String label;
     private final JwtClaims claims;
@@ -54,6 +55,7 @@ public final class Jwt {
     Jwt(Issuer from, JWTClaimsSet verified, BooleanSupplier keyIsCurrent) {
         this.keyIsCurrent = keyIsCurrent;
         issuer = from.name();
+        iss = from.iss();
         claims = new JwtClaims(verified.getClaims());
         String sub = verified.getSubject();
         byte[] hash = Tokens.sha256(escaped(sub)).array();
@@ -135,12 +137,17 @@ public final class Jwt {
         return match;
     }
 
-    /** Whether the credential is an identity's, and this token has its issuer and claims. */
+    /** Whether the credential is an identity's that names its owner, and this token has its issuer and claims. */
     public boolean matches(Principal.Credential credential) {
         return credential instanceof Principal.Credential.Claims wanted
                 && wanted.issuer().equals(issuer)
                 && wanted.required().entrySet().stream()
-                        .allMatch(claim -> claims.has(claim.getKey(), claim.getValue()));
+                        .allMatch(claim -> SharedIssuers.meets(claims, claim.getKey(), claim.getValue()))
+                && namesOwner(wanted);
+    }
+
+    private boolean namesOwner(Principal.Credential.Claims wanted) {
+        return SharedIssuers.missingClaim(iss, wanted.required()).isEmpty();
     }
 
     /** A sentence with this token's subject, and its values of these claims. */

@@ -73,6 +73,7 @@ public final class LastAdmin {
     private boolean hasAdmin(AuthState state) {
         long now = host.currentTimeMillis();
         return state.principals().values().stream()
+                .filter(principal -> security.missingClaim(principal.credential()).isEmpty())
                 .anyMatch(principal -> !principal.isExpired(now) && state.grants(principal, RequiredPermission.of(Right.ADMIN)));
     }
 }

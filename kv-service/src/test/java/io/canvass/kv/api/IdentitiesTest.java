@@ -40,7 +40,10 @@ import io.canvass.kv.tools.Kvctl;
 import io.canvass.kv.tools.cli.ClusterClient;
 import io.canvass.kv.tools.cli.Credentials;
 import io.canvass.kv.tools.cli.Login;
+import io.canvass.proto.kv.v1.Claims;
+import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Grant;
+import io.canvass.proto.kv.v1.PrincipalPut;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -284,26 +287,48 @@ class IdentitiesTest {
     }
 
     @Test
-    void anIdentityWithoutAnOwnerGivesAWarningWhereverItIsSavedOrShown(@TempDir Path folder) throws IOException {
-        String claims = "'kubernetes.io.serviceaccount.name':'shop'";
-        String warning = "Other tenants of the issuer can match 'pods'";
-        assertReply(identity("pods", claims, "shop"), 201, warning);
-        assertReply(wire.get("/v1/auth/identities/pods", admin), 200, warning);
-        assertThat(wire.get("/v1/auth/identities", admin).json().findParents("warning"))
-                .extracting(item -> item.path("name").asString())
-                .containsExactly("pods");
+    void anIdentityWithoutAnOwnerIsRefusedBeforeAnyChange() {
+        long revision = server.store().store().auth().revision();
+        for (String claims : List.of("'kubernetes.io.serviceaccount.name':'shop'", "'environment':'production'",
+                "'environment':'production','project':'shop'", "'ref':'main','a_later_claim':'a'")) {
+            assertReply(identity("team", claims, "shop"), 400, "Other tenants", "'team'", "Also require");
+            String declared = json("'roles':[{'name':'new','rights':[{'right':'monitor'}]}],"
+                    + "'identities':[{'name':'job'," + entry(claims, "shop") + "}]");
+            for (String query : List.of("", "?dry-run=true")) {
+                assertReply(wire.json("/v1/auth/apply" + query, declared, admin), 400, "Other tenants", "'job'");
+            }
+        }
+        assertThat(server.store().store().auth().revision()).isEqualTo(revision);
+    }
+
+    @Test
+    void aStoredIdentityWithoutAnOwnerMatchesNothingAndIsListedSo(@TempDir Path folder) throws IOException {
+        server.store().apply(Command.newBuilder()
+                .setPrincipalPut(PrincipalPut.newBuilder().setName("job").addRole("web")
+                        .setClaims(Claims.newBuilder().setIssuer("company").putRequired("environment", "production")))
+                .build());
+        assertThat(server.store().store().auth().principals()).containsKey("job");
+        assertReply(whoami(Map.of("environment", "production")), 403, "matches no identity");
+        assertReply(whoami(Map.of("environment", "production", "groups", "shop")), 200, "[\"team\"]");
 
         Path token = Files.writeString(folder.resolve("token"), admin.substring(admin.lastIndexOf(' ')));
-        Path file = Files.writeString(
-                folder.resolve("access.json"), json("'identities':[{'name':'pods'," + entry(claims, "shop") + "}]"));
-        for (String command : List.of("identity list", "identity list --json", "access apply " + file,
-                "access apply --dry-run " + file,
-                "identity set pods --issuer company --role shop --claim kubernetes.io.pod.name=shop-0")) {
-            StringWriter errors = new StringWriter();
-            String line = command + " --url=http://127.0.0.1:" + server.port() + " --token-file=" + token;
-            int status = Kvctl.run(new PrintWriter(Writer.nullWriter()), new PrintWriter(errors), line.split(" ", -1));
-            assertThat(status).as("%s: %s", command, errors).isZero();
-            assertThat(errors.toString()).as(command).startsWith("Warning: " + warning).hasLineCount(1);
+        StringWriter out = new StringWriter();
+        assertThat(Kvctl.run(new PrintWriter(out), new PrintWriter(Writer.nullWriter()),
+                "identity", "list", "--url=http://127.0.0.1:" + server.port(), "--token-file=" + token)).isZero();
+        assertThat(out.toString().lines().filter(line -> line.contains("matches nothing; also require sub")))
+                .singleElement().asString().startsWith("job ");
+
+        assertReply(identity("job", "'environment':'production','project_id':'7'", "web"), 200);
+        assertReply(whoami(Map.of("environment", "production", "project_id", "7")), 200, "[\"job\"]");
+    }
+
+    @Test
+    void onlyTheNamespaceCanBeAny() {
+        identity("pods", "'kubernetes.io.serviceaccount.name':'cart','kubernetes.io.namespace':'*'", "web");
+        identity("star", "'groups':'*'", "web");
+        for (String name : List.of("cart", "other")) {
+            Map<String, ?> pod = Map.of("namespace", "a", "serviceaccount", Map.of("name", name));
+            assertReply(whoami(Map.of("kubernetes.io", pod, "groups", "a")), name.equals("cart") ? 200 : 403);
         }
     }
 
@@ -358,10 +383,10 @@ class IdentitiesTest {
     @Test
     void aDottedNameLeadsIntoObjectsUnlessAClaimHasThatName() {
         identity("role", "'realm_access.roles':'editor'", "web");
-        identity("pods", "'kubernetes.io.serviceaccount.name':'cart'", "web");
+        identity("pods", "'kubernetes.io.serviceaccount.uid':'7'", "web");
         Map<String, ?> editor = Map.of("roles", List.of("a", "editor"));
         assertReply(whoami(Map.of("realm_access", editor)), 200, "[\"role\"]");
-        assertReply(whoami(Map.of("kubernetes.io", Map.of("serviceaccount", Map.of("name", "cart")))), 200, "pods");
+        assertReply(whoami(Map.of("kubernetes.io", Map.of("serviceaccount", Map.of("uid", "7")))), 200, "pods");
         assertReply(whoami(Map.of("realm_access.roles", "editor", "realm_access", Map.of("roles", "a"))), 200);
         assertReply(whoami(Map.of("realm_access.roles", "a", "realm_access", editor)), 403, "realm_access.roles='a'");
         assertReply(whoami(Map.of("realm_access", List.of(editor), "roles", "editor")), 403);
@@ -370,7 +395,7 @@ class IdentitiesTest {
 
     @Test
     void aRefusalShowsOnlyTheCallersValuesOfTheClaimsThatMatter() {
-        identity("hidden", "'ref':'hidden','level':'hidden'", "web");
+        identity("hidden", "'ref':'hidden','level':'hidden','groups':'hidden'", "web");
         wire.put("/v1/auth/identities/far", json(entry("'nonce':'a'", "web").replace("company", "far")), JSON, admin);
         assertThat(whoami(Map.of("groups", List.of("/b", "/a\n"), "ref", 7, "nonce", "n")).json().path("detail")
                 .asString())

@@ -1,11 +1,9 @@
 package io.canvass.kv.http.auth;
 
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -21,10 +19,8 @@ final class IdentityWarnings {
 
     /** Joins the warnings about these identities, which are given by name, to another one. */
     static Optional<String> add(Optional<String> other, Map<String, Claims> identities, List<Issuer> known) {
-        return Stream.concat(
-                        Stream.of(other, unknownIssuer(identities, known), editable(identities))
-                                .flatMap(Optional::stream),
-                        ownerless(identities, known))
+        return Stream.of(other, unknownIssuer(identities, known), editable(identities))
+                .flatMap(Optional::stream)
                 .reduce((first, next) -> first + " " + next);
     }
 
@@ -46,17 +42,6 @@ final class IdentityWarnings {
                 ? Optional.empty()
                 : Optional.of("At many providers, users can edit their profile to match " + listed(names)
                         + ". Require sub or a group instead, or email together with email_verified=true.");
-    }
-
-    private static Stream<String> ownerless(Map<String, Claims> identities, List<Issuer> known) {
-        Map<String, String> urls = known.stream().collect(Collectors.toMap(Issuer::name, Issuer::iss));
-        Map<String, List<String>> byMissingClaim = new TreeMap<>();
-        identities.forEach((name, claims) -> SharedIssuers
-                .missingClaim(urls.getOrDefault(claims.issuer(), ""), claims.required())
-                .ifPresent(claim -> byMissingClaim.computeIfAbsent(claim, _ -> new ArrayList<>()).add(name)));
-        return byMissingClaim.entrySet().stream().map(group -> "Other tenants of the issuer can match "
-                + listed(group.getValue()) + ", because no claim names the owner. Also require " + group.getKey()
-                + ".");
     }
 
     private static String listed(List<String> names) {

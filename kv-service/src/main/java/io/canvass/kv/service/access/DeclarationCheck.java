@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.canvass.kv.security.Jwt;
+import io.canvass.kv.security.Security;
 import io.canvass.kv.security.TokenIndex;
 import io.canvass.kv.service.Refusal;
 import io.canvass.kv.service.access.Declaration.Holder;
@@ -20,6 +21,7 @@ import io.canvass.kv.service.access.Declaration.Kind;
 import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.kv.store.model.AuthState;
 import io.canvass.kv.store.model.Principal;
+import io.canvass.kv.store.model.Principal.Credential;
 import io.canvass.kv.store.model.Principal.Credential.Claims;
 import io.canvass.kv.store.model.Right;
 import io.canvass.kv.store.model.Role;
@@ -58,17 +60,20 @@ final class DeclarationCheck {
                 "The declared and the existing roles are " + roles.size() + ", but at most " + ApplyLimits.MAX_ROLES + " are allowed.");
     }
 
-    void principals(Predicate<String> inAdminFile) {
+    void principals(Security security) {
         Set<String> names = new HashSet<>();
         Map<String, String> credentials = new HashMap<>();
         for (Holder holder : declared.principals()) {
             require(names.add(holder.name()), "The name '" + holder.name() + "' is declared twice.");
             principal(holder);
             if (holder.kind() == Kind.IDENTITY) {
+                Optional<String> unsafe = security.whyUnsafe(holder.name(), Credential.of(holder.put()));
+                require(unsafe.isEmpty(), unsafe.orElse(""));
                 // Several identities may match one token.
                 continue;
             }
-            require(!inAdminFile.test(holder.credential()), holder + " equals the token in the admin token file, and would have all rights.");
+            require(!security.isInAdminFile(holder.credential()),
+                    holder + " equals the token in the admin token file, and would have all rights.");
             Optional<String> other = Optional.ofNullable(credentials.put(holder.credential(), holder.name())).or(() -> otherOwner(holder));
             require(other.isEmpty(), holder + " is also the " + holder.kind().word() + " of '" + other.orElse("") + "'. Each needs its own.");
         }

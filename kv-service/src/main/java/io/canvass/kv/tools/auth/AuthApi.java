@@ -48,10 +48,7 @@ final class AuthApi {
     /** Prints the result of a change, and the node's warning, if any. */
     static void report(CommandSpec spec, ClusterOptions.WithJson cluster, ClusterClient.Answer answer, String text) {
         cluster.print(Output.of(spec), answer.object(), text);
-        warn(spec, answer.json());
-    }
-
-    static void warn(CommandSpec spec, JsonNode json) {
+        JsonNode json = answer.json();
         if (json.has("warning")) {
             spec.commandLine().getErr().println("Warning: " + Printable.text(ApiJson.cell(json, "warning")));
         }

@@ -1,6 +1,5 @@
 package io.canvass.kv.tools.auth;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -62,16 +61,10 @@ public final class IdentityCommand {
     @Command(name = "list", description = "List the identities with their claims and roles.")
     void list(@Mixin ClusterOptions.WithJson cluster) {
         try (Session session = cluster.session()) {
-            String[] columns = {"NAME", "ISSUER", "CLAIMS", "ROLES", "EXPIRES"};
-            Listing listing = new Listing(Output.of(spec), cluster, IdentityCommand::cells, columns);
-            List<JsonNode> doubtful = new ArrayList<>();
-            for (JsonNode page : AuthApi.pages(session, AuthApi.IDENTITIES)) {
-                page.path("items").forEach(listing::add);
-                page.path("items").valueStream().filter(identity -> identity.has("warning")).forEach(doubtful::add);
-            }
-            listing.end();
-            // Below the table, which could otherwise push them off the screen.
-            doubtful.forEach(identity -> AuthApi.warn(spec, identity));
+            String[] columns = {"NAME", "ISSUER", "CLAIMS", "ROLES", "EXPIRES", "PROBLEM"};
+            new Listing(Output.of(spec), cluster, IdentityCommand::cells, columns)
+                    .addAll(AuthApi.pages(session, AuthApi.IDENTITIES), "items")
+                    .end();
         }
     }
 
@@ -84,7 +77,10 @@ public final class IdentityCommand {
 
     private static List<String> cells(JsonNode identity) {
         String roles = identity.path("roles").valueStream().map(JsonNode::asString).collect(Collectors.joining(","));
+        String status = identity.has("missingClaim")
+                ? "matches nothing; also require " + ApiJson.cell(identity, "missingClaim")
+                : ApiJson.cell(identity, "warning");
         return List.of(ApiJson.cell(identity, "name"), ApiJson.cell(identity, "issuer"),
-                identity.path("claims").toString(), roles.isEmpty() ? "-" : roles, AuthApi.expiry(identity));
+                identity.path("claims").toString(), roles.isEmpty() ? "-" : roles, AuthApi.expiry(identity), status);
     }
 }

@@ -1,41 +1,27 @@
-package io.canvass.kv.http.auth;
+package io.canvass.kv.security;
 
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import io.canvass.kv.api.TestServer;
-import io.canvass.kv.security.Issuer;
-import io.canvass.kv.store.model.Principal.Credential.Claims;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Which identities another tenant of their issuer can match. No issuer is called. */
-class IdentityWarningsTest {
-    private static final List<Issuer> ISSUERS = Issuer.all(TestServer.settings(Map.of(
-                    "github", "https://token.actions.githubusercontent.com", "gitlab", "https://gitlab.com",
-                    "buildkite", "https://agent.buildkite.com", "terraform", "https://app.terraform.io",
-                    "google", "https://accounts.google.com", "own", "https://login.example.net",
-                    "lookalike", "https://gitlab.com.example.net")
-            .entrySet().stream()
-            .flatMap(issuer -> Stream.of(".url=" + issuer.getValue(), ".audience=canvass")
-                    .map(setting -> "security.issuers." + issuer.getKey() + setting))
-            .toArray(String[]::new)).security());
+class SharedIssuersTest {
+    private static final Map<String, String> URLS = Map.of(
+            "github", "https://token.actions.githubusercontent.com", "gitlab", "https://gitlab.com",
+            "buildkite", "https://agent.buildkite.com", "terraform", "https://app.terraform.io",
+            "google", "https://accounts.google.com", "vercel", "https://oidc.vercel.com",
+            "own", "https://login.example.net", "lookalike", "https://gitlab.com.example.net");
 
-    private static Claims claims(String issuer, String claims) {
-        return new Claims(issuer, Stream.of(claims.split(" +", -1))
+    private static Optional<String> missingClaim(String issuer, String claims) {
+        return SharedIssuers.missingClaim(URLS.getOrDefault(issuer, ""), Stream.of(claims.split(" +", -1))
                 .map(claim -> claim.split("=", 2))
                 .collect(Collectors.toMap(claim -> claim[0], claim -> claim[1])));
-    }
-
-    private static String warning(Map<String, Claims> identities) {
-        return IdentityWarnings.add(Optional.empty(), identities, ISSUERS).orElse("");
     }
 
     @ParameterizedTest
@@ -69,38 +55,36 @@ class IdentityWarningsTest {
             own       | kubernetes.io.node.name=a                          | kubernetes.io.serviceaccount.uid=1
             own       | ref=main ref_protected=true environment=production | project_path=example/app
             own       | event_name=push repository_visibility=private      | repository=example/app
-            own       | ref=refs/heads/main                                | a_claim_of_its_own=example
+            own       | ref=refs/heads/main a_later_claim=a                | https://example.net/roles=deploy
+            own       | environment=production                             | groups=shop
+            own       | environment=production project=shop                | owner=example
+            own       | environment=production email_verified=true         | email=ann@example.net
+            own       | env=production user_id=3 runner_id=1               | realm_access.roles=deploy
+            own       | project=shop                                       | oidc.example.com/project-id=7
+            own       | pipeline_slug=deploy build_branch=main             | organization_slug=example
+            own       | terraform_workspace_name=a                         | terraform_full_workspace=a
+            own       | sub=environment:production                         | sub=environment:a:repository_id:7
+            own       | ref=main                                           | sub=project_path:example/app:ref:main
+            own       | kubernetes.io.serviceaccount.name=shop             | kubernetes.io.namespace=*
+            gitlab    | ref=main                                           | source_project_id=74
+            vercel    | environment=production project=shop                | owner_id=team_65
+            vercel    | plan=pro                                           | project_id=prj_7
             """)
-    void anIdentityHasAWarningUntilAClaimNamesItsOwner(String issuer, String open, String owner) {
-        assertThat(warning(Map.of("a", claims(issuer, open)))).contains("Other tenants of the issuer can match 'a'");
+    void anIdentityLacksAClaimUntilOneNamesItsOwner(String issuer, String open, String owner) {
+        assertThat(missingClaim(issuer, open)).isPresent();
 
         String others = open.replaceAll("\\b" + owner.substring(0, owner.indexOf('=')) + "=\\S+", "");
-        assertThat(warning(Map.of("a", claims(issuer, (owner + " " + others).strip())))).isEmpty();
+        String owned = (owner + " " + others).strip();
+        assertThat(missingClaim(issuer, owned)).isEmpty();
+        assertThat(missingClaim("unknown", owned)).as("where the issuer's URL is unknown").isEmpty();
     }
 
     @ParameterizedTest
-    @CsvSource({"own, environment=production", "own, groups=shop ref=main", "own, azp=job", "lookalike, team=shop",
+    @CsvSource({"own, groups=shop", "own, roles=editor", "own, email=ann@example.net", "own, sub=ann", "own, azp=job",
+        "own, department=sales", "own, branch=Leeds", "own, cognito:groups=shop", "own, sub=auth0|7",
+        "own, preferred_username=ann", "own, groups=shop ref=main", "lookalike, level=3",
         "gitlab, email=ann@example.net email_verified=true", "google, sub=1045"})
-    void theClaimsOfPeopleAndOfUnknownProvidersGiveNoWarning(String issuer, String claims) {
-        assertThat(warning(Map.of("a", claims(issuer, claims)))).isEmpty();
-    }
-
-    @Test
-    void aNodeWithoutTheIssuerStillKnowsTheClaimsOfJobs() {
-        assertThat(warning(Map.of("a", claims("later", "ref=main")))).contains("issuers.later", "can match 'a'");
-    }
-
-    @Test
-    void eachRemedyIsGivenOnceWithAtMostTenNames() {
-        Map<String, Claims> identities = IntStream.range(10, 22).boxed()
-                .collect(Collectors.toMap(n -> "job" + n, _ -> claims("github", "ref=main")));
-        identities.put("pod", claims("own", "kubernetes.io.serviceaccount.name=shop"));
-        identities.put("right", claims("github", "repository_id=7"));
-
-        assertThat(warning(identities))
-                .contains("'job19' and 2 more, because no claim names the owner. Also require repository_owner_id.")
-                .contains("match 'pod', because no claim names the owner. Also require kubernetes.io.namespace.")
-                .containsOnlyOnce("repository_owner_id")
-                .doesNotContain("right");
+    void theClaimsOfPeopleAndOfACompanysOwnProviderNeedNoOther(String issuer, String claims) {
+        assertThat(missingClaim(issuer, claims)).isEmpty();
     }
 }
