@@ -33,7 +33,7 @@ public abstract class ApiTest {
         assertThat(reply.json().path("title").asString()).isNotBlank();
         assertThat(reply.json().path("detail").asString()).isNotBlank().doesNotContain("Exception");
         assertThat(reply.json().path("retryable").isBoolean()).isTrue();
-        if (status != 401) {
+        if (status != 401 && !type.equals("unknown-host")) {
             assertThat(reply.json().path("node").asString()).isEqualTo("kv-1");
             assertThat(reply.json().path("epoch").isNumber()).isTrue();
             assertThat(reply.json().has("leader")).isTrue();

@@ -169,6 +169,7 @@ class EveryProblemTest extends ApiTest {
             case LEADER_NOT_READY -> adminRefuses(Refusal.NOT_READY);
             case UNAUTHENTICATED -> guarded(known -> new Wire(known.port()).get(KEY));
             case CROSS_ORIGIN -> http.put("/v1/kv/a", "x", "Sec-Fetch-Site: cross-site");
+            case UNKNOWN_HOST -> http.raw("GET " + KEY + " HTTP/1.1\r\nHost: page.example.org\r\n\r\n");
             case FORBIDDEN -> guarded(known -> new Wire(known.port())
                     .get(KEY, new Rights(known.store()).token("other", Rights.grant(Right.READ, "b"))));
             case ROLE_NOT_FOUND -> http.call("DELETE", "/v1/auth/roles/none", NONE);

@@ -1,19 +1,35 @@
 package io.canvass.kv.server;
 
-import io.canvass.kv.api.ApiTest;
+import io.canvass.kv.api.Rights;
+import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Any plausible host name is accepted. */
+/** With authentication, any plausible host name is accepted. */
 @Tag("gate")
-class HostHeaderTest extends ApiTest {
+class HostHeaderTest {
+    private static TestServer server;
+
+    @BeforeAll
+    static void start() {
+        server = TestServer.guarded();
+    }
+
+    @AfterAll
+    static void stop() {
+        server.stop();
+    }
+
     private int status(String target, String host) {
         return new Wire(server.port())
-                .raw("GET " + target + " HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n\r\n")
+                .raw("GET " + target + " HTTP/1.1\r\nHost: " + host + "\r\n" + Rights.ADMIN
+                        + "\r\nConnection: close\r\n\r\n")
                 .status();
     }
 

@@ -21,6 +21,7 @@ import io.canvass.kv.etcd.call.Shedding;
 import io.canvass.kv.etcd.call.Statuses;
 import io.canvass.kv.etcd.cluster.Unimplemented;
 import io.canvass.kv.etcd.gateway.Probes.Answer;
+import io.canvass.kv.security.HostRule;
 import io.canvass.kv.security.OriginRule;
 import io.canvass.proto.etcd.MaintenanceGrpc;
 import io.grpc.Metadata;
@@ -39,6 +40,8 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.web.server.Ssl;
+import org.springframework.boot.web.server.autoconfigure.ServerProperties;
 import org.springframework.stereotype.Component;
 
 /** Decides what answers each request on the etcd port that is not gRPC. Thread-safe. */
@@ -71,11 +74,14 @@ public final class Gateway {
     private final Shedding shedding;
     private final RequestLimits limits;
     private final OriginRule origins;
+    private final HostRule hosts;
+    private final boolean tls;
     private final Duration headTimeout;
     private volatile boolean draining;
 
     @SuppressWarnings("unchecked") // A handler gets only messages of its own type.
-    Gateway(Services services, Unimplemented unimplemented, Exchanges exchanges, Probes probes, Shedding shedding, KvProperties settings) {
+    Gateway(Services services, Unimplemented unimplemented, Exchanges exchanges, Probes probes, Shedding shedding,
+            KvProperties settings, HostRule hosts, ServerProperties server) {
         for (ServerMethodDefinition<?, ?> method : services.methods()) {
             methods.put(method.getMethodDescriptor().getFullMethodName(), (ServerMethodDefinition<Object, Object>) method);
         }
@@ -86,6 +92,8 @@ public final class Gateway {
         this.shedding = shedding;
         limits = RequestLimits.of(settings);
         origins = OriginRule.of(settings.security());
+        this.hosts = hosts;
+        tls = Ssl.isEnabled(server.getSsl());
         headTimeout = settings.request().headTimeout();
     }
 
@@ -162,7 +170,10 @@ public final class Gateway {
     private void call(String name, HttpRequest request, HttpStream http) {
         HttpHeaders headers = request.headers();
         ServerMethodDefinition<Object, Object> method = methods.get(name);
-        if (!origins.allows(headers.get("Sec-Fetch-Site"), headers.get(HttpHeaderNames.ORIGIN), headers.get(HttpHeaderNames.HOST))) {
+        String host = headers.get(HttpHeaderNames.HOST);
+        if (!tls && !hosts.allows(host)) {
+            refuse(http, Status.PERMISSION_DENIED.withDescription("canvass: " + HostRule.refusal(host)));
+        } else if (!origins.allows(headers.get("Sec-Fetch-Site"), headers.get(HttpHeaderNames.ORIGIN), host)) {
             refuse(http, CROSS_ORIGIN);
         } else if (method == null) {
             refuse(http, unimplemented.statusOf(name).orElseThrow());

@@ -30,6 +30,7 @@ public final class ProblemReplies {
     private static final String REFUSALS = "kv.limit.refusals";
 
     private static final String ANSWERED = Problem.class.getName();
+    private static final String HIDES_CLUSTER = ProblemReplies.class.getName();
 
     private final ReadBarrier reads;
     private final Security security;
@@ -61,6 +62,11 @@ public final class ProblemReplies {
      */
     static void remember(HttpServletRequest request, Problem problem) {
         request.setAttribute(ANSWERED, problem);
+    }
+
+    /** Errors for this request say as little about the cluster as those for a caller without a token. */
+    public static void hideCluster(HttpServletRequest request) {
+        request.setAttribute(HIDES_CLUSTER, true);
     }
 
     /** The problem saved by {@link #remember} or by a failed read of the body, if any. */
@@ -153,7 +159,9 @@ public final class ProblemReplies {
 
     /** Only authenticated callers learn about the cluster. Some errors, such as an unknown path, occur before authentication. */
     private boolean revealsCluster(HttpServletRequest request, Problem problem) {
-        return problem.status() != HttpServletResponse.SC_UNAUTHORIZED && !Callers.isUnauthenticated(request, security);
+        return problem.status() != HttpServletResponse.SC_UNAUTHORIZED
+                && request.getAttribute(HIDES_CLUSTER) == null
+                && !Callers.isUnauthenticated(request, security);
     }
 
     private static void leader(JsonGenerator json, ClusterView view) {

@@ -7,6 +7,7 @@ import java.util.function.Supplier;
 import io.canvass.kv.http.error.ProblemResolver;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemType;
+import io.canvass.kv.security.HostRule;
 import io.canvass.kv.security.OriginRule;
 import jakarta.servlet.ServletException;
 import org.apache.catalina.connector.Request;
@@ -15,28 +16,27 @@ import org.apache.catalina.valves.ValveBase;
 
 /**
  * Refuses writes that a browser sends for a page from another site. It follows Go's
- * <a href="https://pkg.go.dev/net/http#CrossOriginProtection">CrossOriginProtection</a>, and adds a check against DNS rebinding.
+ * <a href="https://pkg.go.dev/net/http#CrossOriginProtection">CrossOriginProtection</a>.
  */
 final class CrossOriginWrites extends ValveBase {
     private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD", "OPTIONS");
 
     private final OriginRule rule;
+    private final Supplier<HostRule> hosts;
     private final Supplier<ProblemResolver> problems;
 
     /** @param problems resolved at the first refusal, because Tomcat is configured before the cluster's beans exist */
-    CrossOriginWrites(OriginRule rule, Supplier<ProblemResolver> problems) {
+    CrossOriginWrites(OriginRule rule, Supplier<HostRule> hosts, Supplier<ProblemResolver> problems) {
         super(true);
         this.rule = rule;
+        this.hosts = hosts;
         this.problems = problems;
     }
 
     @Override
     public void invoke(Request request, Response response) throws IOException, ServletException {
         // Tomcat has already rejected a request that it could not parse.
-        if (response.isError()
-                || SAFE_METHODS.contains(request.getMethod())
-                || rule.allows(request.getHeader("Sec-Fetch-Site"), request.getHeader("Origin"), host(request))
-                || (request.getHeader("Kv-Console") != null && rule.allowsPreflighted(request.getHeader("Sec-Fetch-Site")))) {
+        if (response.isError() || SAFE_METHODS.contains(request.getMethod()) || isTrusted(request)) {
             getNext().invoke(request, response);
             return;
         }
@@ -45,13 +45,14 @@ final class CrossOriginWrites extends ValveBase {
                 + " kv.security.trusted-origins.").asException());
     }
 
-    /** HTTP/2 has no Host header. */
-    private static String host(Request request) {
-        String header = request.getHeader("Host");
-        if (header != null) {
-            return header;
-        }
-        int port = request.getServerPort();
-        return port == (request.isSecure() ? 443 : 80) ? request.getServerName() : request.getServerName() + ":" + port;
+    /**
+     * The console's header needs a CORS preflight, which no node grants. So its page has the origin that it calls,
+     * whatever a proxy made of {@code Host}. That is also true after DNS rebinding, so the origin's name must be known.
+     */
+    private boolean isTrusted(Request request) {
+        String site = request.getHeader("Sec-Fetch-Site");
+        String origin = request.getHeader("Origin");
+        return rule.allows(site, origin, request.getHeader("Host"))
+                || (site == null && request.getHeader("Kv-Console") != null && hosts.get().allowsOrigin(origin));
     }
 }

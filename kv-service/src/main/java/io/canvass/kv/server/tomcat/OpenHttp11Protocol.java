@@ -14,6 +14,7 @@ import io.canvass.kv.server.tomcat.fast.FastPath;
 import io.canvass.kv.server.tomcat.fast.LendingEndpoint;
 import io.canvass.kv.tasks.ClientClock;
 import org.apache.catalina.connector.Connector;
+import org.apache.coyote.Adapter;
 import org.apache.coyote.Processor;
 import org.apache.coyote.UpgradeProtocol;
 import org.apache.coyote.http11.Http11NioProtocol;
@@ -62,6 +63,11 @@ public final class OpenHttp11Protocol extends Http11NioProtocol implements FastP
     /** Must be called before the connector starts. */
     void servedBy(Connector owner) {
         connector = owner;
+    }
+
+    @Override
+    public void setAdapter(Adapter usual) {
+        super.setAdapter(new Http2Requests(Objects.requireNonNull(connector)));
     }
 
     /**

@@ -1,9 +1,13 @@
 package io.canvass.kv.server.tomcat;
 
+import java.util.function.Supplier;
+
 import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.config.WebSettings;
 import io.canvass.kv.http.error.ProblemReplies;
 import io.canvass.kv.http.error.ProblemResolver;
 import io.canvass.kv.http.request.OpenStreams;
+import io.canvass.kv.security.HostRule;
 import io.canvass.kv.security.OriginRule;
 import org.apache.catalina.Host;
 import org.apache.catalina.Pipeline;
@@ -16,14 +20,18 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.tomcat.ConfigurableTomcatWebServerFactory;
 import org.springframework.boot.tomcat.TomcatWebServerFactory;
 import org.springframework.boot.web.server.WebServerFactoryCustomizer;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
+import org.springframework.core.env.Environment;
 import org.springframework.stereotype.Component;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Tomcat settings that have no Spring Boot property. Runs after Boot's customizers, to replace their HTML error page.
  */
 @Component
+@Import(HostRule.class)
 @Order(Ordered.LOWEST_PRECEDENCE)
 final class TomcatSettings implements WebServerFactoryCustomizer<ConfigurableTomcatWebServerFactory> {
     private final ObjectProvider<ProblemReplies> replies;
@@ -32,6 +40,8 @@ final class TomcatSettings implements WebServerFactoryCustomizer<ConfigurableTom
     private final OpenStreams streams;
     private final PortLimits ports;
     private final OriginRule origins;
+    private final Supplier<HostRule> hosts;
+    private final WebSettings web;
     private final ObjectProvider<ProblemResolver> problems;
 
     /** @param replies resolved at the first error, because the server is configured before the cluster's beans exist */
@@ -42,9 +52,13 @@ final class TomcatSettings implements WebServerFactoryCustomizer<ConfigurableTom
             OpenStreams streams,
             PortLimits ports,
             KvProperties properties,
+            Environment environment,
+            ObjectProvider<HostRule> hosts,
             ObjectProvider<ProblemResolver> problems) {
         this.ports = ports;
         this.origins = OriginRule.of(properties.security());
+        this.hosts = SingletonSupplier.of(hosts::getObject);
+        this.web = new WebSettings(environment);
         this.problems = problems;
         this.headerTimeouts = headerTimeouts;
         this.streams = streams;
@@ -95,7 +109,8 @@ final class TomcatSettings implements WebServerFactoryCustomizer<ConfigurableTom
         pipeline.addValve(new UnreadBodies());
         pipeline.addValve(new RequestScopes());
         pipeline.addValve(new ProblemErrorReportValve(replies::getObject));
-        pipeline.addValve(new CrossOriginWrites(origins, problems::getObject));
+        pipeline.addValve(new UnknownHosts(hosts, problems::getObject, web));
+        pipeline.addValve(new CrossOriginWrites(origins, hosts, problems::getObject));
         if (host instanceof StandardHost standard) {
             // Otherwise Tomcat adds its default error report valve at startup.
             standard.setErrorReportValveClass(ProblemErrorReportValve.class.getName());

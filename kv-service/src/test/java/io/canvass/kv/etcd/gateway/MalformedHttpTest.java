@@ -83,7 +83,7 @@ class MalformedHttpTest {
                         "X-Content-Length: 1\r\nTransfer-Encoding: chunked"),
                 each(LINE + HOST + "@\r\n\r\n$B", "content-length:$D", "Content-Length: \t00$D \t"),
                 each(LINE + HOST + "@\r\n" + BODY, "a:", "a:     b  ", "a: é\tb", "a!#%&'*+-.^_`|~: b"),
-                each(LINE + "Host: @\r\n" + BODY, "LOCALHOST:80", "127.0.0.1", "[::1]:2379", "kv_1:80", "kv-1.a.svc."),
+                each(LINE + "Host: @\r\n" + BODY, "LOCALHOST:80", "127.0.0.1", "[::1]:2379", "kv_1:80", "kv-1.a.localhost."),
                 each("@" + BODY, "\r\n" + LINE + HOST, "\r\n\n" + LINE + HOST, "$M $T HTTP/1.0\r\n"));
     }
 

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Set;
 
 import io.canvass.kv.api.ApiTest;
+import io.canvass.kv.api.Rights;
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
 import io.canvass.kv.security.OriginRule;
@@ -39,29 +40,25 @@ class CrossOriginWritesTest {
 
     @ParameterizedTest
     @CsvSource({
-        // Sec-Fetch-Site, Origin, Host, allowed on loopback without authentication, allowed otherwise
-        ",                              , kv.example,       true,  true",
-        "same-origin, https://kv.example, backend:8080,     true,  true",
-        "none,                          , localhost:8081,   true,  true",
-        "same-site,   http://localhost:1, localhost:8081,   false, false",
-        "cross-site,                    , localhost:8081,   false, false",
-        "cross-site, https://app.example, localhost:8081,   true,  true",
-        ",        https://other.example , localhost:8081,   false, false",
-        ",                          null, localhost:8081,   false, false",
-        ",         http://localhost:8082, localhost:8081,   false, false",
-        ",         http://localhost:8081, LOCALHOST:8081,   true,  true",
-        ",         http://127.0.0.1:8081, 127.0.0.1:8081,   true,  true",
-        ",             http://[::1]:8081, [::1]:8081,       true,  true",
-        ",            https://kv.example, kv.example,       true,  true",
-        ",      http://rebound.example:1, rebound.example:1, false, true",
-        ",      http://localhost.example, localhost.example, false, true",
-        ",      http://127.0.0.1.example, 127.0.0.1.example, false, true"
+        // Sec-Fetch-Site, Origin, Host, allowed
+        ",                              , kv.example,       true",
+        "same-origin, https://kv.example, backend:8080,     true",
+        "none,                          , localhost:8081,   true",
+        "same-site,   http://localhost:1, localhost:8081,   false",
+        "cross-site,                    , localhost:8081,   false",
+        "cross-site, https://app.example, localhost:8081,   true",
+        ",        https://other.example , localhost:8081,   false",
+        ",                          null, localhost:8081,   false",
+        ",         http://localhost:8082, localhost:8081,   false",
+        ",         http://localhost:8081, LOCALHOST:8081,   true",
+        ",         http://127.0.0.1:8081, 127.0.0.1:8081,   true",
+        ",             http://[::1]:8081, [::1]:8081,       true",
+        ",            https://kv.example, kv.example,       true",
+        ",           http://kv.example:1, kv.example:1,     true"
     })
     void theRuleFollowsTheBrowsersHeaders(
-            @Nullable String site, @Nullable String origin, String host, boolean onLoopback, boolean otherwise) {
-        Set<String> trusted = Set.of("https://app.example");
-        assertThat(new OriginRule(trusted, true).allows(site, origin, host)).isEqualTo(onLoopback);
-        assertThat(new OriginRule(trusted, false).allows(site, origin, host)).isEqualTo(otherwise);
+            @Nullable String site, @Nullable String origin, String host, boolean allowed) {
+        assertThat(new OriginRule(Set.of("https://app.example")).allows(site, origin, host)).isEqualTo(allowed);
     }
 
     /** The first two requests would take the fast path without the header. */
@@ -78,23 +75,28 @@ class CrossOriginWritesTest {
         assertThat(server.store().commands()).isEmpty();
     }
 
-    @Test
-    void theConsoleWritesThroughAProxyThatReplacesTheHost() {
-        TestServer exposed = TestServer.start(TestServer.settings("security.insecure=true"));
-        try {
-            Wire proxy = new Wire(exposed.port());
-            String origin = "Origin: http://kv.example:8000";
-            ApiTest.assertProblem(proxy.put("/v1/kv/a", "x", origin), 403, "cross-origin");
-            ApiTest.assertProblem(proxy.put("/v1/kv/a", "x", origin, "Kv-Console: 1", "Sec-Fetch-Site: cross-site"), 403, "cross-origin");
-            assertThat(proxy.put("/v1/kv/a", "x", origin, "Kv-Console: 1").status()).isEqualTo(201);
-        } finally {
-            exposed.stop();
-        }
+    @ParameterizedTest
+    @ValueSource(strings = {"http://localhost:8000", "http://proxy", "http://10.0.0.1:8000", "http://app.example:8000"})
+    void theConsoleWritesThroughAProxyThatReplacesTheHost(String page) {
+        server.store().reset();
+        String origin = "Origin: " + page;
+        ApiTest.assertProblem(http.put("/v1/kv/a", "x", origin), 403, "cross-origin");
+        ApiTest.assertProblem(
+                http.put("/v1/kv/a", "x", origin, "Kv-Console: 1", "Sec-Fetch-Site: cross-site"), 403, "cross-origin");
+        assertThat(http.put("/v1/kv/a", "x", origin, "Kv-Console: 1").status()).isEqualTo(201);
     }
 
-    @Test
-    void theConsolesHeaderDoesNotOpenANodeThatReliesOnLoopback() {
-        ApiTest.assertProblem(http.put("/v1/kv/a", "x", "Origin: http://rebound.example", "Kv-Console: 1"), 403, "cross-origin");
+    @ParameterizedTest
+    @ValueSource(strings = {"http://rebound.example", "null"})
+    void behindSuchAProxyAnUnknownOriginNeedsAuthentication(String page) {
+        ApiTest.assertProblem(http.put("/v1/kv/a", "x", "Origin: " + page, "Kv-Console: 1"), 403, "cross-origin");
+        TestServer guarded = TestServer.guarded();
+        try {
+            assertThat(new Wire(guarded.port()).put("/v1/kv/a", "x", "Origin: " + page, "Kv-Console: 1", Rights.ADMIN))
+                    .returns(201, Wire.Reply::status);
+        } finally {
+            guarded.stop();
+        }
     }
 
     @Test

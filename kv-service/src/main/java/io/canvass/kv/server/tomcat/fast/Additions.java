@@ -22,6 +22,7 @@ final class Additions {
             "io.canvass.kv.server.tomcat.UnreadBodies",
             "io.canvass.kv.server.tomcat.RequestScopes",
             "io.canvass.kv.server.tomcat.ProblemErrorReportValve",
+            "io.canvass.kv.server.tomcat.UnknownHosts",
             "io.canvass.kv.server.tomcat.CrossOriginWrites");
 
     private Additions() {}

@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
+import io.canvass.kv.security.HostRule;
 import io.canvass.kv.tracing.Spans;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -35,6 +36,7 @@ public final class FastPath implements SmartLifecycle {
 
     private final ApplicationContext application;
     private final Routes routes;
+    private final HostRule hosts;
     private final boolean tracing;
     private final LongAdder requests = new LongAdder();
     private volatile Optional<LendingEndpoint> endpoint = Optional.empty();
@@ -43,10 +45,12 @@ public final class FastPath implements SmartLifecycle {
     FastPath(
             ApplicationContext application,
             Routes routes,
+            HostRule hosts,
             ObjectProvider<Spans> spans,
             ObjectProvider<MeterRegistry> meters) {
         this.application = application;
         this.routes = routes;
+        this.hosts = hosts;
         this.tracing = spans.getIfAvailable(() -> Spans.OFF).areOn();
         meters.ifAvailable(registry -> FunctionCounter.builder("kv.http.fast.requests", requests, LongAdder::sum)
                 .description("Single-key requests served by the fast path, which bypasses Tomcat's parser and request"
@@ -76,7 +80,7 @@ public final class FastPath implements SmartLifecycle {
                 .toList();
         loops.forEach(Thread.ofPlatform().name("kv-http-", 1).daemon(true)::start);
         LendingEndpoint lending = ((Lender) tomcat.getConnector().getProtocolHandler()).lendingEndpoint();
-        lending.lendTo(new LendingEndpoint.Borrowers(loops, routes, context.getServletContext()));
+        lending.lendTo(new LendingEndpoint.Borrowers(loops, routes, context.getServletContext(), hosts));
         endpoint = Optional.of(lending);
     }
 

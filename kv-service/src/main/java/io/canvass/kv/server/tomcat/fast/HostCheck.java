@@ -1,5 +1,7 @@
 package io.canvass.kv.server.tomcat.fast;
 
+import java.util.function.Predicate;
+
 import org.apache.tomcat.util.http.parser.Host;
 import org.jspecify.annotations.Nullable;
 
@@ -7,9 +9,19 @@ import org.jspecify.annotations.Nullable;
 final class HostCheck {
     private static final int MAX_PORT = 65_535;
 
+    private final Predicate<String> served;
     private @Nullable String lastValid;
 
-    boolean isValid(String host) {
+    /** @param served its answer for a host may change at any time */
+    HostCheck(Predicate<String> served) {
+        this.served = served;
+    }
+
+    boolean accepts(String host) {
+        return isValid(host) && served.test(host);
+    }
+
+    private boolean isValid(String host) {
         if (host.equals(lastValid)) {
             return true;
         }

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
+import io.canvass.kv.security.HostRule;
 import io.canvass.kv.server.tomcat.connection.BoundedEndpoint;
 import io.canvass.kv.server.tomcat.connection.Connection;
 import io.canvass.kv.server.tomcat.connection.SocketCloser;
@@ -29,7 +30,7 @@ public final class LendingEndpoint extends BoundedEndpoint {
     private volatile @Nullable Borrowers borrowers;
     private volatile boolean asksForCertificates;
 
-    record Borrowers(List<EventLoop> loops, Routes routes, ServletContext context) {}
+    record Borrowers(List<EventLoop> loops, Routes routes, ServletContext context, HostRule hosts) {}
 
     void lendTo(Borrowers chosen) {
         asksForCertificates = isSSLEnabled() && findSslHostConfigs()[0].getCertificateVerification() != CertificateVerification.NONE;
@@ -40,6 +41,12 @@ public final class LendingEndpoint extends BoundedEndpoint {
     CompletableFuture<?> stopLending() {
         borrowers = null;
         return CompletableFuture.allOf(waiting.values().toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** If not, the request is left to Tomcat, where a valve refuses it. */
+    boolean serves(String host) {
+        Borrowers now = borrowers;
+        return isSSLEnabled() || (now != null && now.hosts().allows(host));
     }
 
     boolean asksForCertificates() {

@@ -33,12 +33,13 @@ final class LentSocket {
 
     private final LendingEndpoint endpoint;
     private final SocketWrapperBase<NioChannel> wrapper;
-    private final HostCheck hosts = new HostCheck();
+    private final HostCheck hosts;
     private @Nullable SimpleRequest head;
 
     LentSocket(LendingEndpoint endpoint, SocketWrapperBase<NioChannel> wrapper) {
         this.endpoint = endpoint;
         this.wrapper = wrapper;
+        hosts = new HostCheck(endpoint::serves);
     }
 
     SocketChannel channel() {

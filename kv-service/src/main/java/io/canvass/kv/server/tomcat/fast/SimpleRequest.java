@@ -101,7 +101,7 @@ record SimpleRequest(String method, String target, List<String> headers, int hea
             String value = headers.get(i + 1);
             boolean accepted;
             if (name.equalsIgnoreCase("Host")) {
-                accepted = !hasHost && hosts.isValid(value);
+                accepted = !hasHost && hosts.accepts(value);
                 hasHost = true;
             } else if (name.equalsIgnoreCase("Content-Length")) {
                 accepted = contentLength < 0 && isSmallNumber(value);

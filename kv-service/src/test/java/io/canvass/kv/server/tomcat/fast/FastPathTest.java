@@ -120,7 +120,8 @@ class FastPathTest {
             server.store().seed(Bytes.ofUtf8("large"), new byte[50_000]);
         }
         String sent = request(line, body).replace("Host:", header + "\r\nHost:");
-        assertThat(SimpleRequest.parse(sent.getBytes(ISO_8859_1), 0, sent.length(), new HostCheck())).returns(true, SimpleRequest::mayWait);
+        assertThat(SimpleRequest.parse(sent.getBytes(ISO_8859_1), 0, sent.length(), new HostCheck(_ -> true)))
+                .returns(true, SimpleRequest::mayWait);
         assertThat(exchange(fast, true, sent, 0)).startsWith("HTTP/1.1 " + status).isEqualTo(exchange(tomcat, true, sent, 0));
     }
 
