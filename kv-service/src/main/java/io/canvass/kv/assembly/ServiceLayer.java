@@ -75,7 +75,8 @@ public final class ServiceLayer {
         budgets = new Budgets(capacity, from.results(), settings, timers);
         waits = new Waits(replication, from.outages(), security, capacity, timers);
         reads = new ReadBarrier(replication, settings, waits);
-        admission = new Admission(security, from.audit(), new RateLimits(host, settings), budgets, reads);
+        admission = new Admission(
+                security, from.audit(), new RateLimits(host, settings), budgets, reads, from.outages());
 
         keysInFlight = new KeysInFlight(settings, security);
         // The estimates need no rights, because no caller gets the data that they read.

@@ -25,7 +25,7 @@ class BackupConfiguration {
             public void beforeOpen(Formation formation, Map<String, String> peers) {
                 if (formation instanceof Formation.Founding founding) {
                     Path file = DataPaths.formedEmpty(Path.of(properties.dataDir()));
-                    EarlierBackups.noteFormation(file, founding, Instant.now());
+                    EarlierBackups.noteFormation(file, founding, properties.backup().destination(), Instant.now());
                 }
             }
         };

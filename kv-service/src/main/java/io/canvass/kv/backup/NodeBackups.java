@@ -15,6 +15,9 @@ import io.canvass.kv.backup.schedule.ScheduledBackups;
 import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.node.Replica;
+import io.canvass.kv.replica.BackgroundWrites;
+import io.canvass.kv.store.model.Commands;
+import io.canvass.kv.store.model.EmptyStartState;
 import io.canvass.raft.runtime.StateCopy;
 
 /**
@@ -23,12 +26,13 @@ import io.canvass.raft.runtime.StateCopy;
  * @param scheduled has its own {@link Backups}, so that a slow destination never blocks an operator's snapshot
  */
 public record NodeBackups(Backups requested, ScheduledBackups scheduled) implements AutoCloseable {
-    public static NodeBackups start(BackupPlan schedule, Replica replica, ClusterPlan plan, KvProperties properties) {
+    public static NodeBackups start(
+            BackupPlan schedule, Replica replica, BackgroundWrites writes, ClusterPlan plan, KvProperties properties) {
         try {
-            Backups requested = create(replica, plan, properties, "verifying");
-            Backups own = create(replica, plan, properties, "scheduled");
-            ScheduledBackups scheduled =
-                    new ScheduledBackups(schedule, schedule::open, own, new ThisNode(replica), Clock.systemUTC());
+            ThisNode node = new ThisNode(replica, writes);
+            Backups requested = create(node, plan, properties, "verifying");
+            Backups own = create(node, plan, properties, "scheduled");
+            ScheduledBackups scheduled = new ScheduledBackups(schedule, schedule::open, own, node, Clock.systemUTC());
             scheduled.start();
             return new NodeBackups(requested, scheduled);
         } catch (IOException e) {
@@ -42,18 +46,19 @@ public record NodeBackups(Backups requested, ScheduledBackups scheduled) impleme
         requested.close();
     }
 
-    private static Backups create(Replica replica, ClusterPlan plan, KvProperties properties, String scratch) throws IOException {
+    private static Backups create(ThisNode node, ClusterPlan plan, KvProperties properties, String scratch)
+            throws IOException {
         KvProperties.Backup bounds = properties.backup();
         return new Backups(
-                new ThisNode(replica),
-                () -> replica.status().clusterId(),
+                node,
+                node::clusterId,
                 plan.nodeId(),
                 new Backups.Limits(bounds.bytesPerSecond(), bounds.maxDuration(), bounds.maxVerifySize().toBytes()),
                 properties.snapshotDirectory().resolve(scratch),
                 Clock.systemUTC());
     }
 
-    private record ThisNode(Replica replica) implements ScheduledBackups.Node, Backups.Source {
+    private record ThisNode(Replica replica, BackgroundWrites writes) implements ScheduledBackups.Node, Backups.Source {
         private static final long CATCH_UP_SECONDS = 30;
 
         @Override
@@ -87,6 +92,16 @@ public record NodeBackups(Backups requested, ScheduledBackups scheduled) impleme
         @Override
         public boolean leads() {
             return replica.leadership().here();
+        }
+
+        @Override
+        public EmptyStartState emptyStart() {
+            return replica.store().emptyStart();
+        }
+
+        @Override
+        public void holdEmptyStart() {
+            var _ = writes.write(Commands.emptyStart(EmptyStartState.HELD));
         }
 
         @Override

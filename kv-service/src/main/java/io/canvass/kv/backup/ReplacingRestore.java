@@ -14,6 +14,8 @@ import java.util.stream.Stream;
 import io.canvass.kv.config.DataPaths;
 import io.canvass.kv.files.PrivateFiles;
 import io.canvass.kv.store.StateCopies;
+import io.canvass.kv.store.model.ClockRaise;
+import io.canvass.kv.store.model.Commands;
 import io.canvass.kv.store.model.StoreException;
 import io.canvass.kv.tasks.Progress;
 import io.canvass.raft.storage.Directories;
@@ -97,14 +99,18 @@ public final class ReplacingRestore {
                 .orElseThrow(() -> new IOException("A running node uses " + dataDir + ". Nothing was changed. Stop the node first."));
     }
 
-    /** A second restore of one snapshot would otherwise give the revisions of the first one's writes to other values. */
+    /** The old data is ahead only if a clock is wrong now, or was wrong at an earlier restore. */
     private void requireNewRevisions(Restore.Restored restored, Path replacement) throws IOException {
         long used = storedRevision();
         if (used > restored.revision()) {
             FileSystemUtils.deleteRecursively(replacement);
+            long bump = used - restored.snapshot().revision() + ClockRaise.FIXED_RAISE;
+            String otherwise = bump <= Commands.MAX_REVISION_RAISE
+                    ? "restore all voters with --bump " + bump
+                    : "move the old data away, restore again, and restart all clients";
             throw new IllegalArgumentException("The data in " + dataDir + " has reached revision " + used + ", but the"
                     + " restored cluster would continue from " + restored.revision() + " and use revisions twice. Nothing was"
-                    + " changed. Restore all voters with --bump " + (used - restored.snapshot().revision() + Revisions.DEFAULT_RAISE) + ".");
+                    + " changed. Check this machine's clock. If it is right, " + otherwise + ".");
         }
     }
 

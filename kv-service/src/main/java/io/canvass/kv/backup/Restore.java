@@ -19,8 +19,10 @@ import io.canvass.kv.config.DataPaths;
 import io.canvass.kv.files.DataPermissions;
 import io.canvass.kv.files.PrivateFiles;
 import io.canvass.kv.store.StateCopies;
+import io.canvass.kv.store.model.ClockRaise;
 import io.canvass.kv.store.model.Commands;
 import io.canvass.kv.tasks.Progress;
+import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.LogBase;
 import io.canvass.raft.storage.Directories;
@@ -52,7 +54,7 @@ public final class Restore {
      * @param voters the voters of the new cluster, including {@code nodeId}
      * @param explicitId the new cluster's ID, identical on all nodes. If empty, a sole voter picks a random ID, and several
      *     voters derive the ID from the snapshot, the voter list and {@code raise}
-     * @param raise how far to raise the revision; see {@link Revisions}
+     * @param raise the least amount to raise the revision by; see {@link ClockRaise}
      */
     public Restore(Path dataDir, String nodeId, Configuration voters, Optional<UUID> explicitId, long raise) {
         this.dataDir = dataDir.toAbsolutePath().normalize();
@@ -65,7 +67,7 @@ public final class Restore {
     /**
      * The result of a restore.
      *
-     * @param revision the store's revision once the new cluster has a leader
+     * @param revision the store's revision if a leader with this machine's clock were elected now
      */
     public record Restored(SnapshotHeader snapshot, StorageIdentity identity, long revision) {}
 
@@ -160,28 +162,31 @@ public final class Restore {
         }
         SnapshotHeader header = verified.header();
         Revisions.requireRoom(header.revision(), raise);
+        long createdMillis = header.createdAt().toEpochMilli();
+        Bytes first = Commands.raiseRevision(raise, createdMillis);
         StorageIdentity identity = OfflineRaftStore.begin(
                 DataPaths.raft(restoring),
-                explicitId.orElseGet(() -> newId(verified)),
+                explicitId.orElseGet(() -> newId(verified, first)),
                 nodeId,
                 new LogBase(header.base().position(), voters),
-                Commands.raiseRevision(raise),
-                header.createdAt().toEpochMilli());
+                first,
+                createdMillis);
         StateCopies.adopt(copy, DataPaths.state(restoring));
-        return new Restored(header, identity, header.revision() + raise);
+        long revision = new ClockRaise(raise, createdMillis).raised(header.revision(), System.currentTimeMillis());
+        return new Restored(header, identity, revision);
     }
 
     /**
-     * Derives the cluster ID from the snapshot, voter list and revision increase. A node restored with different inputs
+     * Derives the cluster ID from the snapshot, voter list and first command. A node restored with different inputs
      * gets a different ID, so the others refuse it instead of diverging.
      */
-    private UUID newId(SnapshotCheck.Verified verified) {
+    private UUID newId(SnapshotCheck.Verified verified, Bytes first) {
         if (voters.voters().size() == 1) {
             return UUID.randomUUID();
         }
         HexFormat hex = HexFormat.of();
-        String name = "canvass restore " + hex.formatHex(verified.contentDigest().array()) + " " + raise + " "
-                + hex.formatHex(voters.encode().array());
+        String name = "canvass restore " + hex.formatHex(verified.contentDigest().array()) + " "
+                + hex.formatHex(first.array()) + " " + hex.formatHex(voters.encode().array());
         return UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
     }
 

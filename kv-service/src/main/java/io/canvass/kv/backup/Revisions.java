@@ -1,5 +1,6 @@
 package io.canvass.kv.backup;
 
+import io.canvass.kv.store.model.ClockRaise;
 import io.canvass.kv.store.model.Commands;
 
 /**
@@ -7,9 +8,6 @@ import io.canvass.kv.store.model.Commands;
  * revisions must never be reused for other values.
  */
 public final class Revisions {
-    /** Meant to exceed the number of writes between two backups. It covers 27 hours at 10,000 writes per second. */
-    public static final long DEFAULT_RAISE = 1_000_000_000L;
-
     /** Every JSON parser keeps integers exact up to this value. */
     private static final long MAX_REVISION = 1L << 53;
 
@@ -24,7 +22,7 @@ public final class Revisions {
             throw new IllegalArgumentException("The revision increase must be from 1 to " + Commands.MAX_REVISION_RAISE
                     + ", but is " + raise + ".");
         }
-        if (revision > MAX_REVISION - raise) {
+        if (revision > MAX_REVISION - Math.max(raise, ClockRaise.FIXED_RAISE)) {
             throw new IllegalArgumentException("Revision " + revision + " raised by " + raise + " would be above "
                     + MAX_REVISION + ", the highest that all clients can read. Raise it by less.");
         }

@@ -93,7 +93,7 @@ public final class SoleSurvivor {
                 DataPaths.raft(dataDir),
                 clusterId,
                 found.state().appliedIndex(),
-                Commands.raiseRevision(raise),
+                Commands.raiseRevision(raise, clock.millis()),
                 clock.millis());
         return clusterId;
     }

@@ -43,7 +43,7 @@ final class AlarmList {
     private static boolean needsAlarm(Outage outage) {
         return switch (outage.kind()) {
             case REMOVED, JOINING, CATCHING_UP, STALLED, CUT_OFF, NO_LEADER -> true;
-            case STUCK, DAMAGED, STARTING, AWAITING_PROMOTION, STOPPING -> false;
+            case STUCK, DAMAGED, STARTING, EMPTY_START, AWAITING_PROMOTION, STOPPING -> false;
         };
     }
 

@@ -133,6 +133,11 @@ public final class NodeHealth implements NodeAlarms, Outages, AutoCloseable {
     }
 
     @Override
+    public Optional<String> whyClientsAreRefused() {
+        return gate.whyClientsAreRefused();
+    }
+
+    @Override
     public boolean hasCaughtUp() {
         return raft.status().caughtUp();
     }
@@ -153,8 +158,9 @@ public final class NodeHealth implements NodeAlarms, Outages, AutoCloseable {
         long hangMillis = hang.millis(longestWaitMillis(status), 0, awake.at(thread.host().nanoTime()));
         long loopHangMillis = Math.min(status.loopAgeMillis(), hangMillis);
         long silenceMillis = silence.millis(status.leaderContactAgeMillis(), loopHangMillis, raft.listeningNanos());
-        return new NodeStatus(
-                status, gate.state(), members.state(), properties, lasting.outage(), silenceMillis, hangMillis);
+        Optional<Outage> outage =
+                whyClientsAreRefused().map(why -> new Outage(Outage.Kind.EMPTY_START, why)).or(lasting::outage);
+        return new NodeStatus(status, gate.state(), members.state(), properties, outage, silenceMillis, hangMillis);
     }
 
     private static long longestWaitMillis(RaftStatus status) {
@@ -231,7 +237,7 @@ public final class NodeHealth implements NodeAlarms, Outages, AutoCloseable {
         }
         return nodeStatus.outage().map(outage -> switch (outage.kind()) {
             case STUCK, DAMAGED, REMOVED, STALLED, CUT_OFF, NO_LEADER -> Status.DOWN;
-            case STARTING, JOINING, CATCHING_UP, AWAITING_PROMOTION, STOPPING -> Status.OUT_OF_SERVICE;
+            case STARTING, JOINING, CATCHING_UP, EMPTY_START, AWAITING_PROMOTION, STOPPING -> Status.OUT_OF_SERVICE;
         }).orElse(Status.UP);
     }
 

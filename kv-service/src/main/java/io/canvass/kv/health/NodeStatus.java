@@ -18,7 +18,7 @@ import io.canvass.raft.runtime.RaftStatus;
 /**
  * Interprets the replica's status for the health probes. See the probe table in docs/reference/health.md.
  *
- * @param lasting see {@link LastingFault}
+ * @param lasting an empty start, or a {@link LastingFault}
  * @param silenceMillis the {@link ObservedAge} of the last contact with a leader
  * @param hangMillis the {@link ObservedAge} of the loop's last pass or of a waiting write, whichever is older
  */

@@ -15,6 +15,7 @@ public record Outage(Kind kind, String reason) {
         STARTING,
         JOINING,
         CATCHING_UP,
+        EMPTY_START,
         STALLED,
         CUT_OFF,
         AWAITING_PROMOTION,
@@ -28,7 +29,7 @@ public record Outage(Kind kind, String reason) {
      */
     public boolean shedsClients() {
         return switch (kind) {
-            case STUCK, DAMAGED, REMOVED, STARTING, JOINING, CATCHING_UP, STALLED, CUT_OFF -> true;
+            case STUCK, DAMAGED, REMOVED, STARTING, JOINING, CATCHING_UP, EMPTY_START, STALLED, CUT_OFF -> true;
             case AWAITING_PROMOTION, NO_LEADER, STOPPING -> false;
         };
     }

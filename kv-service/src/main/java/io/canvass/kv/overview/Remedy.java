@@ -22,7 +22,7 @@ public record Remedy(String text, String runbook) {
                     "Renew the certificate or its CA, and replace the node's files before you restart any node.",
                     "docs/operate/tls.md");
             case "STARTED_EMPTY" -> runbook("Stop all nodes, and restore with sudo canvass restore or kvctl restore."
-                    + " If the empty cluster is intended, move the earlier backups away.", "backup-and-restore");
+                    + " If the empty cluster is intended, run kvctl alarms --confirm-empty.", "backup-and-restore");
             case "LINK_BROKEN" -> runbook("Check the network between the two peer ports, in both directions."
                     + " Ask kvctl safe-to-stop before you stop any node.", "alerts");
             case "STUCK" -> runbook("Keep the node's log, fix the cause that it names, and restart the node.", "alerts");

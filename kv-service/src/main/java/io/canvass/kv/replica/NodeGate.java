@@ -1,6 +1,7 @@
 package io.canvass.kv.replica;
 
 import java.util.Optional;
+import java.util.function.Supplier;
 
 import io.canvass.kv.replica.ReplicationException.Reason;
 import org.springframework.boot.web.server.context.WebServerApplicationContext;
@@ -13,6 +14,7 @@ import org.springframework.context.SmartLifecycle;
 public final class NodeGate implements SmartLifecycle {
     private volatile State state = State.STARTING;
     private volatile String whyNoMember = "";
+    private volatile Supplier<Optional<String>> whyNoClients = Optional::empty;
 
     /** The node passes through these states in order. */
     public enum State {
@@ -47,6 +49,16 @@ public final class NodeGate implements SmartLifecycle {
      */
     public void remove(String why) {
         whyNoMember = why;
+    }
+
+    /** @param why is asked for each request, so it must be cheap */
+    public void refuseClientsWhile(Supplier<Optional<String>> why) {
+        whyNoClients = why;
+    }
+
+    /** Why this node refuses all use of the store, but still serves operators. A sentence without a full stop. */
+    public Optional<String> whyClientsAreRefused() {
+        return whyNoClients.get();
     }
 
     /** Why this node rejects requests; empty if it accepts them. */

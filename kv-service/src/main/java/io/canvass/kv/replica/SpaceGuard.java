@@ -57,7 +57,7 @@ public final class SpaceGuard {
             // reach the log.
             case DELETE, DELETE_RANGE, COMPACT, LEASE_KEEP_ALIVE, LEASE_REVOKE, LEASE_EXPIRE, LOCK_RELEASE, RAISE_REVISION,
                     FIRST_REVISION, LEASE_KEEP_ALIVES, ROLE_PUT, ROLE_DELETE, PRINCIPAL_PUT, PRINCIPAL_DELETE, TOKEN_ROTATE,
-                    AUTH_EDIT, LEASE_CHECKPOINT, KIND_NOT_SET -> false;
+                    AUTH_EDIT, LEASE_CHECKPOINT, EMPTY_START, KIND_NOT_SET -> false;
         };
     }
 

@@ -1,6 +1,7 @@
 package io.canvass.kv.service;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 import io.canvass.kv.security.AuditLog;
@@ -16,6 +17,7 @@ public final class Admission {
     private final RateLimits rates;
     private final Budgets budgets;
     private final ReadBarrier reads;
+    private final Outages outages;
 
     /** What a request does, as far as admission and the audit log are concerned. */
     public enum Effect {
@@ -26,19 +28,25 @@ public final class Admission {
         ADMINISTER
     }
 
-    public Admission(Security security, AuditLog audit, RateLimits rates, Budgets budgets, ReadBarrier reads) {
+    public Admission(
+            Security security, AuditLog audit, RateLimits rates, Budgets budgets, ReadBarrier reads, Outages outages) {
         this.security = security;
         this.audit = audit;
         this.rates = rates;
         this.budgets = budgets;
         this.reads = reads;
+        this.outages = outages;
     }
 
     /**
-     * Counts a request towards its address's rate limit. Call it first, and only for requests that use the store, so that
-     * operators can always reach a node.
+     * Refuses a request after an empty start, and counts it towards its address's rate limit. Call it first, and only
+     * for requests that use the store, so that operators can always reach a node.
      */
-    public void limitRate(String address) {
+    public void admitClient(String address) {
+        Optional<String> why = outages.whyClientsAreRefused();
+        if (why.isPresent()) {
+            throw Refusal.of(Refusal.Kind.OUT_OF_SERVICE, why.get() + ". Nothing was done.");
+        }
         rates.admit(address);
     }
 

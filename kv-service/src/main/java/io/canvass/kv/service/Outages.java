@@ -10,6 +10,9 @@ public interface Outages {
      */
     Optional<String> cannotServe();
 
+    /** Why the node refuses every request that uses the store, as a sentence without a full stop. Cheap. */
+    Optional<String> whyClientsAreRefused();
+
     /**
      * Whether the node has caught up after its start. Until then, its state may be older than what it has served
      * before.

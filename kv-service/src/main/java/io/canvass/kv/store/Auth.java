@@ -86,7 +86,8 @@ final class Auth {
 
     private static boolean isUpkeep(Command command) {
         return command.hasCompact() || command.hasLeaseExpire() || command.hasLeaseCheckpoint()
-                || command.hasRaiseRevision() || command.hasFirstRevision();
+                || command.hasRaiseRevision() || command.hasFirstRevision()
+                || (command.hasEmptyStart() && !command.getEmptyStart().getConfirmed());
     }
 
     private static LongStream namedLeases(Command command) {

@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import io.canvass.kv.store.model.AuthState;
 import io.canvass.kv.store.model.CommandRefusals;
 import io.canvass.kv.store.model.Commands;
+import io.canvass.kv.store.model.EmptyStartState;
 import io.canvass.kv.store.model.EntryFaultException;
 import io.canvass.kv.store.model.KeyState;
 import io.canvass.kv.store.model.StoreException;
@@ -61,6 +62,7 @@ final class CommandBatch implements AutoCloseable {
     private final AtMostOnce once;
     private final Auth auth;
     private final Migration migration;
+    private final Restarts restarts;
     /** A step of a migration ends its batch. It may discard rows, and observers must see the start and the end of a migration. */
     private boolean complete;
 
@@ -79,6 +81,7 @@ final class CommandBatch implements AutoCloseable {
         once = new AtMostOnce(batch);
         auth = new Auth(batch, authBefore);
         migration = new Migration(batch, leases);
+        restarts = new Restarts(batch, leases, migration);
         appliedIndex = before.appliedIndex();
         appliedEpoch = before.appliedEpoch();
     }
@@ -106,7 +109,8 @@ final class CommandBatch implements AutoCloseable {
     private Result apply(Entry entry, boolean awaited) throws EntryFaultException {
         requireNext(entry);
         Result result = switch (entry.kind()) {
-            case LEADER_CHANGE, CONFIGURATION -> Result.getDefaultInstance();
+            case LEADER_CHANGE -> leaderChanged(entry);
+            case CONFIGURATION -> Result.getDefaultInstance();
             case COMMAND -> command(entry, awaited);
         };
         applied(entry);
@@ -141,6 +145,20 @@ final class CommandBatch implements AutoCloseable {
         }
     }
 
+    private Result leaderChanged(Entry entry) {
+        try {
+            restarts.leaderChanged(entry);
+            return Result.getDefaultInstance();
+        } catch (RocksDBException e) {
+            throw unprepared(entry, e);
+        }
+    }
+
+    private static StoreException unprepared(Entry entry, RocksDBException e) {
+        return new StoreException("The entry at index " + entry.index() + " could not be prepared for the state"
+                + " store: " + e.getMessage() + ". Nothing of this batch was applied.", e);
+    }
+
     private Result command(Entry entry, boolean awaited) throws EntryFaultException {
         Command command;
         try {
@@ -154,12 +172,14 @@ final class CommandBatch implements AutoCloseable {
         // The result of a command with an idempotency key is stored, so it is needed in full.
         keys.show(awaited || command.hasIdempotency() ? Keys.Shown.VALUES : Keys.Shown.VERSIONS);
         try {
-            raiseFormat(Commands.versionOfEffect(command));
+            // A raise by the clock needs only the system rows. So nodes with a capped protocol can be restored.
+            raiseFormat(command.getRaiseRevision().hasSinceMillis()
+                    ? RaftConfig.TRANSACTIONS_VERSION
+                    : Commands.versionOfEffect(command));
             batch.reach(entry.timestampMillis());
             return answered(command, entry);
         } catch (RocksDBException e) {
-            throw new StoreException("The entry at index " + entry.index() + " could not be prepared for the state"
-                    + " store: " + e.getMessage() + ". Nothing of this batch was applied.", e);
+            throw unprepared(entry, e);
         } catch (StoreException e) {
             // The other replicas may have intact rows and apply the entry, so this one must halt instead of skipping it.
             throw e;
@@ -225,7 +245,8 @@ final class CommandBatch implements AutoCloseable {
         return switch (command.getKindCase()) {
             case PUT -> put(command.getPut());
             case DELETE -> delete(command.getDelete());
-            case RAISE_REVISION -> raise(command.getRaiseRevision().getBy());
+            case RAISE_REVISION -> restarts.raise(command.getRaiseRevision());
+            case EMPTY_START -> restarts.apply(command.getEmptyStart());
             case FIRST_REVISION -> firstRevision();
             case MIGRATION -> migrate(command.getMigration(), entry);
             case COMPACT -> compact(command.getCompact());
@@ -289,16 +310,6 @@ final class CommandBatch implements AutoCloseable {
     private Result.Builder checkpoint(LeaseCheckpoint checkpoint, Entry entry) throws RocksDBException {
         if (checkpoint.getEpoch() == entry.epoch()) {
             leases.checkpoint(checkpoint);
-        }
-        return Result.newBuilder();
-    }
-
-    private Result.Builder raise(long by) throws RocksDBException {
-        leases.voidCheckpoints();
-        if (batch.isMigrating()) {
-            migration.raiseAtEnd(by);
-        } else {
-            batch.raiseRevision(by);
         }
         return Result.newBuilder();
     }
@@ -394,6 +405,11 @@ final class CommandBatch implements AutoCloseable {
     /** The roles and principals, including this batch's changes. */
     AuthState auth() {
         return auth.state();
+    }
+
+    /** Empty unless this batch has changed it. */
+    Optional<EmptyStartState> emptyStart() {
+        return restarts.emptyStart();
     }
 
     /** Atomically writes the batch together with the new applied index. */

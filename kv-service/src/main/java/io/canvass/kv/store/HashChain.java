@@ -59,7 +59,8 @@ final class HashChain {
         LARGE_RESULT_DROPPED(20),
         MIGRATION_CHANGED(21),
         AUTH_REQUIRED(30),
-        AUTHORED(31);
+        AUTHORED(31),
+        EMPTY_START(32);
 
         private final int code;
 

@@ -34,7 +34,7 @@ public record LeaseDemand(long stored, int added) {
             case MIGRATION -> (int) MigratedData.leasesOf(command.getMigration()).count();
             case DELETE, DELETE_RANGE, COMPACT, RAISE_REVISION, FIRST_REVISION, LEASE_KEEP_ALIVE, LEASE_KEEP_ALIVES,
                     LEASE_REVOKE, LEASE_EXPIRE, LEASE_CHECKPOINT, LOCK_RELEASE, ROLE_PUT, ROLE_DELETE, PRINCIPAL_PUT,
-                    PRINCIPAL_DELETE, TOKEN_ROTATE, AUTH_EDIT, KIND_NOT_SET -> 0;
+                    PRINCIPAL_DELETE, TOKEN_ROTATE, AUTH_EDIT, EMPTY_START, KIND_NOT_SET -> 0;
         };
     }
 

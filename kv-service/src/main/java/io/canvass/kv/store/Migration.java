@@ -49,7 +49,7 @@ final class Migration {
         // A compaction cannot pass the store's own revision, which is not above the copy's.
         return switch (command.getKindCase()) {
             case MIGRATION, RAISE_REVISION, FIRST_REVISION, COMPACT, ROLE_PUT, ROLE_DELETE, PRINCIPAL_PUT, PRINCIPAL_DELETE,
-                    TOKEN_ROTATE, AUTH_EDIT ->
+                    TOKEN_ROTATE, AUTH_EDIT, EMPTY_START ->
                 Optional.empty();
             case PUT, DELETE, DELETE_RANGE, TXN, ADD, LEASE_GRANT, LEASE_KEEP_ALIVE, LEASE_KEEP_ALIVES, LEASE_REVOKE, LEASE_EXPIRE,
                     LOCK_ACQUIRE, LOCK_RELEASE, LEASE_CHECKPOINT, KIND_NOT_SET ->
@@ -61,6 +61,12 @@ final class Migration {
     void raiseAtEnd(long by) throws RocksDBException {
         MigrationState state = stored();
         store(state.toBuilder().setRaise(Math.addExact(state.getRaise(), by)));
+    }
+
+    /** The store's revision if the migration ended now. */
+    long revisionAtEnd() {
+        MigrationState state = stored();
+        return Math.max(batch.revision(), state.getRevision()) + state.getRaise();
     }
 
     /** @param step a step that passed {@link Validity} */

@@ -40,6 +40,7 @@ import io.canvass.raft.core.Bytes;
  *   <tr><td>20 authentication is required</td><td>none</td><td>empty, from format 8</td></tr>
  *   <tr><td>24 automatic compaction</td><td>none</td><td>{@link QuietCheck}: first and last revision, from format 8</td></tr>
  *   <tr><td>26 lease time</td><td>none</td><td>{@link CheckpointTime}, from format 9</td></tr>
+ *   <tr><td>28 empty start</td><td>none</td><td>0 if it is held and 1 if it is confirmed, from format 12</td></tr>
  * </table>
  */
 final class SystemLayout {
@@ -61,6 +62,7 @@ final class SystemLayout {
     static final byte AUTH_REQUIRED = 20;
     static final byte AUTOMATIC_COMPACTION = 24;
     static final byte CHECKPOINT_TIME = 26;
+    static final byte EMPTY_START = 28;
 
     static final byte ATTACHED_KEY = 1;
     static final byte ATTACHED_TICKET = 2;
@@ -100,6 +102,10 @@ final class SystemLayout {
 
     static byte[] automaticCompaction() {
         return new byte[] {AUTOMATIC_COMPACTION};
+    }
+
+    static byte[] emptyStart() {
+        return new byte[] {EMPTY_START};
     }
 
     static byte[] checkpointTime() {

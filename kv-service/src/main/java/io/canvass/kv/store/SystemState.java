@@ -1,7 +1,10 @@
 package io.canvass.kv.store;
 
 import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.Set;
 
+import io.canvass.kv.store.model.ClockRaise;
 import io.canvass.kv.store.model.StoreException;
 
 /**
@@ -14,6 +17,8 @@ final class SystemState {
 
     private static final int BYTES_WITH_AUTH = BYTES + Long.BYTES;
     private static final int BYTES_WITH_RESULTS = BYTES_WITH_AUTH + ResultCounters.BYTES;
+    private static final Set<Integer> SIZES = Set.of(BYTES, BYTES_WITH_AUTH, BYTES_WITH_RESULTS);
+    private static final int RAISE_BYTES = 2 * Long.BYTES;
 
     /** The log time: the highest entry timestamp so far, in milliseconds since 1970. */
     long timeMillis;
@@ -35,8 +40,15 @@ final class SystemState {
     /** Whether the row includes {@link #results}, as it does from format 6. */
     boolean withResults;
 
+    /**
+     * The raise that waits for the next entry of a leader. It ends the row in any format. A release that does not know
+     * it refuses the row for its length, but can open the store again once the raise is done.
+     */
+    Optional<ClockRaise> pendingRaise = Optional.empty();
+
     byte[] encode() {
-        ByteBuffer row = ByteBuffer.allocate(withResults ? BYTES_WITH_RESULTS : withAuth ? BYTES_WITH_AUTH : BYTES)
+        int size = withResults ? BYTES_WITH_RESULTS : withAuth ? BYTES_WITH_AUTH : BYTES;
+        ByteBuffer row = ByteBuffer.allocate(pendingRaise.isPresent() ? size + RAISE_BYTES : size)
                 .putLong(timeMillis)
                 .putLong(sampledMillis)
                 .putLong(lastLease)
@@ -51,11 +63,13 @@ final class SystemState {
         if (withResults) {
             results.writeTo(row);
         }
+        pendingRaise.ifPresent(raise -> row.putLong(raise.by()).putLong(raise.sinceMillis()));
         return row.array();
     }
 
     static SystemState decode(byte[] row) {
-        if (row.length != BYTES && row.length != BYTES_WITH_AUTH && row.length != BYTES_WITH_RESULTS) {
+        int size = SIZES.contains(row.length) ? row.length : row.length - RAISE_BYTES;
+        if (!SIZES.contains(size)) {
             throw StoreException.damaged("its system state row is " + row.length + " bytes long instead of " + BYTES);
         }
         ByteBuffer in = ByteBuffer.wrap(row);
@@ -68,11 +82,14 @@ final class SystemState {
         state.nextReceipt = in.getLong();
         state.receipts = in.getLong();
         state.receiptBytes = in.getLong();
-        state.withAuth = row.length >= BYTES_WITH_AUTH;
+        state.withAuth = size >= BYTES_WITH_AUTH;
         state.authRevision = state.withAuth ? in.getLong() : 0;
-        state.withResults = row.length == BYTES_WITH_RESULTS;
+        state.withResults = size == BYTES_WITH_RESULTS;
         if (state.withResults) {
             state.results.readFrom(in);
+        }
+        if (size < row.length) {
+            state.pendingRaise = Optional.of(new ClockRaise(in.getLong(), in.getLong()));
         }
         return state;
     }

@@ -2,6 +2,7 @@ package io.canvass.kv.tools;
 
 import java.io.PrintWriter;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 
 import io.canvass.kv.tools.cli.ClusterClient;
@@ -13,6 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
@@ -29,10 +31,25 @@ final class AlarmsCommand implements Callable<Integer> {
     @Option(names = "--disarm", description = "Clear alarms about past events. Alarms about ongoing conditions remain.")
     private boolean disarm;
 
+    @Option(
+            names = "--confirm-empty",
+            description = "Confirm that the cluster is meant to start empty, although earlier backups have data. This"
+                    + " ends the alarm STARTED_EMPTY permanently, and the nodes serve clients. Lists no alarms.")
+    private boolean confirmEmpty;
+
     @Override
     public Integer call() {
+        if (confirmEmpty && disarm) {
+            throw new ParameterException(
+                    Objects.requireNonNull(spec).commandLine(), "Give either --disarm or --confirm-empty.");
+        }
         PrintWriter out = Output.of(spec);
         try (ClusterClient client = cluster.client()) {
+            if (confirmEmpty) {
+                ClusterClient.Answer done = client.change("POST", "/v1/alarms/confirm-empty", Map.of());
+                out.println(cluster.json() ? done.text().strip() : "Confirmed that the empty cluster is intended.");
+                return ExitStatus.DONE;
+            }
             ClusterClient.Answer answer =
                     disarm ? client.change("DELETE", "/v1/alarms", Map.of()) : client.get("/v1/alarms");
             if (cluster.json()) {

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 
-import io.canvass.kv.backup.Revisions;
 import io.canvass.kv.backup.SoleSurvivor;
 import io.canvass.kv.backup.SoleSurvivor.DamagedEnd;
 import io.canvass.kv.tools.cli.ExitStatus;
@@ -51,9 +50,8 @@ final class RecoverCommand implements Callable<Integer> {
     @Option(
             names = "--bump",
             paramLabel = "N",
-            description = "Amount to add to the revision, so that revisions of lost writes are not reused. Default:"
-                    + " ${DEFAULT-VALUE}.")
-    private long bump = Revisions.DEFAULT_RAISE;
+            description = "Least amount to add to the revision. The clock normally raises it by much more.")
+    private long bump = 1;
 
     @Override
     public Integer call() throws Exception {
@@ -113,7 +111,7 @@ final class RecoverCommand implements Callable<Integer> {
             out.println("  This node will reject them, because they have the old cluster id. Wipe their data"
                     + " directories before they join again.");
         }
-        out.printf("- The revision is raised by %d, and earlier history counts as compacted. Watches must start over.%n", bump);
+        out.println("- The revision jumps ahead, and earlier history counts as compacted. Watches must start over.");
     }
 
     private static String names(List<Configuration.Member> members) {

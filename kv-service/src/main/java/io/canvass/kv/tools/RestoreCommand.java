@@ -14,7 +14,6 @@ import java.util.concurrent.Callable;
 import io.canvass.kv.backup.InvalidSnapshotException;
 import io.canvass.kv.backup.ReplacingRestore;
 import io.canvass.kv.backup.Restore;
-import io.canvass.kv.backup.Revisions;
 import io.canvass.kv.backup.SnapshotCheck;
 import io.canvass.kv.backup.SnapshotHeader;
 import io.canvass.kv.backup.archive.OpenBackup;
@@ -82,9 +81,9 @@ final class RestoreCommand implements Callable<Integer> {
     @Option(
             names = "--bump",
             paramLabel = "N",
-            description = "Amount to add to the revision, so that no ETag is reused. Must exceed the number of writes"
-                    + " since the snapshot. Default: ${DEFAULT-VALUE}.")
-    private long bump = Revisions.DEFAULT_RAISE;
+            description = "Least amount to add to the revision. The first leader's clock normally raises it by much"
+                    + " more.")
+    private long bump = 1;
 
     @Option(
             names = "--replace",
@@ -198,7 +197,7 @@ final class RestoreCommand implements Callable<Integer> {
                 from.revision(), from.keyCount(), from.index(), from.epoch());
         out.printf("node        %s, directory %s%n", restored.identity().nodeId(), restored.identity().directoryId());
         out.printf("cluster     %s (new)%n", restored.identity().clusterId());
-        out.printf("revision    %d once the new cluster has a leader; earlier history counts as compacted%n",
+        out.printf("revision    about %d once the new cluster has a leader; earlier history counts as compacted%n",
                 restored.revision());
         replaced.aside().ifPresent(aside -> out.printf("old data    %s; delete it when the new cluster works%n", aside));
         out.println("Restored into " + node.dataDir() + ". Start the node when all voters are restored, without"

@@ -135,6 +135,7 @@ class EveryEndpointTest {
             rule("GET /v1/certificates", "/v1/certificates", "", false, Right.MONITOR),
             rule("GET /v1/alarms", "/v1/alarms", "", false, Right.MONITOR),
             rule("DELETE /v1/alarms", "/v1/alarms", "", false, Right.ADMIN),
+            rule("POST /v1/alarms/confirm-empty", "/v1/alarms/confirm-empty", "", false, Right.ADMIN),
             rule("GET /v1/cluster", "/v1/cluster", "", false, Right.MONITOR),
             rule("GET /v1/cluster/status", "/v1/cluster/status", "", false, Right.MONITOR),
             rule("GET /v1/cluster/elections", "/v1/cluster/elections", "", false, Right.MONITOR),

@@ -17,6 +17,11 @@ public final class FakeOutages implements Outages {
     }
 
     @Override
+    public Optional<String> whyClientsAreRefused() {
+        return Optional.empty();
+    }
+
+    @Override
     public Optional<String> cannotServe() {
         return reason;
     }

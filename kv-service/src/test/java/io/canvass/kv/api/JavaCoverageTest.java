@@ -48,8 +48,9 @@ class JavaCoverageTest {
             "getMembers?", "The status has all members",
             "watch\\?(from-revision|events|max-staleness|max-lag|min-revision)",
             "A watch resumes by Last-Event-ID, and starts at a current node. A listener can filter",
-            "getMigration|applyMigrationStep|applyAccess|getLoadedCertificates|backUpNow|.*Identit(y|ies)",
-            "They serve kvctl migrate-etcd, kvctl access apply, kvctl identity, kvctl init and kvctl snapshot now",
+            "getMigration|applyMigrationStep|applyAccess|getLoadedCertificates|backUpNow|.*Identit(y|ies)"
+                    + "|confirmEmptyStart",
+            "They serve kvctl's migrate-etcd, access apply, identity, init, snapshot now and alarms --confirm-empty",
             "checkRoot|checkCredentials|getProblems?|getChanges", "They serve load balancers, browsers and people");
 
     private static final Duration TIME = Duration.ofSeconds(5);

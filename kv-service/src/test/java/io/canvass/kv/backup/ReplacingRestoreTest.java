@@ -4,6 +4,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -12,7 +13,12 @@ import java.util.stream.Stream;
 
 import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.config.DataPaths;
+import io.canvass.kv.store.KvStore;
+import io.canvass.kv.store.model.Commands;
 import io.canvass.kv.tasks.Progress;
+import io.canvass.raft.core.Entry;
+import io.canvass.raft.core.EntryKind;
+import io.canvass.raft.core.LeaderChange;
 import io.canvass.raft.storage.Formation;
 import io.canvass.raft.storage.OfflineRaftStore;
 import io.canvass.raft.storage.RaftStore;
@@ -95,9 +101,18 @@ class ReplacingRestoreTest {
 
     @Test
     void revisionsOfTheOldDataAreNotUsedAgain() throws Exception {
-        assertThatThrownBy(() -> restore(snapshot, 24)).hasMessageContainingAll("reached revision 30", "from 29", "--bump 1000000025");
-        assertUnchanged();
-        assertThat(restore(snapshot, 25).restored().revision()).isEqualTo(30);
+        assertThat(restore(snapshot, 1).restored().revision()).isGreaterThan(30);
+        long farAhead = Instant.parse("2200-01-01T00:00:00Z").toEpochMilli();
+        try (KvStore store = KvStore.open(DataPaths.state(dataDir))) {
+            store.apply(List.of(
+                    new Entry(6, Copies.EPOCH, EntryKind.COMMAND, 0, Commands.raiseRevision(1, farAhead - 1)),
+                    new Entry(7, Copies.EPOCH, EntryKind.LEADER_CHANGE, 0, LeaderChange.data("n1", farAhead))));
+        }
+        UUID cluster = clusterOf(dataDir);
+        assertThatThrownBy(() -> restore(snapshot, 1))
+                .hasMessageContainingAll("reached revision " + farAhead * 1000, "clock", "move the old data away");
+        assertThat(names(dataDir)).containsExactly("before-restore-1", "raft", "state");
+        assertThat(clusterOf(dataDir)).isEqualTo(cluster);
     }
 
     @Test

@@ -22,6 +22,8 @@ import io.canvass.kv.tasks.Progress;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.Entry;
+import io.canvass.raft.core.EntryKind;
+import io.canvass.raft.core.LeaderChange;
 import io.canvass.raft.core.LogPosition;
 import io.canvass.raft.core.StoredState;
 import io.canvass.raft.storage.Formation;
@@ -75,7 +77,7 @@ class RestoreTest {
             Restore.Restored restored = restore(id, id.equals("n2") ? OTHER_ORDER : VOTERS, RAISE);
             directories.add(restored.identity().directoryId());
             clusters.add(restored.identity().clusterId());
-            assertThat(restored.revision()).isEqualTo(KEYS + RAISE);
+            assertThat(restored.revision()).isGreaterThanOrEqualTo(KEYS + RAISE);
             OfflineRaftStore.Contents log = OfflineRaftStore.look(DataPaths.raft(dataDir(id)));
             assertThat(log.identity().nodeId()).isEqualTo(id);
             assertThat(log.configuration()).isEqualTo(ClusterPlan.voters("n1", VOTERS));
@@ -87,7 +89,7 @@ class RestoreTest {
     }
 
     @Test
-    void theFirstEntryRaisesTheRevisionSoThatNoETagIsGivenTwice() throws Exception {
+    void theFirstLeaderRaisesTheRevisionSoThatNoETagIsGivenTwice() throws Exception {
         restore("n1", List.of(), RAISE);
         Path dataDir = dataDir("n1");
         try (KvStore store = KvStore.open(DataPaths.state(dataDir));
@@ -97,15 +99,18 @@ class RestoreTest {
             StoredState found = log.recovered(store.appliedIndex());
             List<Entry> left = log.read(store.appliedIndex() + 1, found.lastIndex(), Integer.MAX_VALUE);
             store.apply(left);
+            long now = Copies.NOW.toEpochMilli() + 1;
+            store.apply(List.of(
+                    new Entry(KEYS + 2, Copies.EPOCH + 2, EntryKind.LEADER_CHANGE, 0, LeaderChange.data("n1", now))));
             StoreState state = store.state();
-            assertThat(state.revision()).isEqualTo(KEYS + RAISE);
-            assertThat(state.compactRevision()).isEqualTo(KEYS + RAISE);
+            assertThat(state.revision()).isEqualTo(now * 1000);
+            assertThat(state.compactRevision()).isEqualTo(now * 1000);
             assertThat(state.keyCount()).isEqualTo(KEYS);
             assertThat(store.get(Bytes.ofUtf8("key/3")).value().orElseThrow().modRevision()).isEqualTo(4);
             store.apply(List.of(new Entry(
-                    KEYS + 2, Copies.EPOCH + 2, left.getFirst().kind(), 0, Copies.put(1, "key/3", "new").data())));
+                    KEYS + 3, Copies.EPOCH + 2, left.getFirst().kind(), 0, Copies.put(1, "key/3", "new").data())));
             assertThat(store.get(Bytes.ofUtf8("key/3")).value().orElseThrow().modRevision())
-                    .isEqualTo(KEYS + RAISE + 1);
+                    .isEqualTo(now * 1000 + 1);
         }
     }
 

@@ -11,7 +11,10 @@ import io.canvass.kv.store.KvStore;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.Effect;
+import io.canvass.raft.core.Entry;
+import io.canvass.raft.core.EntryKind;
 import io.canvass.raft.core.HardState;
+import io.canvass.raft.core.LeaderChange;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.core.Token;
 import io.canvass.raft.storage.Formation;
@@ -71,7 +74,10 @@ class SoleSurvivorTest {
             store.apply(log.read(3, 6, Integer.MAX_VALUE));
             assertThat(store.get(Bytes.ofUtf8("a")).value().orElseThrow().value().toUtf8()).isEqualTo("3");
             assertThat(store.get(Bytes.ofUtf8("b")).value().orElseThrow().modRevision()).isEqualTo(2);
-            assertThat(store.state().revision()).isEqualTo(3 + RAISE);
+            long now = Copies.NOW.toEpochMilli() + 1;
+            store.apply(List.of(
+                    new Entry(7, Copies.EPOCH + 2, EntryKind.LEADER_CHANGE, 0, LeaderChange.data("n2", now))));
+            assertThat(store.state().revision()).isEqualTo(now * 1000);
         }
         SoleSurvivor.Findings after = new SoleSurvivor(dataDir).look();
         assertThat(after.abandoned()).isEmpty();

@@ -265,7 +265,7 @@ final class CheckpointRun implements AutoCloseable {
     /** Makes the log look like that of a restored cluster, whose backup lacks a renewal of this lease. */
     void restoreAfterLostRenewal(long id) {
         Optional.ofNullable(leases.get(id)).ifPresent(lease -> promise(lease, now + lease.ttl));
-        var _ = append(leader.orElseThrow(), EntryKind.COMMAND, Commands.raiseRevision(1));
+        var _ = append(leader.orElseThrow(), EntryKind.COMMAND, Commands.raiseRevision(1, 0));
         pass(TICK);
         change(Change.RESTART);
     }

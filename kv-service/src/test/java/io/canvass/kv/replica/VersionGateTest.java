@@ -9,6 +9,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.canvass.kv.store.model.Commands;
+import io.canvass.kv.store.model.EmptyStartState;
 import io.canvass.proto.kv.v1.Add;
 import io.canvass.proto.kv.v1.AuthEdit;
 import io.canvass.proto.kv.v1.Authority;
@@ -124,7 +125,7 @@ class VersionGateTest {
         assertThat(List.of(put, delete)).allMatch(command -> Commands.requiredVersion(command) == Commands.FIRST_VERSION);
         Command raise = Command.newBuilder().setRaiseRevision(RaiseRevision.getDefaultInstance()).build();
         assertThat(Commands.requiredVersion(raise)).isEqualTo(RaftConfig.MEMBERS_VERSION);
-        assertThat(Command.KindCase.values()).as("a new kind needs a version and a line here").hasSize(24);
+        assertThat(Command.KindCase.values()).as("a new kind needs a version and a line here").hasSize(25);
         List<Command> ofTransactions = List.of(
                 Command.newBuilder().setCompact(Compact.getDefaultInstance()).build(),
                 Command.newBuilder().setDeleteRange(DeleteRange.getDefaultInstance()).build(),
@@ -212,6 +213,8 @@ class VersionGateTest {
                 put.toBuilder().setAuthority(Authority.newBuilder().addIdentity("team")),
                 Command.newBuilder().setPrincipalPut(PrincipalPut.newBuilder().setClaims(Claims.getDefaultInstance()))))
                 .allMatch(command -> Commands.requiredVersion(command.build()) == Commands.IDENTITIES_VERSION);
+        assertThat(Commands.requiredVersion(Commands.emptyStart(EmptyStartState.HELD)))
+                .isEqualTo(Commands.RESTARTS_VERSION);
         assertThatIllegalArgumentException().isThrownBy(() -> Commands.requiredVersion(Command.getDefaultInstance()));
     }
 
@@ -225,14 +228,14 @@ class VersionGateTest {
         messages.forEach((name, message) -> sizes.put(name, message.getFields().size()));
         enums.forEach((name, words) -> sizes.put(name, words.getValues().size()));
         assertThat(sizes).hasToString("{Abandon=1, Add=5, AuthEdit=9, Authority=5, Authorship=2, Claim=3, Claims=2,"
-                + " Command=28, Compact=3, Compare=11,"
+                + " Command=29, Compact=3, Compare=11,"
                 + " Content=3, Copy=1, Declare=3, Delete=3,"
-                + " DeleteRange=3, DueLease=2, Finish=3, FirstRevision=0, Follow=2, Get=1, Grant=3, Idempotency=6,"
+                + " DeleteRange=3, DueLease=2, EmptyStart=1, Finish=3, FirstRevision=0, Follow=2, Get=1, Grant=3, Idempotency=6,"
                 + " IdleLease=3, KeyRange=4, LeaseCheckpoint=3,"
                 + " LeaseExpire=3, LeaseGrant=2, LeaseKeepAlive=1, LeaseKeepAlives=1, LeaseRevoke=2, Load=2,"
                 + " LockAcquire=8, LockRelease=4, LockSpace=3, Membership=2, MigratedKey=6, MigratedLease=2, MigrationStep=10, Operation=7,"
                 + " Order=5, Password=2, Permit=4,"
-                + " Precondition=4, PrincipalDelete=1, PrincipalPut=9, Put=8, RaiseRevision=1, Range=11, Relation=7,"
+                + " Precondition=4, PrincipalDelete=1, PrincipalPut=9, Put=8, RaiseRevision=2, Range=11, Relation=7,"
                 + " RequiredEntry=2, Revisions=1, Right=7, RoleDelete=1, RolePut=3, SeriesPart=3, SetLeases=1,"
                 + " SetPassword=2, TokenRotate=4, Txn=5, User=5, WriteTag=3}");
     }

@@ -173,9 +173,9 @@ class StateCopiesTest {
         for (long by : new long[] {0, -1, Commands.MAX_REVISION_RAISE + 1}) {
             assertThatThrownBy(() -> Commands.parse(Bytes.wrap(raise(by).toByteArray())))
                     .isInstanceOf(IllegalArgumentException.class);
-            assertThatThrownBy(() -> Commands.raiseRevision(by)).isInstanceOf(IllegalArgumentException.class);
+            assertThatThrownBy(() -> Commands.raiseRevision(by, 0)).isInstanceOf(IllegalArgumentException.class);
         }
-        assertThat(Commands.parse(Commands.raiseRevision(7)).getRaiseRevision().getBy()).isEqualTo(7);
+        assertThat(Commands.parse(Commands.raiseRevision(7, 0)).getRaiseRevision().getBy()).isEqualTo(7);
     }
 
     private static Command raise(long by) {

@@ -157,7 +157,7 @@ public final class StoreModel {
             case LOCK_RELEASE -> leases.release(command.getLockRelease());
             case ROLE_PUT, ROLE_DELETE, PRINCIPAL_PUT, PRINCIPAL_DELETE, TOKEN_ROTATE -> auth.perform(command);
             case AUTH_EDIT -> throw new AssertionError("These changes are compared with etcd instead");
-            case MIGRATION, LEASE_CHECKPOINT, KIND_NOT_SET -> throw new AssertionError();
+            case MIGRATION, LEASE_CHECKPOINT, EMPTY_START, KIND_NOT_SET -> throw new AssertionError();
         };
         loosened.forEach(leases::endIfBare);
         loosened.clear();

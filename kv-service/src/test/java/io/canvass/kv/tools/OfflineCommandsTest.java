@@ -84,7 +84,7 @@ class OfflineCommandsTest {
             "restore", file, "--data-dir", dataDir, "--node-id", "n1", "--voters", "n1@127.0.0.1:7001,n2@127.0.0.1:7002"
         };
         assertThat(run(restore)).isEqualTo(ExitStatus.DONE);
-        assertThat(out.toString()).contains("revision 5, 5 keys", "(new)", "revision    1000000005", "Restored into");
+        assertThat(out.toString()).contains("revision 5, 5 keys", "(new)", "revision    about ", "Restored into");
         assertThat(run(restore)).isEqualTo(ExitStatus.REFUSED);
         assertThat(err.toString()).contains("is not empty (raft, state)");
         assertThat(run("restore", file, "--data-dir", dataDir)).isEqualTo(ExitStatus.USAGE);

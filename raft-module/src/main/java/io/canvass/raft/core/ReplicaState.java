@@ -3,6 +3,7 @@ package io.canvass.raft.core;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 import org.jspecify.annotations.Nullable;
@@ -59,6 +60,9 @@ final class ReplicaState {
 
     final RaftConfig config;
     final ReplicaLog log;
+    /** See {@link LeaderChange}. */
+    LongSupplier wallClockMillis = () -> 0;
+
     private final RandomGenerator random;
     private final long boot;
     private final boolean joined;

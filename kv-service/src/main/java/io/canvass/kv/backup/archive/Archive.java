@@ -17,9 +17,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import io.canvass.kv.backup.Backups;
-import io.canvass.kv.backup.Revisions;
 import io.canvass.kv.backup.SnapshotFormat;
 import io.canvass.kv.files.TextFile;
+import io.canvass.kv.store.model.ClockRaise;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -88,7 +88,7 @@ public final class Archive implements AutoCloseable {
             // A restored cluster begins after its predecessor has stopped, and far above its revisions.
             boolean continued = other.cluster().equals(newest.cluster())
                     ? other.revision() <= newest.revision() && !other.time().isBefore(lastEmpty)
-                    : !other.time().isAfter(since) && newest.revision() - other.revision() > Revisions.DEFAULT_RAISE / 2;
+                    : !other.time().isAfter(since) && isRaisedAbove(newest.revision(), other.revision());
             if (other.hasData() && !continued) {
                 throw new IOException("The newest backup, " + destination.locate(newest.name()) + ", does not continue "
                         + destination.locate(other.name()) + ". It may come from another cluster, from nodes that"
@@ -96,6 +96,11 @@ public final class Archive implements AutoCloseable {
             }
         }
         return newest;
+    }
+
+    /** Two restores that soon follow each other are closer than a fixed raise. */
+    private static boolean isRaisedAbove(long revision, long earlier) {
+        return revision - earlier > (ClockRaise.isFromClock(revision) ? 0 : ClockRaise.FIXED_RAISE / 2);
     }
 
     /**

@@ -18,8 +18,6 @@ import java.util.stream.Stream;
 import io.canvass.kv.backup.archive.StoredBackup;
 import io.canvass.kv.disk.DurableFile;
 import io.canvass.kv.files.TextFile;
-import io.canvass.kv.replica.Alarms;
-import io.canvass.proto.kv.v1.Alarm;
 import io.canvass.raft.storage.Formation;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,13 +30,14 @@ import org.slf4j.LoggerFactory;
  * file, which a restored node lacks. The first listing of a destination decides which backups are earlier, and the file
  * keeps the result. A restart, a store that is down or a clock that is wrong later therefore changes nothing.
  *
- * <p>One thread calls {@link #update} and {@link #names}. Any thread may call {@link #alarm}.
+ * <p>One thread calls {@link #update} and {@link #names}. Any thread may call the other methods.
  */
 public final class EarlierBackups {
     private static final String CLUSTER = "cluster-id";
     private static final String ID_IS_EXPLICIT = "cluster-id-is-explicit";
     private static final String FORMED_AT = "formed-at-seconds";
     private static final String DESTINATION = "destination";
+    private static final String FIRST_DESTINATION = "destination-at-formation";
     private static final String NAMES = "earlier-backups";
     private static final String NEWEST = "newest-remaining";
     private static final Logger LOG = LoggerFactory.getLogger(EarlierBackups.class);
@@ -48,27 +47,33 @@ public final class EarlierBackups {
     private final String destination;
     /** Empty unless this node formed this cluster. */
     private final Properties notes;
+    private final boolean isFirstDestination;
 
     EarlierBackups(Path file, UUID cluster, String destination) {
         this.file = file;
         this.cluster = cluster;
         this.destination = destination;
         this.notes = read(file, cluster);
+        this.isFirstDestination = !destination.isEmpty() && destination.equals(notes.getProperty(FIRST_DESTINATION));
     }
 
     /** Call it before the new cluster's log is created. */
-    public static void noteFormation(Path file, Formation.Founding formation, Instant now) {
+    public static void noteFormation(Path file, Formation.Founding formation, String destination, Instant now) {
         Properties notes = new Properties();
         notes.setProperty(CLUSTER, formation.clusterId().toString());
         notes.setProperty(ID_IS_EXPLICIT, Boolean.toString(formation.clusterIdIsExplicit()));
+        notes.setProperty(FIRST_DESTINATION, destination);
         notes.setProperty(FORMED_AT, Long.toString(now.getEpochSecond()));
         write(file, notes);
     }
 
-    /** @param listed the destination's backups, oldest first */
-    void update(List<StoredBackup> listed, Instant now) {
+    /**
+     * @param listed the destination's backups, oldest first
+     * @return whether the {@link #finding} may have changed
+     */
+    boolean update(List<StoredBackup> listed, Instant now) {
         if (notes.isEmpty()) {
-            return;
+            return false;
         }
         boolean first = !isListed();
         if (first) {
@@ -83,8 +88,9 @@ public final class EarlierBackups {
             notes.setProperty(NEWEST, newest);
             notes.setProperty(DESTINATION, destination);
             write(file, notes);
-            alarm().ifPresent(alarm -> LOG.warn("{}", alarm.getDetail()));
+            return true;
         }
+        return false;
     }
 
     private boolean isEarlier(StoredBackup backup, Instant now) {
@@ -95,7 +101,12 @@ public final class EarlierBackups {
         return backup.hasData() && !sinceFormation && !own;
     }
 
-    private boolean isListed() {
+    /** Whether this node formed this cluster with today's destination. */
+    boolean isFirstDestination() {
+        return isFirstDestination;
+    }
+
+    boolean isListed() {
         return destination.equals(notes.getProperty(DESTINATION));
     }
 
@@ -103,15 +114,13 @@ public final class EarlierBackups {
         return Stream.of(notes.getProperty(NAMES, "").split(",", -1)).collect(Collectors.toSet());
     }
 
-    Optional<Alarm> alarm() {
+    /** A clause that names the newest earlier backup that is still there. */
+    Optional<String> finding() {
         String newest = isListed() ? notes.getProperty(NEWEST, "") : "";
         if (newest.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(Alarms.of("STARTED_EMPTY", "this cluster started empty, although " + destination
-                + " has the backup " + newest + " with data. To get the data back, stop all nodes and run"
-                + " 'sudo canvass restore' on each installed node, or 'kvctl restore' elsewhere. If the empty cluster"
-                + " is intended, move the earlier backups away, or change kv.backup.destination"));
+        return Optional.of(destination + " has the backup " + newest + " with data");
     }
 
     private static Properties read(Path file, UUID cluster) {

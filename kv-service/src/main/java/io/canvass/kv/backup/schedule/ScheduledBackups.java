@@ -28,6 +28,7 @@ import io.canvass.kv.config.InvalidSettingException;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.files.TextFile;
 import io.canvass.kv.replica.Alarms;
+import io.canvass.kv.store.model.EmptyStartState;
 import io.canvass.kv.tasks.GuardedScheduler;
 import io.canvass.proto.kv.v1.Alarm;
 import io.canvass.proto.kv.v1.StatusReport;
@@ -60,6 +61,7 @@ public final class ScheduledBackups implements Alarms, AutoCloseable {
     private final AtomicLong failures = new AtomicLong();
     private final Instant started;
     private final EarlierBackups earlier;
+    private final StartGuard guard;
     // Guarded by this.
     private final LinkedHashMap<String, CompletableFuture<StatusReport.Backup.Stored>> requests = new LinkedHashMap<>();
     /** Shared by the requests whose backup has not begun. */
@@ -89,6 +91,11 @@ public final class ScheduledBackups implements Alarms, AutoCloseable {
 
         /** Waits until this node has applied every acknowledged write. Returns false if no majority confirms that in time. */
         boolean catchUp() throws InterruptedException;
+
+        EmptyStartState emptyStart();
+
+        /** Tries to make {@link #emptyStart} held on all nodes. Does not block. */
+        void holdEmptyStart();
     }
 
     /** @param backups used by nothing else, and closed with this */
@@ -100,13 +107,19 @@ public final class ScheduledBackups implements Alarms, AutoCloseable {
         this.clock = clock;
         this.started = clock.instant();
         this.earlier = new EarlierBackups(plan.formedEmptyFile(), node.clusterId(), plan.settings().destination());
+        this.guard = new StartGuard(earlier, node, clock);
     }
 
     public void start() {
         if (plan.isOn()) {
             plan.warning().ifPresent(warning -> LOG.warn("{}", warning));
-            var _ = thread.scheduleWithFixedDelay(this::tick, 1, 1, TimeUnit.SECONDS);
+            var _ = thread.scheduleWithFixedDelay(this::tick, guard.awaitsListing() ? 0 : 1, 1, TimeUnit.SECONDS);
         }
+    }
+
+    /** A sentence without a full stop while the cluster may have started empty by accident. Cheap, and does no I/O. */
+    public Optional<String> whyClientsAreRefused() {
+        return guard.refusal();
     }
 
     /**
@@ -135,6 +148,7 @@ public final class ScheduledBackups implements Alarms, AutoCloseable {
     }
 
     void tick() {
+        guard.tellOtherNodes();
         Instant now = clock.instant();
         boolean leads = node.leads();
         if (leads != led || now.isBefore(lastAttempt)) {
@@ -158,7 +172,10 @@ public final class ScheduledBackups implements Alarms, AutoCloseable {
             UUID cluster = node.clusterId();
             List<StoredBackup> listed = archive.list();
             Instant now = clock.instant();
-            earlier.update(listed, now);
+            if (earlier.update(listed, now)) {
+                guard.alarm().ifPresent(alarm -> LOG.warn("{}", alarm.getDetail()));
+            }
+            guard.listingEnded();
             Set<String> notOwn = earlier.names();
             // A backup from a clock that was ahead must not postpone the next one.
             last = listed.reversed().stream()
@@ -176,6 +193,7 @@ public final class ScheduledBackups implements Alarms, AutoCloseable {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } catch (Exception | LinkageError e) {
+            guard.listingEnded();
             failed(e);
             request.filter(_ -> !thread.isShutdown()).ifPresent(result -> result.completeExceptionally(new IOException(
                     "The leader cannot back up to " + plan.settings().destination() + ". " + reason(e))));
@@ -289,7 +307,7 @@ public final class ScheduledBackups implements Alarms, AutoCloseable {
 
     @Override
     public List<Alarm> current() {
-        return Stream.of(problem().map(detail -> Alarms.of("BACKUP_FAILED", detail)), earlier.alarm())
+        return Stream.of(problem().map(detail -> Alarms.of("BACKUP_FAILED", detail)), guard.alarm())
                 .flatMap(Optional::stream)
                 .toList();
     }

@@ -53,7 +53,7 @@ final class AdmittedCalls implements Calls {
     private void check(Exchange<?, ?> exchange, Effect effect) {
         // As on the HTTP port, operators can always reach a node.
         if (effect != Effect.ADMINISTER) {
-            node.admission.limitRate(exchange.call().remote());
+            node.admission.admitClient(exchange.call().remote());
         }
         exchange.requireKnown();
         if (effect != Effect.READ && exchange.requestBytes() > maxWriteBytes) {
@@ -125,7 +125,7 @@ final class AdmittedCalls implements Calls {
 
     @Override
     public <R> void anonymous(StreamObserver<R> out, Supplier<R> work) {
-        node.admission.limitRate(Exchange.current().call().remote());
+        node.admission.admitClient(Exchange.current().call().remote());
         withoutLeader(out, work);
     }
 

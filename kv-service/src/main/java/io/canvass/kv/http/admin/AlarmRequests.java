@@ -5,37 +5,47 @@ import java.util.List;
 
 import io.canvass.kv.admin.ClusterAlarms.Member;
 import io.canvass.kv.http.calls.Replies;
+import io.canvass.kv.http.calls.WriteRefusals;
 import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.request.Access;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.RequestHeaders;
 import io.canvass.kv.service.ClusterOperations;
+import io.canvass.kv.service.Consistency;
 import io.canvass.kv.service.ReadBarrier;
+import io.canvass.kv.service.Repeat;
+import io.canvass.kv.service.Writes;
+import io.canvass.kv.store.model.Commands;
+import io.canvass.kv.store.model.EmptyStartState;
 import io.canvass.kv.store.model.Right;
 import io.canvass.proto.kv.v1.Alarm;
+import io.canvass.proto.kv.v1.Result;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
-/** {@code /v1/alarms}: lists and clears the alarms of all members. */
+/** {@code /v1/alarms}: lists and clears the alarms of all members, and confirms an empty start. */
 @Component
 final class AlarmRequests implements Endpoints {
     private final ClusterOperations calls;
     private final ReadBarrier reads;
+    private final Writes writes;
 
-    AlarmRequests(ClusterOperations calls, ReadBarrier reads) {
+    AlarmRequests(ClusterOperations calls, ReadBarrier reads, Writes writes) {
         this.calls = calls;
         this.reads = reads;
+        this.writes = writes;
     }
 
     @Override
     public List<Endpoint> endpoints() {
         return List.of(
                 Endpoint.control("/v1/alarms", "GET", Access.to(Right.MONITOR), this::list)
-                        .and("DELETE", Access.to(Right.ADMIN), this::disarm));
+                        .and("DELETE", Access.to(Right.ADMIN), this::disarm),
+                Endpoint.control("/v1/alarms/confirm-empty", "POST", Access.to(Right.ADMIN), this::confirmEmpty));
     }
 
     private void list(HttpServletRequest request, HttpServletResponse response) throws IOException {
@@ -56,6 +66,17 @@ final class AlarmRequests implements Endpoints {
             alarms(json, "alarms", members, Member::alarms);
             silent(json, members);
         }));
+    }
+
+    private void confirmEmpty(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        MemberRequestParser.bare(request, List.of());
+        Result result = writes.write(Commands.emptyStart(EmptyStartState.CONFIRMED), Repeat.SAFE);
+        if (result.hasRefused()) {
+            throw WriteRefusals.of(result.getRefused());
+        }
+        // The caller's next request to this node must be served.
+        reads.awaitFreshness(Consistency.LINEARIZABLE);
+        send(request, response, KvJson.object(json -> json.writeBooleanProperty("confirmed", true)));
     }
 
     private interface Which {

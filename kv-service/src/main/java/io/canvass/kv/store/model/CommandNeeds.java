@@ -43,7 +43,7 @@ public final class CommandNeeds {
             case LEASE_GRANT, LEASE_KEEP_ALIVE, LEASE_KEEP_ALIVES, LEASE_REVOKE ->
                 needs.add(command.getAuthority().getSharesLeases() ? RequiredPermission.SHARED_LEASES : RequiredPermission.LEASES);
             case COMPACT, RAISE_REVISION, FIRST_REVISION, LEASE_EXPIRE, ROLE_PUT, ROLE_DELETE, PRINCIPAL_PUT, PRINCIPAL_DELETE,
-                    TOKEN_ROTATE, AUTH_EDIT, MIGRATION, LEASE_CHECKPOINT ->
+                    TOKEN_ROTATE, AUTH_EDIT, MIGRATION, LEASE_CHECKPOINT, EMPTY_START ->
                 needs.add(RequiredPermission.of(Right.ADMIN));
             case KIND_NOT_SET -> throw new IllegalArgumentException("the command has no kind");
         }

@@ -32,7 +32,7 @@ public final class Validity {
         Optional<Refused> kind = switch (command.getKindCase()) {
             case PUT -> ofPut(command.getPut());
             case DELETE, RAISE_REVISION, FIRST_REVISION, COMPACT, LEASE_KEEP_ALIVE, LEASE_REVOKE, LEASE_EXPIRE,
-                    LEASE_CHECKPOINT -> Optional.empty();
+                    LEASE_CHECKPOINT, EMPTY_START -> Optional.empty();
             case DELETE_RANGE -> ofRange(command.getDeleteRange().getRange());
             case TXN -> ofTxn(command.getTxn());
             case ADD -> ofAdd(command.getAdd());

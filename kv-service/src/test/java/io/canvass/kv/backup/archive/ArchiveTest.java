@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-import io.canvass.kv.backup.Revisions;
+import io.canvass.kv.store.model.ClockRaise;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -138,15 +138,25 @@ class ArchiveTest {
         StoredBackup real = add(1, 1, 50, 1);
         StoredBackup empty = add(1, 2, 60, 2);
         assertThatThrownBy(archive()::newest).hasMessageContainingAll(real.name(), empty.name(), "Name the one");
-        StoredBackup restored = add(1, 3, 50 + Revisions.DEFAULT_RAISE, 3);
+        StoredBackup restored = add(1, 3, 50 + ClockRaise.FIXED_RAISE, 3);
         assertThat(archive().newest()).isEqualTo(restored);
     }
 
     @Test
+    void aRestoreContinuesOneThatCameASecondEarlier() throws IOException {
+        long ofTheClock = Instant.parse("2027-03-01T00:00:00Z").toEpochMilli() * 1000;
+        add(1, 1, ofTheClock, 1);
+        StoredBackup second = add(1, 2, ofTheClock + 1_000_000, 2);
+        assertThat(archive().newest()).isEqualTo(second);
+        add(1, 3, ofTheClock + 999_999, 3);
+        assertThatThrownBy(archive()::newest).hasMessageContaining("Name the one");
+    }
+
+    @Test
     void aCopyThatRunsBesideTheClusterIsNotTakenForTheNewestState() throws IOException {
-        add(1, 1, Revisions.DEFAULT_RAISE, 2);
+        add(1, 1, ClockRaise.FIXED_RAISE, 2);
         add(1, 2, 50, 1);
-        add(1, 3, Revisions.DEFAULT_RAISE, 2);
+        add(1, 3, ClockRaise.FIXED_RAISE, 2);
         assertThatThrownBy(archive()::newest).hasMessageContaining("Name the one");
     }
 

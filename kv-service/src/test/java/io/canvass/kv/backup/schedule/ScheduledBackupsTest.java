@@ -28,6 +28,7 @@ import io.canvass.kv.backup.archive.FolderDestination;
 import io.canvass.kv.backup.archive.StoredBackup;
 import io.canvass.kv.config.DataPaths;
 import io.canvass.kv.store.KvStore;
+import io.canvass.kv.store.model.EmptyStartState;
 import io.canvass.proto.kv.v1.Alarm;
 import io.canvass.proto.kv.v1.StatusReport;
 import io.canvass.raft.core.Configuration;
@@ -62,6 +63,7 @@ class ScheduledBackupsTest {
     private Instant now = Copies.NOW;
     private boolean leads = true;
     private boolean hasMajority = true;
+    private EmptyStartState emptyStart = EmptyStartState.NONE;
     private Optional<Destination> fault = Optional.empty();
 
     @BeforeEach
@@ -96,6 +98,16 @@ class ScheduledBackupsTest {
             @Override
             public boolean catchUp() {
                 return hasMajority;
+            }
+
+            @Override
+            public EmptyStartState emptyStart() {
+                return emptyStart;
+            }
+
+            @Override
+            public void holdEmptyStart() {
+                emptyStart = hasMajority ? EmptyStartState.HELD : emptyStart;
             }
         }, clock);
     }
@@ -265,10 +277,14 @@ class ScheduledBackupsTest {
     }
 
     private void formEmpty(UUID cluster) {
+        formEmpty(cluster, folder.toString());
+    }
+
+    private void formEmpty(UUID cluster, String destination) {
         Configuration voters = Configuration.ofVoters(
                 List.of(new Configuration.Member(ReplicaKey.ofNode("kv-1"), "kv-1.example:9080")));
         EarlierBackups.noteFormation(DataPaths.formedEmpty(root.resolve("data")),
-                new Formation.Founding("kv-1", cluster, true, voters), now);
+                new Formation.Founding("kv-1", cluster, true, voters), destination, now);
     }
 
     private Path earlierBackup(String time, long revision, String cluster) throws IOException {
@@ -280,14 +296,16 @@ class ScheduledBackupsTest {
     /** The second cluster has this one's ID, and the third had a clock that was ahead. */
     @ParameterizedTest
     @CsvSource({"20260102T030400Z, 000000000001", "20260102T030400Z, 000000000007", "20270101T000000Z, 000000000001"})
-    void anEmptyStartRaisesAnAlarmUntilTheEarlierBackupIsMoved(String time, String cluster) throws IOException {
+    void aLaterDestinationOnlyRaisesAnAlarmUntilTheEarlierBackupIsMoved(String time, String cluster)
+            throws IOException {
         Path earlier = earlierBackup(time, 3, cluster);
-        formEmpty(Copies.CLUSTER);
+        formEmpty(Copies.CLUSTER, "");
         ScheduledBackups node = node("keep=1", "keep-daily=0");
         assertThat(tick(node, Duration.ofSeconds(1))).hasSize(2);
         assertThat(tick(node, HOUR)).hasSize(2);
         assertThat(node.current()).singleElement().asString()
                 .contains("STARTED_EMPTY", earlier.getFileName().toString(), "sudo canvass restore", "kvctl restore");
+        assertThat(node.whyClientsAreRefused()).isEmpty();
 
         leads = false;
         ScheduledBackups restarted = node();
@@ -301,6 +319,94 @@ class ScheduledBackupsTest {
         Files.move(away, earlier);
         tick(restarted, HOUR);
         assertThat(restarted.current()).hasSize(1);
+    }
+
+    @Test
+    void anEmptyStartRefusesClientsFromItsStartUntilItIsConfirmed() throws IOException {
+        earlierBackup("20260101T000000Z", 900, "000000000001");
+        formEmpty(Copies.CLUSTER);
+        hasMajority = false;
+        leads = false;
+        ScheduledBackups node = node();
+        assertThat(node.whyClientsAreRefused()).get().asString().contains("looks for earlier backups");
+        tick(node, HOUR);
+        assertThat(List.of(node, node())).allSatisfy(ScheduledBackupsTest::assertHeld);
+        assertThat(emptyStart).isEqualTo(EmptyStartState.NONE);
+
+        hasMajority = true;
+        tick(node, Duration.ofSeconds(1));
+        ScheduledBackups other = node("destination=" + root.resolve("other"));
+        assertHeld(other);
+
+        emptyStart = EmptyStartState.CONFIRMED;
+        tick(node, HOUR);
+        assertThat(List.of(node, node(), other)).allSatisfy(ScheduledBackupsTest::assertServes);
+    }
+
+    private static void assertHeld(ScheduledBackups node) {
+        assertThat(node.whyClientsAreRefused()).get().asString().contains("STARTED_EMPTY", "--confirm-empty");
+        assertThat(node.current()).singleElement().asString().contains("STARTED_EMPTY", "--confirm-empty");
+    }
+
+    private static void assertServes(ScheduledBackups node) {
+        assertThat(node.whyClientsAreRefused()).isEmpty();
+        assertThat(node.current().toString()).doesNotContain("STARTED_EMPTY");
+    }
+
+    @Test
+    void aNewClusterServesAfterItsFirstListingAndAtOnceAfterARestart() throws IOException {
+        formEmpty(Copies.CLUSTER);
+        ScheduledBackups node = node();
+        tick(node, Duration.ZERO);
+        assertServes(node);
+        assertServes(node());
+    }
+
+    @Test
+    void anUnreachableDestinationBlocksNoClientUntilItShowsAnEarlierBackup() throws IOException {
+        folder = root.resolve("unmounted/backups");
+        formEmpty(Copies.CLUSTER);
+        ScheduledBackups node = node();
+        node.tick();
+        assertServes(node);
+        earlierBackup("20260101T000000Z", 900, "000000000001");
+        tick(node, HOUR);
+        assertHeld(node);
+    }
+
+    /** A negative sign is a clock that is set back. */
+    @ParameterizedTest
+    @CsvSource({"1", "-1"})
+    void aHangingDestinationBlocksClientsOnlyBriefly(int sign) throws IOException {
+        formEmpty(Copies.CLUSTER);
+        ScheduledBackups node = node();
+        List<Boolean> refused = new ArrayList<>();
+        fault = Optional.of(new FaultyDestination(folder) {
+            @Override
+            public Map<String, Long> list(String prefix, int limit) throws IOException {
+                for (int half = 0; half < 2; half++) {
+                    now = now.plus(StartGuard.LISTING_WAIT.dividedBy(2L * sign));
+                    refused.add(node.whyClientsAreRefused().isPresent());
+                }
+                throw new IOException("Stale file handle");
+            }
+        });
+        node.tick();
+        assertThat(refused).containsExactly(true, false);
+    }
+
+    @Test
+    void aClusterThatAnEarlierReleaseFormedKeepsServing() throws IOException {
+        earlierBackup("20260101T000000Z", 900, "000000000001");
+        Files.writeString(DataPaths.formedEmpty(root.resolve("data")), "cluster-id=" + Copies.CLUSTER
+                + "\ncluster-id-is-explicit=false\nformed-at-seconds=" + now.getEpochSecond() + "\n");
+        ScheduledBackups node = node();
+        assertThat(node.whyClientsAreRefused()).isEmpty();
+        tick(node, HOUR);
+        assertThat(node.current()).singleElement().asString().contains("STARTED_EMPTY");
+        assertThat(node.whyClientsAreRefused()).isEmpty();
+        emptyStart = EmptyStartState.CONFIRMED;
+        assertServes(node);
     }
 
     @Test

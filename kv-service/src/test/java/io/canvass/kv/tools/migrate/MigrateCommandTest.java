@@ -44,6 +44,7 @@ import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.LeaseInfo;
 import io.canvass.proto.kv.v1.MigrationState;
 import io.canvass.proto.kv.v1.MigrationStep;
+import io.canvass.proto.kv.v1.RaiseRevision;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.transport.Ports;
@@ -312,7 +313,7 @@ class MigrateCommandTest extends ApiTest {
 
         List.of("a", "z".repeat(32769)).forEach(key -> source.put(key, "v".repeat(65537), 0));
         http.put("/v1/kv/used", "1");
-        store.apply(Commands.parse(Commands.raiseRevision(1_000_000)));
+        store.apply(Command.newBuilder().setRaiseRevision(RaiseRevision.newBuilder().setBy(1_000_000)).build());
         store.speak(Commands.ETCD_VERSION - 1);
         int commands = store.commands().size();
         long revision = source.revision();

@@ -75,7 +75,7 @@ public class BackupAndRecovery {
         Map<String, JsonNode> original = items(leader);
         for (LocalNode node : restored) {
             compare(original, items(node), revision);
-            assertThat(compactRevision(node)).as(node.id()).isEqualTo(revision + RAISE);
+            assertThat(compactRevision(node)).as(node.id()).isGreaterThan(revision + RAISE);
         }
         assertThat(items(newLeader)).hasSize((int) verified.path("keys").asLong() - counters(newLeader));
         assertThat(revisionOf(write(newLeader, Keys.name("fixed", 0), "after"))).isGreaterThan(revision + RAISE);
@@ -125,8 +125,9 @@ public class BackupAndRecovery {
 
         assertThat(survivor.health().leads()).isTrue();
         assertThat(items(survivor)).isEqualTo(before);
-        assertThat(compactRevision(survivor)).isEqualTo(revision + RAISE);
-        assertThat(revisionOf(write(survivor, Keys.name("fixed", 0), "recovered"))).isEqualTo(revision + RAISE + 1);
+        long raised = compactRevision(survivor);
+        assertThat(raised).isGreaterThan(revision);
+        assertThat(revisionOf(write(survivor, Keys.name("fixed", 0), "recovered"))).isEqualTo(raised + 1);
         requireRefusalOf(earlier, survivor);
     }
 

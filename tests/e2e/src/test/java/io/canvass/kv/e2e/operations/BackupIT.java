@@ -72,7 +72,9 @@ class BackupIT {
                 .until(() -> old.health().text().contains("INCONSISTENT_CLUSTER_ID"));
         assertThat(old.isReady()).isFalse();
         assertThat(survivor.health().leads()).isTrue();
-        assertThat(revisionOf(write(survivor, Keys.name("fixed", 50), "alone"))).isEqualTo(SURVIVED + RAISE + 1);
+        long raised = compactRevision(survivor);
+        assertThat(raised).isGreaterThan(SURVIVED + RAISE);
+        assertThat(revisionOf(write(survivor, Keys.name("fixed", 50), "alone"))).isEqualTo(raised + 1);
         old.kill();
 
         for (LocalNode empty : others) {
@@ -85,12 +87,12 @@ class BackupIT {
                 .until(() -> cluster.nodes().stream().allMatch(node -> node.health().voters() == 3));
         for (LocalNode node : cluster.nodes()) {
             requireWhatSurvived(node);
-            assertThat(compactRevision(node)).as(node.id()).isEqualTo(SURVIVED + RAISE);
+            assertThat(compactRevision(node)).as(node.id()).isEqualTo(raised);
         }
 
         survivor.kill();
         LocalNode next = cluster.awaitLeader();
-        assertThat(revisionOf(write(next, Keys.name("fixed", 51), "without it"))).isEqualTo(SURVIVED + RAISE + 2);
+        assertThat(revisionOf(write(next, Keys.name("fixed", 51), "without it"))).isEqualTo(raised + 2);
         for (LocalNode node : others) {
             requireWhatSurvived(node);
             assertThat(item(items(node), Keys.name("fixed", 50)).path("value").asString()).isEqualTo("alone");

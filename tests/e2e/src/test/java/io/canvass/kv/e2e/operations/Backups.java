@@ -18,7 +18,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Steps of the tests of backups and recovery. */
 final class Backups {
-    /** A restore or a recovery raises the revision by this much. */
+    /** A restore or a recovery raises a low revision by at least this much. */
     static final long RAISE = 1_000_000_000L;
 
     static final Duration PATIENCE = Duration.ofMinutes(1);

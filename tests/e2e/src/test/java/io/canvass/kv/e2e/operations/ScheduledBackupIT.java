@@ -151,8 +151,7 @@ class ScheduledBackupIT {
             FileSystemUtils.deleteRecursively(node.settings().dataDir());
         }
         cluster.nodes().forEach(LocalNode::start);
-        cluster.nodes().forEach(LocalNode::awaitReady);
-        JsonNode empty = awaitOverview(cluster.awaitLeader(), overview -> overview.at("/backup/last").isObject()
+        JsonNode empty = awaitOverview(cluster.nodes().getFirst(), overview -> overview.at("/backup/last").isObject()
                 && overview.path("alarms").toString().contains("STARTED_EMPTY"));
         assertThat(empty.at("/backup/last/revision").asLong()).isZero();
         assertThat(empty.path("alarms").toString()).contains("sudo canvass restore");

@@ -1,0 +1,127 @@
+package io.canvass.kv.store;
+
+import java.time.Instant;
+import java.util.List;
+
+import io.canvass.kv.store.model.ClockRaise;
+import io.canvass.kv.store.model.Commands;
+import io.canvass.kv.store.model.EmptyStartState;
+import io.canvass.proto.kv.v1.Command;
+import io.canvass.proto.kv.v1.LeaseGrant;
+import io.canvass.raft.core.Entry;
+import io.canvass.raft.core.EntryKind;
+import io.canvass.raft.core.LeaderChange;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The entries with which a cluster goes on after it has lost data. */
+class RestartsTest extends StoreTest {
+    private static final long BACKUP = Instant.parse("2027-03-01T00:00:00Z").toEpochMilli();
+    private static final long NOW = BACKUP + 60_000;
+    private static final Command RAISE = Commands.parse(Commands.raiseRevision(1, BACKUP));
+    private static final Command GRANT =
+            Command.newBuilder().setLeaseGrant(LeaseGrant.newBuilder().setTtlMillis(60_000)).build();
+
+    private static Entry elected(long index, long clockMillis) {
+        return TestLog.entry(index, EntryKind.LEADER_CHANGE, LeaderChange.data("kv-1", clockMillis).array());
+    }
+
+    private void elect(long clockMillis) {
+        store.apply(List.of(elected(store.state().appliedIndex() + 1, clockMillis)));
+    }
+
+    @Test
+    void onlyTheFirstLeadersClockRaisesRevisionsAndLeaseIds() {
+        elect(NOW);
+        apply(TestLog.put("k", "v"));
+        apply(RAISE);
+        assertThat(store.revision()).isEqualTo(1);
+        elect(NOW);
+        elect(NOW + 5);
+        assertThat(store.compactRevision()).isEqualTo(NOW * 1000);
+        assertThat(apply(TestLog.put("k", "w")).getRevision()).isEqualTo(NOW * 1000 + 1);
+        assertThat(apply(GRANT).getLease().getId()).isEqualTo(NOW * 1000 + 1);
+    }
+
+    @Test
+    void replicasAgreeWhereverTheirBatchesRestartsAndSnapshotsFall() {
+        List<Entry> log = List.of(
+                TestLog.entry(1, TestLog.put("k", "v")), TestLog.entry(2, RAISE), elected(3, NOW),
+                TestLog.entry(4, GRANT), TestLog.entry(5, TestLog.put("k", "w")));
+        for (Entry entry : log) {
+            store.apply(List.of(entry));
+            crashAndRestart();
+            installItsOwnCopy();
+        }
+        try (KvStore other = KvStore.open(directory.resolve("other"), TestLog.SMALL)) {
+            other.apply(log);
+            assertThat(store.state()).isEqualTo(other.state());
+        }
+        assertThat(store.revision()).isEqualTo(NOW * 1000 + 1);
+    }
+
+    @Test
+    void aLeaderWithoutAClockGivesTheFixedRaise() {
+        apply(RAISE);
+        elect(0);
+        assertThat(store.revision()).isEqualTo(ClockRaise.FIXED_RAISE);
+    }
+
+    @Test
+    void aRecoveryBeforeTheFirstLeaderKeepsTheBumpOfTheRestore() {
+        apply(Commands.parse(Commands.raiseRevision(Commands.MAX_REVISION_RAISE, BACKUP)));
+        apply(RAISE);
+        elect(0);
+        assertThat(store.revision()).isEqualTo(Commands.MAX_REVISION_RAISE);
+    }
+
+    @Test
+    void theRaiseOfAnEarlierReleaseKeepsItsEffect() {
+        apply(TestLog.raise(1_000_000_000));
+        elect(NOW);
+        assertThat(store.revision()).isEqualTo(1_000_000_000);
+        assertThat(apply(GRANT).getLease().getId()).isEqualTo(3);
+    }
+
+    @Test
+    void aRestoreDoesNotShutOutNodesThatCapTheirProtocol() {
+        assertThat(Commands.requiredVersion(RAISE)).isEqualTo(Commands.RESTARTS_VERSION);
+        apply(RAISE);
+        assertThat(store.versionInUse()).isZero();
+        elect(NOW);
+        assertThat(store.versionInUse()).isZero();
+    }
+
+    @Test
+    void aMigrationInTheBackupGetsTheRaiseOnceAtItsEnd() {
+        apply(MigrationSteps.command(1, 1, MigrationSteps.claim(0, 50)));
+        apply(MigrationSteps.command(1, 2, MigrationSteps.copy(50)));
+        for (long clock : List.of(NOW, NOW + 1000)) {
+            apply(Commands.parse(Commands.raiseRevision(1, clock - 1)));
+            elect(clock);
+        }
+        assertThat(store.revision()).isEqualTo(1);
+        apply(MigrationSteps.command(1, 3, MigrationSteps.abandon(1)));
+        assertThat(store.revision()).isBetween((NOW + 1000) * 1000 - 50, (NOW + 1000) * 1000);
+    }
+
+    @Test
+    void aConfirmationIsPermanentAndAWriteIsNone() {
+        for (EmptyStartState state : List.of(EmptyStartState.HELD, EmptyStartState.CONFIRMED)) {
+            assertThat(Commands.requiredVersion(Commands.emptyStart(state))).isEqualTo(Commands.RESTARTS_VERSION);
+            apply(Commands.emptyStart(state));
+            apply(Commands.emptyStart(EmptyStartState.HELD));
+            apply(TestLog.put("k", "v"));
+            assertThat(store.emptyStart()).isEqualTo(state);
+            crashAndRestart();
+            assertThat(store.emptyStart()).isEqualTo(state);
+        }
+        store.checkpoint(directory.resolve("snapshot"));
+        try (KvStore joined = KvStore.open(directory.resolve("joined"), TestLog.SMALL)) {
+            assertThat(joined.emptyStart()).isEqualTo(EmptyStartState.NONE);
+            joined.install(directory.resolve("snapshot"));
+            assertThat(joined.emptyStart()).isEqualTo(EmptyStartState.CONFIRMED);
+        }
+    }
+}
