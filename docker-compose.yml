@@ -40,7 +40,7 @@ x-environment: &environment
   KV_CLUSTER_VOTERS: "kv-1@kv-1:9080=http://kv-1:8080,kv-2@kv-2:9080=http://kv-2:8080,kv-3@kv-3:9080=http://kv-3:8080"
   KV_RAFT_ELECTIONTIMEOUT: ${CANVASS_ELECTION_TIMEOUT:-1s}
   # Anyone who can reach the ports has full access, so by default they are published only on loopback. The image
-  # listens on all interfaces, which a node without authentication allows only with this setting.
+  # listens on all interfaces, which a node without authentication and TLS allows only with this setting.
   KV_SECURITY_INSECURE: "true"
 
 services:

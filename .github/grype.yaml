@@ -15,7 +15,8 @@ ignore:
     package: *shaded
     reason: >-
       The other side can fill the heap by resizing the HPACK table without end. It must first pass the TLS handshake,
-      where TLS is required. A node trusts its peers (SECURITY.md), and kvctl trusts the server that it is given.
+      so on the peer port this concerns only members. A node trusts its peers (SECURITY.md), and kvctl
+      trusts the server that it is given.
   - vulnerability: GHSA-hc9x-r52h-gh4x
     package: *shaded
     reason: gRPC acknowledges each SETTINGS frame at once, so none is queued, and it does not use Netty's decompression.

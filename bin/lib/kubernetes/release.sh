@@ -67,7 +67,7 @@ install_release() {
     touch "$WORK/healthy"
 }
 
-# Three healthy nodes without TLS.
+# Three healthy nodes without TLS for clients.
 need_release() {
     if [ ! -e "$WORK/healthy" ] || ! helm status kv -n stores >/dev/null; then
         install_release .

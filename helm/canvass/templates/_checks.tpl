@@ -56,10 +56,7 @@
 {{- end }}
 {{- include "canvass.checkDisks" (dict "root" $ "live" (first .spec.volumeClaimTemplates)) }}
 {{- include "canvass.checkHeldBack" (dict "root" $ "live" .) }}
-{{- /* During a rollout, the StatefulSet does not show what the working pods run, and the change may be a correction. */}}
-{{- if and (gt (int (.status).readyReplicas) 1) (eq (.status).currentRevision (.status).updateRevision) (not (include "canvass.onDelete" $)) }}
 {{- include "canvass.checkPeers" (dict "root" $ "live" .) }}
-{{- end }}
 {{- end }}
 {{- end }}
 {{- if and (.Values.backup).enabled (not .Values.backup.existingClaim) }}
@@ -92,24 +89,5 @@
 {{- if ne (toJson (first $pair)) (toJson (last $pair)) }}
 {{- fail (printf "persistence.%s cannot change for existing disks. Set it to %s. To change it for future disks only, run this command, which restarts no pod, then repeat the upgrade:\n\n  %s\n\nNothing was changed." $value (toJson (last $pair)) $orphan) }}
 {{- end }}
-{{- end }}
-{{- end -}}
-
-{{/* A replaced pod must be able to connect to the pods that are not replaced yet. */}}
-{{- define "canvass.checkPeers" -}}
-{{- $root := .root }}
-{{- $data := default dict (lookup "v1" "ConfigMap" $root.Release.Namespace .live.metadata.name).data }}
-{{- $address := regexFind "@[^=]+" (get $data "voters") }}
-{{- if and $address (ne $address (regexFind "@[^=]+" (include "canvass.voters" $root))) }}
-{{- fail (printf "ports.peer and clusterDomain cannot change while the nodes run: they reach each other at addresses such as %s. Restore the earlier values. Nothing was changed." (trimPrefix "@" $address)) }}
-{{- end }}
-{{- $settings := dig "spec" "template" "metadata" "annotations" "canvass.io/application.yaml" (get $data "application.yaml") .live }}
-{{- $modes := list "off" "accept" "dial" "require" }}
-{{- $steps := dict "off" 0 "accept" 1 "dial" 2 "require" 3 }}
-{{- $from := get (fromYaml $settings) "kv.peer.tls.mode" | default "off" }}
-{{- $to := get (include "canvass.settings" $root | fromYaml) "kv.peer.tls.mode" | default "off" }}
-{{- $distance := sub (get $steps $to) (get $steps $from) }}
-{{- if or (gt $distance 1) (lt $distance -1) }}
-{{- fail (printf "tls.peerMode: TLS between running nodes cannot go from %s to %s in one rollout. Roll out tls.peerMode=%s first. Nothing was changed." $from $to (index $modes (add (get $steps $from) (ternary 1 -1 (gt $distance 0))))) }}
 {{- end }}
 {{- end -}}

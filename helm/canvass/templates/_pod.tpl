@@ -201,7 +201,7 @@ containers:
         mountPath: /etc/canvass/tls
         readOnly: true
       {{- end }}
-      {{- range list "canvass.adminMount" "canvass.kvctlMount" "canvass.backupMount" "canvass.issuerMount" }}
+      {{- range list "canvass.peerMount" "canvass.adminMount" "canvass.kvctlMount" "canvass.backupMount" "canvass.issuerMount" }}
       {{- with include . $ }}
       {{- . | nindent 6 }}
       {{- end }}
@@ -217,7 +217,7 @@ volumes:
   {{- if $tls.enabled }}
   {{- include "canvass.tlsVolume" . | nindent 2 }}
   {{- end }}
-  {{- range list "canvass.adminVolume" "canvass.kvctlVolume" "canvass.backupVolume" "canvass.issuerVolume" }}
+  {{- range list "canvass.peerVolume" "canvass.adminVolume" "canvass.kvctlVolume" "canvass.backupVolume" "canvass.issuerVolume" }}
   {{- with include . $ | trim }}
   {{- . | nindent 2 }}
   {{- end }}

@@ -107,9 +107,8 @@ canvass.io/template: {{ include "canvass.podTemplate" . | fromYaml | toJson | qu
 {{- end }}
 {{- end -}}
 
-{{/* The folder of kvctl preflight --repair. */}}
-{{- define "canvass.repairVolume" -}}
-name: canvass-repair
+{{/* The first sources of a folder with which kvctl reaches Kubernetes. More items of the downward API may follow. */}}
+{{- define "canvass.kubernetesSources" -}}
 projected:
   sources:
     - serviceAccountToken: {path: token}
@@ -117,8 +116,14 @@ projected:
     - downwardAPI:
         items:
           - {path: namespace, fieldRef: {fieldPath: metadata.namespace}}
-          - {path: job, fieldRef: {fieldPath: "metadata.labels['job-name']"}}
           - {path: url, fieldRef: {fieldPath: "metadata.annotations['canvass.io/url']"}}
+{{- end -}}
+
+{{/* The folder of kvctl preflight --repair. */}}
+{{- define "canvass.repairVolume" -}}
+name: canvass-repair
+{{ include "canvass.kubernetesSources" . }}
+          - {path: job, fieldRef: {fieldPath: "metadata.labels['job-name']"}}
           - {path: seconds, fieldRef: {fieldPath: "metadata.annotations['canvass.io/seconds']"}}
           - {path: template, fieldRef: {fieldPath: "metadata.annotations['canvass.io/template']"}}
 {{- end -}}

@@ -25,12 +25,8 @@ server.address: "0.0.0.0"
 server.ssl.bundle: "canvass"
 server.ssl.client-auth: {{ .Values.tls.clientAuth | quote }}
 {{- end }}
-{{- if .Values.tls.peer }}
-kv.peer.tls.bundle: "canvass"
-kv.peer.tls.mode: {{ .Values.tls.peerMode | quote }}
-kv.peer.tls.identity: {{ printf "dns:{id}.%s" (include "canvass.podDomain" .) | quote }}
 {{- end }}
-{{- end }}
+{{- include "canvass.peerSettings" . }}
 {{- /* Only if it is off, because images of earlier releases reject the name. */}}
 {{- if not (include "canvass.console" .) }}
 kv.console.enabled: "false"
@@ -47,6 +43,7 @@ kv.console.enabled: "false"
 {{- end }}
 {{- if .Values.auth.insecure }}
 kv.security.insecure: "true"
+kv.security.trusted-origins: {{ include "canvass.trustedOrigins" . | quote }}
 {{- else }}
 kv.security.authentication: "true"
 {{- if .Values.auth.adminToken.existingSecret }}
@@ -84,7 +81,7 @@ kv.security.admin-token-file: "/etc/canvass/admin/token"
 {{- $needed := ternary "tls.enabled and tls.client" "tls.enabled" $portLimit }}
 {{- fail (printf "config: %s needs %s. Nothing was changed." $name $needed) }}
 {{- end }}
-{{- range $own := list "kv.node." "kv.data-dir" "kv.cluster.voters" "kv.peer.advertise" "kv.peer.port" "kv.peer.host" "kv.peer.tls." "kv.console.enabled" "kv.etcd.port" "kv.etcd.metrics-port" "kv.etcd.url" "server.port" "server.ssl." "server.address" "spring.ssl.bundle.pem.canvass." "kv.security.insecure" "kv.security.authentication" "kv.security.admin-token-file" }}
+{{- range $own := list "kv.node." "kv.data-dir" "kv.cluster.voters" "kv.peer.advertise" "kv.peer.port" "kv.peer.host" "kv.peer.insecure" "kv.peer.tls." "kv.console.enabled" "kv.etcd.port" "kv.etcd.metrics-port" "kv.etcd.url" "server.port" "server.ssl." "server.address" "spring.ssl.bundle.pem.canvass." "spring.ssl.bundle.pem.canvass-peers.keystore." "spring.ssl.bundle.pem.canvass-peers.truststore." "kv.security.insecure" "kv.security.authentication" "kv.security.admin-token-file" }}
 {{- if and (hasPrefix $own $name) (not $portLimit) (not $bundleLimit) }}
 {{- fail (printf "config: %s is set by the chart itself. Remove it from config and use the matching value ('helm show readme' lists them). Nothing was changed." $name) }}
 {{- end }}
@@ -92,7 +89,9 @@ kv.security.admin-token-file: "/etc/canvass/admin/token"
 {{- if and ($.Values.auth.serviceAccounts).enabled (hasPrefix "kv.security.issuers.kubernetes." $name) }}
 {{- fail (printf "config: auth.serviceAccounts sets up the issuer of %s. Remove it. Nothing was changed." $name) }}
 {{- end }}
+{{- if not (and $.Values.auth.insecure (include "canvass.isTrustedOrigins" $name)) }}
 {{ $name | quote }}: {{ $value | quote }}
+{{- end }}
 {{- end }}
 {{- end -}}
 

@@ -87,3 +87,40 @@ management.endpoint.{{ .id }}.access or its default
 {{- end }}
 {{- end }}
 {{- end -}}
+
+{{/* Not empty if the name of a setting or variable is a spelling of kv.security.trusted-origins, or of one of its items. */}}
+{{- define "canvass.isTrustedOrigins" -}}
+{{- if hasPrefix "kvsecuritytrustedorigins" (regexReplaceAll "[._-]" (lower .) "") }}true{{ end -}}
+{{- end -}}
+
+{{/* Without authentication, a node serves only the host names that it knows. The origins in config follow the chart's. */}}
+{{- define "canvass.trustedOrigins" -}}
+{{- $scheme := include "canvass.scheme" . }}
+{{- $name := include "canvass.fullname" . }}
+{{- $pod := print "${kv.node.id}." (include "canvass.headless" .) }}
+{{- $hosts := prepend (default list .Values.tls.certManager.extraDnsNames) $pod }}
+{{- $ns := .Release.Namespace }}
+{{- range list $name (print $name "-local") (include "canvass.headless" .) $pod }}
+{{- $hosts = concat $hosts (list (print . "." $ns) (print . "." $ns ".svc") (print . "." $ns ".svc." $.Values.clusterDomain)) }}
+{{- end }}
+{{- $origins := list }}
+{{- range $hosts }}
+{{- if not (contains "*" .) }}{{ $origins = append $origins (printf "%s://%s" $scheme .) }}{{ end }}
+{{- end }}
+{{- if (.Values.ingress).enabled }}
+{{- range .Values.ingress.hosts }}
+{{- if not (contains "*" .host) }}{{ $origins = append $origins (printf "%s://%s" (ternary "http" "https" (empty $.Values.ingress.tls)) .host) }}{{ end }}
+{{- end }}
+{{- end }}
+{{- $config := dict }}
+{{- include "canvass.flatten" (dict "from" .Values.config "into" $config "prefix" "") }}
+{{- range $name, $value := $config }}
+{{- if and $value (include "canvass.isTrustedOrigins" $name) }}{{ $origins = append $origins $value }}{{ end }}
+{{- end }}
+{{- range .Values.extraEnv }}
+{{- if include "canvass.isTrustedOrigins" .name }}
+{{- fail (printf "extraEnv: %s would replace the names of the chart's Services, which the nodes would then refuse. Move its value to kv.security.trusted-origins in config. Nothing was changed." .name) }}
+{{- end }}
+{{- end }}
+{{- join "," $origins }}
+{{- end -}}

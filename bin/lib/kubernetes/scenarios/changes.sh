@@ -144,12 +144,10 @@ scenario_tls() {
     retire_release
     upgrade --set minReadySeconds=1 --no-hooks
     start_writer
-    refused "tls.peerMode=accept first" upgrade --set tls.enabled=true --set tls.existingSecret=canvass-certificates
-    guide TLS
-    say "The nodes require TLS of each other."
+    refused "set tls.peer=false" upgrade --set tls.enabled=true --set tls.existingSecret=canvass-certificates
     stop_writer planned
     start_writer either
-    guide TLS 2
+    guide TLS
     # shellcheck disable=SC2034 # writer.sh reads it
     SCHEME=https
     say "The nodes serve HTTPS. The writer sent a write again if it met the other protocol."

@@ -15,8 +15,14 @@ scenario_upgrade() {
     say "Installed $(k get statefulset kv-canvass -o jsonpath='{.spec.template.spec.containers[0].image}')."
     start_writer
     (cd "$WORK/released" && refused "is still a member" upgrade --set replicas=1)
+    refused "roll out tls.peerMode=accept, then dial, then require" guide Upgrade
+    refused "from off to chart:require" sync_chart 10001
+    same "pods replaced by the refused changes" "" "$(restarted_since "$before")"
+    guide "Turn it on between running nodes"
     guide Upgrade
-    same "Helm's records" "superseded failed deployed" "$(helm history kv -n stores -o json | jq -r 'map(.status) | join(" ")')"
+    same "Helm's records" "superseded failed superseded superseded superseded deployed" \
+        "$(helm history kv -n stores -o json | jq -r 'map(.status) | join(" ")')"
+    check_peer_ports_closed
     same "replaced pods" "kv-canvass-0 kv-canvass-1 kv-canvass-2" "$(restarted_since "$before")"
     same "the pods' images" "$IMAGE $IMAGE $IMAGE" "$(k get pods -l "$NODE_PODS" -o jsonpath='{.items[*].spec.containers[0].image}')"
     helm test kv -n stores

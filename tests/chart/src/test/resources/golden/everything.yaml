@@ -143,6 +143,7 @@ data:
   maintenance-false: '{"spec":{"template":{"metadata":{"annotations":{"canvass.io/revision":"ea0fcddcf2af222e"},"labels":{"canvass.io/maintenance":null}},"spec":{"containers":[{"command":null,"lifecycle":{"preStop":{"sleep":{"seconds":5}}},"livenessProbe":{"failureThreshold":3,"httpGet":{"path":"/livez","port":"http","scheme":"HTTPS"},"periodSeconds":10,"timeoutSeconds":5},"name":"canvass","startupProbe":{"failureThreshold":120,"httpGet":{"path":"/livez","port":"http","scheme":"HTTPS"},"periodSeconds":5,"timeoutSeconds":2}}],"terminationGracePeriodSeconds":60}},"updateStrategy":{"rollingUpdate":{"partition":0},"type":"RollingUpdate"}}}'
   # Read by the next upgrade or rollback.
   replicas: "5"
+  peers: "own:require"
   port: "8080"
   application.yaml: |
     # Not read by this chart's pods. Their settings are in the annotation canvass.io/application.yaml.
@@ -972,6 +973,21 @@ spec:
                 exit 1
               }
               
+              # The released chart has TLS between nodes only in its settings.
+              peers=${INSTALLED_PEERS:-}
+              if [ -z "$peers" ] && [ -n "${INSTALLED_SETTINGS:-}" ]; then
+                peers=off
+                for mode in accept dial require; do
+                  case $INSTALLED_SETTINGS in *"kv.peer.tls.mode: \"$mode\""*) peers=own:$mode ;; esac
+                done
+              fi
+              if [ -n "${WANTED_PEERS:-}" ] && [ -n "$peers" ] && [ "${INSTALLED_REPLICAS:-}" != 1 ]; then
+                case " ${COMPATIBLE_PEERS:-} " in
+                  *" $peers "*) ;;
+                  *) refuse "TLS between running nodes cannot go from $peers to $WANTED_PEERS in one rollout. ${PEER_STEPS:-}" ;;
+                esac
+              fi
+              
               # With preflight.enabled=false, only fewer replicas are checked. A change that skipped the hooks may have lowered the
               # installed number, so the last checked number counts too.
               if [ -n "${WANTED_REPLICAS:-}" ]; then
@@ -1094,7 +1110,20 @@ spec:
               value: kv-canvass.stores.svc.cluster.local
             - name: SERVICE_PORT
               value: "8080"
+            # The templates cannot check this for a rollback, or without access to the cluster.
+            - name: WANTED_PEERS
+              value: "own:require"
+            - name: COMPATIBLE_PEERS
+              value: "own:dial own:require"
+            - name: PEER_STEPS
+              value: "To turn it on, roll out tls.peerMode=accept, then dial, then require. To turn it off, go back through these modes to tls.peerMode=insecure, which also keeps it off. The certificate can change between the chart's and your own only in the mode accept. To add TLS for clients and keep the chart's certificate between nodes, set tls.peer=false."
             # What is installed when the Job runs. A rollback does not render the chart again.
+            - name: INSTALLED_PEERS
+              valueFrom:
+                configMapKeyRef:
+                  name: kv-canvass
+                  key: peers
+                  optional: true
             - name: INSTALLED_PORT
               valueFrom:
                 configMapKeyRef:
@@ -1106,6 +1135,12 @@ spec:
                 configMapKeyRef:
                   name: kv-canvass
                   key: replicas
+                  optional: true
+            - name: INSTALLED_SETTINGS
+              valueFrom:
+                configMapKeyRef:
+                  name: kv-canvass
+                  key: application.yaml
                   optional: true
             - name: INSTALLED_VOTERS
               valueFrom:
@@ -1194,11 +1229,11 @@ spec:
                     fieldPath: metadata.namespace
                   path: namespace
                 - fieldRef:
-                    fieldPath: metadata.labels['job-name']
-                  path: job
-                - fieldRef:
                     fieldPath: metadata.annotations['canvass.io/url']
                   path: url
+                - fieldRef:
+                    fieldPath: metadata.labels['job-name']
+                  path: job
                 - fieldRef:
                     fieldPath: metadata.annotations['canvass.io/seconds']
                   path: seconds

@@ -56,6 +56,26 @@ spec:
       app.kubernetes.io/instance: kv
       app.kubernetes.io/component: node
 ---
+# Source: canvass/templates/peer-secret.yaml
+# A Job creates the certificate for TLS between nodes. The chart does not render the Secret, because each rendering
+# without a cluster would have another key.
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  annotations:
+    helm.sh/hook: pre-install,pre-upgrade
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-weight: "-3"
+  labels:
+    app.kubernetes.io/instance: kv
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: canvass
+    app.kubernetes.io/version: 0.1.0-SNAPSHOT
+    helm.sh/chart: canvass-0.1.0-SNAPSHOT
+  name: kv-canvass-peers
+  namespace: stores
+automountServiceAccountToken: false
+---
 # Source: canvass/templates/preflight-rights.yaml
 # These exist only while the preflight runs. They let it replace a broken pod before the running ones.
 apiVersion: v1
@@ -128,16 +148,45 @@ data:
   # The initial voters. Changing them does not restart any pod.
   voters: "kv-canvass-0@kv-canvass-0.kv-canvass-headless.stores.svc.cluster.local:9080=http://kv-canvass-0.kv-canvass-headless.stores.svc.cluster.local:8080,kv-canvass-1@kv-canvass-1.kv-canvass-headless.stores.svc.cluster.local:9080=http://kv-canvass-1.kv-canvass-headless.stores.svc.cluster.local:8080,kv-canvass-2@kv-canvass-2.kv-canvass-headless.stores.svc.cluster.local:9080=http://kv-canvass-2.kv-canvass-headless.stores.svc.cluster.local:8080"
   # Patches of the StatefulSet, for repairs under Argo CD or Flux.
-  maintenance-true: '{"spec":{"template":{"metadata":{"annotations":{"canvass.io/revision":"5b109dd87c5c9a15"},"labels":{"canvass.io/maintenance":"true"}},"spec":{"containers":[{"command":["sleep","infinity"],"lifecycle":null,"livenessProbe":null,"name":"canvass","startupProbe":null}],"terminationGracePeriodSeconds":5}},"updateStrategy":{"rollingUpdate":null,"type":"OnDelete"}}}'
-  maintenance-false: '{"spec":{"template":{"metadata":{"annotations":{"canvass.io/revision":"3bfbe3c64af01d0d"},"labels":{"canvass.io/maintenance":null}},"spec":{"containers":[{"command":null,"lifecycle":{"preStop":{"sleep":{"seconds":5}}},"livenessProbe":{"failureThreshold":3,"httpGet":{"path":"/livez","port":"http","scheme":"HTTP"},"periodSeconds":10,"timeoutSeconds":5},"name":"canvass","startupProbe":{"failureThreshold":120,"httpGet":{"path":"/livez","port":"http","scheme":"HTTP"},"periodSeconds":5,"timeoutSeconds":2}}],"terminationGracePeriodSeconds":60}},"updateStrategy":{"rollingUpdate":{"partition":0},"type":"RollingUpdate"}}}'
+  maintenance-true: '{"spec":{"template":{"metadata":{"annotations":{"canvass.io/revision":"28cb240932cf32d6"},"labels":{"canvass.io/maintenance":"true"}},"spec":{"containers":[{"command":["sleep","infinity"],"lifecycle":null,"livenessProbe":null,"name":"canvass","startupProbe":null}],"terminationGracePeriodSeconds":5}},"updateStrategy":{"rollingUpdate":null,"type":"OnDelete"}}}'
+  maintenance-false: '{"spec":{"template":{"metadata":{"annotations":{"canvass.io/revision":"1a86380cc7f785b7"},"labels":{"canvass.io/maintenance":null}},"spec":{"containers":[{"command":null,"lifecycle":{"preStop":{"sleep":{"seconds":5}}},"livenessProbe":{"failureThreshold":3,"httpGet":{"path":"/livez","port":"http","scheme":"HTTP"},"periodSeconds":10,"timeoutSeconds":5},"name":"canvass","startupProbe":{"failureThreshold":120,"httpGet":{"path":"/livez","port":"http","scheme":"HTTP"},"periodSeconds":5,"timeoutSeconds":2}}],"terminationGracePeriodSeconds":60}},"updateStrategy":{"rollingUpdate":{"partition":0},"type":"RollingUpdate"}}}'
   # Read by the next upgrade or rollback.
   replicas: "3"
+  peers: "chart:require"
   port: "8080"
   application.yaml: |
     # Not read by this chart's pods. Their settings are in the annotation canvass.io/application.yaml.
     server.address: "0.0.0.0"
+    spring.ssl.bundle.pem.canvass-peers.keystore.certificate: "file:/etc/canvass/peers/tls.crt"
+    spring.ssl.bundle.pem.canvass-peers.keystore.private-key: "file:/etc/canvass/peers/tls.key"
+    spring.ssl.bundle.pem.canvass-peers.truststore.certificate: "file:/etc/canvass/peers/ca.crt"
+    spring.ssl.bundle.pem.canvass-peers.reload-on-update: "true"
+    kv.peer.tls.bundle: "canvass-peers"
+    kv.peer.tls.mode: "require"
     kv.security.authentication: "true"
     kv.security.admin-token-file: "/etc/canvass/admin/token"
+---
+# Source: canvass/templates/peer-secret.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  annotations:
+    helm.sh/hook: pre-install,pre-upgrade
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-weight: "-3"
+  labels:
+    app.kubernetes.io/instance: kv
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: canvass
+    app.kubernetes.io/version: 0.1.0-SNAPSHOT
+    helm.sh/chart: canvass-0.1.0-SNAPSHOT
+  name: kv-canvass-peers
+  namespace: stores
+rules:
+  # The Job can neither read nor replace a Secret.
+  - apiGroups: [""]
+    resources: [secrets]
+    verbs: [create]
 ---
 # Source: canvass/templates/preflight-rights.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -168,6 +217,31 @@ rules:
     resources: [jobs]
     resourceNames: [kv-canvass-preflight]
     verbs: [get, patch]
+---
+# Source: canvass/templates/peer-secret.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  annotations:
+    helm.sh/hook: pre-install,pre-upgrade
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-weight: "-3"
+  labels:
+    app.kubernetes.io/instance: kv
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: canvass
+    app.kubernetes.io/version: 0.1.0-SNAPSHOT
+    helm.sh/chart: canvass-0.1.0-SNAPSHOT
+  name: kv-canvass-peers
+  namespace: stores
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: kv-canvass-peers
+subjects:
+  - kind: ServiceAccount
+    name: kv-canvass-peers
+    namespace: stores
 ---
 # Source: canvass/templates/preflight-rights.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -397,9 +471,15 @@ spec:
         app.kubernetes.io/instance: kv
         app.kubernetes.io/component: node
       annotations:
-        canvass.io/revision: "3bfbe3c64af01d0d"
+        canvass.io/revision: "1a86380cc7f785b7"
         canvass.io/application.yaml: |
           server.address: "0.0.0.0"
+          spring.ssl.bundle.pem.canvass-peers.keystore.certificate: "file:/etc/canvass/peers/tls.crt"
+          spring.ssl.bundle.pem.canvass-peers.keystore.private-key: "file:/etc/canvass/peers/tls.key"
+          spring.ssl.bundle.pem.canvass-peers.truststore.certificate: "file:/etc/canvass/peers/ca.crt"
+          spring.ssl.bundle.pem.canvass-peers.reload-on-update: "true"
+          kv.peer.tls.bundle: "canvass-peers"
+          kv.peer.tls.mode: "require"
           kv.security.authentication: "true"
           kv.security.admin-token-file: "/etc/canvass/admin/token"
     spec:
@@ -540,6 +620,9 @@ spec:
             - name: config
               mountPath: /etc/canvass/config
               readOnly: true
+            - name: canvass-peers
+              mountPath: /etc/canvass/peers
+              readOnly: true
             - name: admin-token
               mountPath: /etc/canvass/admin
               readOnly: true
@@ -553,6 +636,10 @@ spec:
               - path: application.yaml
                 fieldRef:
                   fieldPath: metadata.annotations['canvass.io/application.yaml']
+        - name: canvass-peers
+          secret:
+            secretName: kv-canvass-peers
+            defaultMode: 0440
         - name: admin-token
           secret:
             secretName: canvass-admin
@@ -575,6 +662,87 @@ spec:
         resources:
           requests:
             storage: 10Gi
+---
+# Source: canvass/templates/peer-secret.yaml
+apiVersion: batch/v1
+kind: Job
+metadata:
+  annotations:
+    helm.sh/hook: pre-install,pre-upgrade
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+    helm.sh/hook-weight: "-2"
+  labels:
+    app.kubernetes.io/instance: kv
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: canvass
+    app.kubernetes.io/version: 0.1.0-SNAPSHOT
+    helm.sh/chart: canvass-0.1.0-SNAPSHOT
+  name: kv-canvass-peers
+  namespace: stores
+spec:
+  backoffLimit: 2
+  activeDeadlineSeconds: 300
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: canvass
+        app.kubernetes.io/instance: kv
+        app.kubernetes.io/component: peers
+      annotations:
+        canvass.io/url: https://kubernetes.default.svc
+    spec:
+      restartPolicy: Never
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext:
+        fsGroup: 10001
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 10001
+        runAsNonRoot: true
+        runAsUser: 10001
+        seccompProfile:
+          type: RuntimeDefault
+      serviceAccountName: kv-canvass-peers
+      containers:
+        - name: peer-secret
+          image: canvass:0.1.0-SNAPSHOT
+          imagePullPolicy: IfNotPresent
+          # Argo CD runs this Job in every sync.
+          command: [sh, -c, '[ -e /etc/canvass/peers/tls.crt ] || exec kvctl peer-secret "$@"', kvctl]
+          args: [kv-canvass, /etc/canvass/kubernetes]
+          terminationMessagePolicy: FallbackToLogsOnError
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+              - ALL
+            readOnlyRootFilesystem: true
+          resources:
+            limits:
+              memory: 256Mi
+            requests:
+              cpu: 100m
+              memory: 256Mi
+          volumeMounts:
+            - {name: tmp, mountPath: /tmp}
+            - {name: peers, mountPath: /etc/canvass/peers, readOnly: true}
+            - {name: kubernetes, mountPath: /etc/canvass/kubernetes, readOnly: true}
+      volumes:
+        - name: tmp
+          emptyDir:
+            sizeLimit: 1Gi
+        - name: peers
+          secret: {secretName: kv-canvass-peers, optional: true, items: [{key: tls.crt, path: tls.crt}]}
+        - name: kubernetes
+          projected:
+            sources:
+              - serviceAccountToken: {path: token}
+              - configMap: {name: kube-root-ca.crt, optional: true, items: [{key: ca.crt, path: ca.crt}]}
+              - downwardAPI:
+                  items:
+                    - {path: namespace, fieldRef: {fieldPath: metadata.namespace}}
+                    - {path: url, fieldRef: {fieldPath: "metadata.annotations['canvass.io/url']"}}
 ---
 # Source: canvass/templates/preflight.yaml
 # Checks the new settings with the new image, then checks that the cluster can take the change. A failure stops Helm
@@ -610,12 +778,21 @@ spec:
       annotations:
         canvass.io/application.yaml: |
           server.address: "0.0.0.0"
+          spring.ssl.bundle.pem.canvass-peers.keystore.certificate: "file:/etc/canvass/peers/tls.crt"
+          spring.ssl.bundle.pem.canvass-peers.keystore.private-key: "file:/etc/canvass/peers/tls.key"
+          spring.ssl.bundle.pem.canvass-peers.truststore.certificate: "file:/etc/canvass/peers/ca.crt"
+          spring.ssl.bundle.pem.canvass-peers.reload-on-update: "true"
+          kv.peer.tls.bundle: "canvass-peers"
+          kv.peer.tls.mode: "require"
           kv.security.authentication: "true"
           kv.security.admin-token-file: "/etc/canvass/admin/token"
         canvass.io/seconds: "120"
         canvass.io/template: '{"metadata":{"annotations":{"canvass.io/application.yaml":"server.address:
-          \"0.0.0.0\"\nkv.security.authentication: \"true\"\nkv.security.admin-token-file:
-          \"/etc/canvass/admin/token\"\n","canvass.io/revision":"3bfbe3c64af01d0d"},"labels":{"app.kubernetes.io/component":"node","app.kubernetes.io/instance":"kv","app.kubernetes.io/name":"canvass"}},"spec":{"affinity":{"podAntiAffinity":{"preferredDuringSchedulingIgnoredDuringExecution":[{"podAffinityTerm":{"labelSelector":{"matchLabels":{"app.kubernetes.io/component":"node","app.kubernetes.io/instance":"kv","app.kubernetes.io/name":"canvass"}},"topologyKey":"kubernetes.io/hostname"},"weight":100}]}},"automountServiceAccountToken":false,"containers":[{"env":[{"name":"KV_NODE_ID","valueFrom":{"fieldRef":{"fieldPath":"metadata.name"}}},{"name":"KV_CLUSTER_VOTERS","valueFrom":{"configMapKeyRef":{"key":"voters","name":"kv-canvass"}}},{"name":"KV_CLUSTER_CONFIRMNEW","valueFrom":{"configMapKeyRef":{"key":"new","name":"kv-canvass","optional":true}}},{"name":"KV_NODE_URL","value":"http://$(KV_NODE_ID).kv-canvass-headless.stores.svc.cluster.local:8080"},{"name":"KV_PEER_ADVERTISE","value":"$(KV_NODE_ID).kv-canvass-headless.stores.svc.cluster.local:9080"},{"name":"KV_DATADIR","value":"/data/node"},{"name":"SERVER_PORT","value":"8080"},{"name":"KVCTL_URL","value":"$(KV_NODE_URL)"},{"name":"KVCTL_TOKEN_FILE","value":"/etc/canvass/admin/token"},{"name":"SPRING_CONFIG_ADDITIONALLOCATION","value":"file:/etc/canvass/config/"},{"name":"MANAGEMENT_INFO_ENV_ENABLED","value":"true"},{"name":"INFO_POD_REVISION","valueFrom":{"fieldRef":{"fieldPath":"metadata.annotations[''canvass.io/revision'']"}}}],"image":"canvass:0.1.0-SNAPSHOT","imagePullPolicy":"IfNotPresent","lifecycle":{"preStop":{"sleep":{"seconds":5}}},"livenessProbe":{"failureThreshold":3,"httpGet":{"path":"/livez","port":"http","scheme":"HTTP"},"periodSeconds":10,"timeoutSeconds":5},"name":"canvass","ports":[{"containerPort":8080,"name":"http","protocol":"TCP"},{"containerPort":9080,"name":"peer","protocol":"TCP"}],"readinessProbe":{"failureThreshold":3,"httpGet":{"path":"/readyz","port":"http","scheme":"HTTP"},"periodSeconds":5,"timeoutSeconds":2},"resources":{"limits":{"memory":"2Gi"},"requests":{"cpu":"500m","memory":"2Gi"}},"securityContext":{"allowPrivilegeEscalation":false,"capabilities":{"drop":["ALL"]},"readOnlyRootFilesystem":true},"startupProbe":{"failureThreshold":120,"httpGet":{"path":"/livez","port":"http","scheme":"HTTP"},"periodSeconds":5,"timeoutSeconds":2},"volumeMounts":[{"mountPath":"/data","name":"data"},{"mountPath":"/tmp","name":"tmp"},{"mountPath":"/etc/canvass/config","name":"config","readOnly":true},{"mountPath":"/etc/canvass/admin","name":"admin-token","readOnly":true}]}],"enableServiceLinks":false,"securityContext":{"fsGroup":10001,"fsGroupChangePolicy":"OnRootMismatch","runAsGroup":10001,"runAsNonRoot":true,"runAsUser":10001,"seccompProfile":{"type":"RuntimeDefault"}},"serviceAccountName":"kv-canvass","terminationGracePeriodSeconds":60,"topologySpreadConstraints":[{"labelSelector":{"matchLabels":{"app.kubernetes.io/component":"node","app.kubernetes.io/instance":"kv","app.kubernetes.io/name":"canvass"}},"maxSkew":1,"topologyKey":"topology.kubernetes.io/zone","whenUnsatisfiable":"ScheduleAnyway"}],"volumes":[{"emptyDir":{"sizeLimit":"1Gi"},"name":"tmp"},{"downwardAPI":{"items":[{"fieldRef":{"fieldPath":"metadata.annotations[''canvass.io/application.yaml'']"},"path":"application.yaml"}]},"name":"config"},{"name":"admin-token","secret":{"defaultMode":288,"items":[{"key":"token","path":"token"}],"secretName":"canvass-admin"}}]}}'
+          \"0.0.0.0\"\nspring.ssl.bundle.pem.canvass-peers.keystore.certificate: \"file:/etc/canvass/peers/tls.crt\"\nspring.ssl.bundle.pem.canvass-peers.keystore.private-key:
+          \"file:/etc/canvass/peers/tls.key\"\nspring.ssl.bundle.pem.canvass-peers.truststore.certificate:
+          \"file:/etc/canvass/peers/ca.crt\"\nspring.ssl.bundle.pem.canvass-peers.reload-on-update:
+          \"true\"\nkv.peer.tls.bundle: \"canvass-peers\"\nkv.peer.tls.mode: \"require\"\nkv.security.authentication:
+          \"true\"\nkv.security.admin-token-file: \"/etc/canvass/admin/token\"\n","canvass.io/revision":"1a86380cc7f785b7"},"labels":{"app.kubernetes.io/component":"node","app.kubernetes.io/instance":"kv","app.kubernetes.io/name":"canvass"}},"spec":{"affinity":{"podAntiAffinity":{"preferredDuringSchedulingIgnoredDuringExecution":[{"podAffinityTerm":{"labelSelector":{"matchLabels":{"app.kubernetes.io/component":"node","app.kubernetes.io/instance":"kv","app.kubernetes.io/name":"canvass"}},"topologyKey":"kubernetes.io/hostname"},"weight":100}]}},"automountServiceAccountToken":false,"containers":[{"env":[{"name":"KV_NODE_ID","valueFrom":{"fieldRef":{"fieldPath":"metadata.name"}}},{"name":"KV_CLUSTER_VOTERS","valueFrom":{"configMapKeyRef":{"key":"voters","name":"kv-canvass"}}},{"name":"KV_CLUSTER_CONFIRMNEW","valueFrom":{"configMapKeyRef":{"key":"new","name":"kv-canvass","optional":true}}},{"name":"KV_NODE_URL","value":"http://$(KV_NODE_ID).kv-canvass-headless.stores.svc.cluster.local:8080"},{"name":"KV_PEER_ADVERTISE","value":"$(KV_NODE_ID).kv-canvass-headless.stores.svc.cluster.local:9080"},{"name":"KV_DATADIR","value":"/data/node"},{"name":"SERVER_PORT","value":"8080"},{"name":"KVCTL_URL","value":"$(KV_NODE_URL)"},{"name":"KVCTL_TOKEN_FILE","value":"/etc/canvass/admin/token"},{"name":"SPRING_CONFIG_ADDITIONALLOCATION","value":"file:/etc/canvass/config/"},{"name":"MANAGEMENT_INFO_ENV_ENABLED","value":"true"},{"name":"INFO_POD_REVISION","valueFrom":{"fieldRef":{"fieldPath":"metadata.annotations[''canvass.io/revision'']"}}}],"image":"canvass:0.1.0-SNAPSHOT","imagePullPolicy":"IfNotPresent","lifecycle":{"preStop":{"sleep":{"seconds":5}}},"livenessProbe":{"failureThreshold":3,"httpGet":{"path":"/livez","port":"http","scheme":"HTTP"},"periodSeconds":10,"timeoutSeconds":5},"name":"canvass","ports":[{"containerPort":8080,"name":"http","protocol":"TCP"},{"containerPort":9080,"name":"peer","protocol":"TCP"}],"readinessProbe":{"failureThreshold":3,"httpGet":{"path":"/readyz","port":"http","scheme":"HTTP"},"periodSeconds":5,"timeoutSeconds":2},"resources":{"limits":{"memory":"2Gi"},"requests":{"cpu":"500m","memory":"2Gi"}},"securityContext":{"allowPrivilegeEscalation":false,"capabilities":{"drop":["ALL"]},"readOnlyRootFilesystem":true},"startupProbe":{"failureThreshold":120,"httpGet":{"path":"/livez","port":"http","scheme":"HTTP"},"periodSeconds":5,"timeoutSeconds":2},"volumeMounts":[{"mountPath":"/data","name":"data"},{"mountPath":"/tmp","name":"tmp"},{"mountPath":"/etc/canvass/config","name":"config","readOnly":true},{"mountPath":"/etc/canvass/peers","name":"canvass-peers","readOnly":true},{"mountPath":"/etc/canvass/admin","name":"admin-token","readOnly":true}]}],"enableServiceLinks":false,"securityContext":{"fsGroup":10001,"fsGroupChangePolicy":"OnRootMismatch","runAsGroup":10001,"runAsNonRoot":true,"runAsUser":10001,"seccompProfile":{"type":"RuntimeDefault"}},"serviceAccountName":"kv-canvass","terminationGracePeriodSeconds":60,"topologySpreadConstraints":[{"labelSelector":{"matchLabels":{"app.kubernetes.io/component":"node","app.kubernetes.io/instance":"kv","app.kubernetes.io/name":"canvass"}},"maxSkew":1,"topologyKey":"topology.kubernetes.io/zone","whenUnsatisfiable":"ScheduleAnyway"}],"volumes":[{"emptyDir":{"sizeLimit":"1Gi"},"name":"tmp"},{"downwardAPI":{"items":[{"fieldRef":{"fieldPath":"metadata.annotations[''canvass.io/application.yaml'']"},"path":"application.yaml"}]},"name":"config"},{"name":"canvass-peers","secret":{"defaultMode":288,"secretName":"kv-canvass-peers"}},{"name":"admin-token","secret":{"defaultMode":288,"items":[{"key":"token","path":"token"}],"secretName":"canvass-admin"}}]}}'
         canvass.io/url: https://kubernetes.default.svc
     spec:
       restartPolicy: Never
@@ -652,6 +829,21 @@ spec:
                 fi
                 exit 1
               }
+              
+              # The released chart has TLS between nodes only in its settings.
+              peers=${INSTALLED_PEERS:-}
+              if [ -z "$peers" ] && [ -n "${INSTALLED_SETTINGS:-}" ]; then
+                peers=off
+                for mode in accept dial require; do
+                  case $INSTALLED_SETTINGS in *"kv.peer.tls.mode: \"$mode\""*) peers=own:$mode ;; esac
+                done
+              fi
+              if [ -n "${WANTED_PEERS:-}" ] && [ -n "$peers" ] && [ "${INSTALLED_REPLICAS:-}" != 1 ]; then
+                case " ${COMPATIBLE_PEERS:-} " in
+                  *" $peers "*) ;;
+                  *) refuse "TLS between running nodes cannot go from $peers to $WANTED_PEERS in one rollout. ${PEER_STEPS:-}" ;;
+                esac
+              fi
               
               # With preflight.enabled=false, only fewer replicas are checked. A change that skipped the hooks may have lowered the
               # installed number, so the last checked number counts too.
@@ -730,7 +922,7 @@ spec:
               value: file:/etc/canvass/config/
             # Options of kvctl are variables, because the image of an earlier release would refuse unknown arguments.
             - name: KVCTL_REVISION
-              value: "3bfbe3c64af01d0d"
+              value: "1a86380cc7f785b7"
             # This pod lacks the nodes' disks and keys, and the Secrets that the change creates.
             - name: KVCTL_ABSENT_PATHS
               value: "/data,/etc/canvass"
@@ -749,7 +941,20 @@ spec:
             # The pods may serve plain HTTP, whatever the installed voters say.
             - name: PLAIN
               value: "true"
+            # The templates cannot check this for a rollback, or without access to the cluster.
+            - name: WANTED_PEERS
+              value: "chart:require"
+            - name: COMPATIBLE_PEERS
+              value: "chart:dial chart:require"
+            - name: PEER_STEPS
+              value: "To turn it on, roll out tls.peerMode=accept, then dial, then require. To turn it off, go back through these modes to tls.peerMode=insecure, which also keeps it off. The certificate can change between the chart's and your own only in the mode accept. To add TLS for clients and keep the chart's certificate between nodes, set tls.peer=false."
             # What is installed when the Job runs. A rollback does not render the chart again.
+            - name: INSTALLED_PEERS
+              valueFrom:
+                configMapKeyRef:
+                  name: kv-canvass
+                  key: peers
+                  optional: true
             - name: INSTALLED_PORT
               valueFrom:
                 configMapKeyRef:
@@ -761,6 +966,12 @@ spec:
                 configMapKeyRef:
                   name: kv-canvass
                   key: replicas
+                  optional: true
+            - name: INSTALLED_SETTINGS
+              valueFrom:
+                configMapKeyRef:
+                  name: kv-canvass
+                  key: application.yaml
                   optional: true
             - name: INSTALLED_VOTERS
               valueFrom:
@@ -828,11 +1039,11 @@ spec:
                     fieldPath: metadata.namespace
                   path: namespace
                 - fieldRef:
-                    fieldPath: metadata.labels['job-name']
-                  path: job
-                - fieldRef:
                     fieldPath: metadata.annotations['canvass.io/url']
                   path: url
+                - fieldRef:
+                    fieldPath: metadata.labels['job-name']
+                  path: job
                 - fieldRef:
                     fieldPath: metadata.annotations['canvass.io/seconds']
                   path: seconds

@@ -1,4 +1,4 @@
-# What the chart of 29cfd461 rendered for values/three-nodes.yaml. Never regenerate it.
+# What the chart of 83dda8c7 rendered for values/three-nodes.yaml. Never regenerate it.
 ---
 # Source: canvass/templates/configmap.yaml
 apiVersion: v1
@@ -13,10 +13,16 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     helm.sh/chart: canvass-0.1.0-SNAPSHOT
 data:
-  # Used only with an empty data directory. Changing it does not restart any pod.
+  # The initial voters. Changing them does not restart any pod.
   voters: "kv-canvass-0@kv-canvass-0.kv-canvass-headless.stores.svc.cluster.local:9080=http://kv-canvass-0.kv-canvass-headless.stores.svc.cluster.local:8080,kv-canvass-1@kv-canvass-1.kv-canvass-headless.stores.svc.cluster.local:9080=http://kv-canvass-1.kv-canvass-headless.stores.svc.cluster.local:8080,kv-canvass-2@kv-canvass-2.kv-canvass-headless.stores.svc.cluster.local:9080=http://kv-canvass-2.kv-canvass-headless.stores.svc.cluster.local:8080"
+  # Patches of the StatefulSet, for repairs under Argo CD or Flux.
+  maintenance-true: '{"spec":{"template":{"metadata":{"annotations":{"canvass.io/revision":"5b109dd87c5c9a15"},"labels":{"canvass.io/maintenance":"true"}},"spec":{"containers":[{"command":["sleep","infinity"],"lifecycle":null,"livenessProbe":null,"name":"canvass","startupProbe":null}],"terminationGracePeriodSeconds":5}},"updateStrategy":{"rollingUpdate":null,"type":"OnDelete"}}}'
+  maintenance-false: '{"spec":{"template":{"metadata":{"annotations":{"canvass.io/revision":"3bfbe3c64af01d0d"},"labels":{"canvass.io/maintenance":null}},"spec":{"containers":[{"command":null,"lifecycle":{"preStop":{"sleep":{"seconds":5}}},"livenessProbe":{"failureThreshold":3,"httpGet":{"path":"/livez","port":"http","scheme":"HTTP"},"periodSeconds":10,"timeoutSeconds":5},"name":"canvass","startupProbe":{"failureThreshold":120,"httpGet":{"path":"/livez","port":"http","scheme":"HTTP"},"periodSeconds":5,"timeoutSeconds":2}}],"terminationGracePeriodSeconds":60}},"updateStrategy":{"rollingUpdate":{"partition":0},"type":"RollingUpdate"}}}'
+  # Read by the next upgrade or rollback.
+  replicas: "3"
+  port: "8080"
   application.yaml: |
-    # Settings shared by all pods. Per-pod settings are in the environment.
+    # Not read by this chart's pods. Their settings are in the annotation canvass.io/application.yaml.
     server.address: "0.0.0.0"
     kv.security.authentication: "true"
     kv.security.admin-token-file: "/etc/canvass/admin/token"
@@ -60,8 +66,11 @@ spec:
         app.kubernetes.io/instance: kv
         app.kubernetes.io/component: node
       annotations:
-        # Changed settings trigger a rollout. The voter list is excluded, so scaling restarts no pod.
-        canvass.io/settings: 8313726e408bf2b6eb9894a75ab4e61ace2d4e86bc794057122afb00844939e5
+        canvass.io/revision: "3bfbe3c64af01d0d"
+        canvass.io/application.yaml: |
+          server.address: "0.0.0.0"
+          kv.security.authentication: "true"
+          kv.security.admin-token-file: "/etc/canvass/admin/token"
     spec:
       serviceAccountName: kv-canvass
       automountServiceAccountToken: false
@@ -111,10 +120,6 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
-            - name: KV_NODE_URL
-              value: "http://$(KV_NODE_ID).kv-canvass-headless.stores.svc.cluster.local:8080"
-            - name: KV_PEER_ADVERTISE
-              value: "$(KV_NODE_ID).kv-canvass-headless.stores.svc.cluster.local:9080"
             - name: KV_CLUSTER_VOTERS
               valueFrom:
                 configMapKeyRef:
@@ -127,6 +132,10 @@ spec:
                   name: kv-canvass
                   key: new
                   optional: true
+            - name: KV_NODE_URL
+              value: "http://$(KV_NODE_ID).kv-canvass-headless.stores.svc.cluster.local:8080"
+            - name: KV_PEER_ADVERTISE
+              value: "$(KV_NODE_ID).kv-canvass-headless.stores.svc.cluster.local:9080"
             # A subdirectory, because the volume may contain lost+found and a restore needs an empty directory.
             - name: KV_DATADIR
               value: /data/node
@@ -139,6 +148,13 @@ spec:
               value: /etc/canvass/admin/token
             - name: SPRING_CONFIG_ADDITIONALLOCATION
               value: file:/etc/canvass/config/
+            # Shown in /actuator/info, so that the preflight knows which pods a change restarts.
+            - name: MANAGEMENT_INFO_ENV_ENABLED
+              value: "true"
+            - name: INFO_POD_REVISION
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.annotations['canvass.io/revision']
           ports:
             - name: http
               containerPort: 8080
@@ -201,11 +217,11 @@ spec:
           emptyDir:
             sizeLimit: 1Gi
         - name: config
-          configMap:
-            name: kv-canvass
+          downwardAPI:
             items:
-              - key: application.yaml
-                path: application.yaml
+              - path: application.yaml
+                fieldRef:
+                  fieldPath: metadata.annotations['canvass.io/application.yaml']
         - name: admin-token
           secret:
             secretName: canvass-admin

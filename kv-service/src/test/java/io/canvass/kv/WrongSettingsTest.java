@@ -72,9 +72,9 @@ class WrongSettingsTest {
                         + ", but it must be from 10MB to 256MB: correct it, or leave it out for the default."),
                 arguments("kv.raft.max-append-size=1B", "kv.raft.max-append-size is \"1B\"" + origin("kv.raft.max-append-size")
                         + ", but it must be from 1KB to 64MB: correct it, or leave it out for the default."),
-                arguments("kv.raft.protocol-version=15", "kv.raft.protocol-version is \"15\""
+                arguments("kv.raft.protocol-version=16", "kv.raft.protocol-version is \"16\""
                         + origin("kv.raft.protocol-version")
-                        + ", but it must be from 0 to 14: correct it, or leave it out for the default."),
+                        + ", but it must be from 0 to 15: correct it, or leave it out for the default."),
                 arguments("kv.raft.priority=-1", "kv.raft.priority is \"-1\"" + origin("kv.raft.priority")
                         + ", but it must be from 0 to 100: correct it, or leave it out for the default."),
                 arguments("kv.raft.priority=101", "kv.raft.priority is \"101\"" + origin("kv.raft.priority")
@@ -148,8 +148,10 @@ class WrongSettingsTest {
                         + " because the name contains an underscore: use another name or the IP address,"
                         + " or set the client URL in kv.cluster.voters or kv.node.url."));
         runner.withPropertyValues("kv.cluster.voters=kv-1@kv_1:9080=https://kv.example.net", "server.ssl.bundle=http")
+                .withPropertyValues("kv.peer.insecure=true")
                 .run(context -> assertThat(context).hasNotFailed());
         runner.withPropertyValues("kv.peer.advertise=kv_1:9080", "kv.node.url=https://kv.example.net", "server.ssl.bundle=http")
+                .withPropertyValues("kv.peer.insecure=true")
                 .run(context -> assertThat(context).hasNotFailed());
     }
 
@@ -228,7 +230,7 @@ class WrongSettingsTest {
     /** A malformed IPv6 literal fails to resolve like an unknown name, but without a DNS query. */
     @Test
     void anUnresolvablePeerHostIsNamedByItsProperty() {
-        runner.withPropertyValues("kv.peer.host=[::zz]").run(context -> {
+        runner.withPropertyValues("kv.peer.host=[::zz]", "kv.peer.insecure=true").run(context -> {
             ClusterPlan plan = context.getBean(ClusterPlan.class);
             assertThat(sentenceFor(plan.explainListenFailure(listenFailure(plan))))
                     .isEqualTo("kv.peer.host is \"[::zz]\", but that host cannot be resolved:"

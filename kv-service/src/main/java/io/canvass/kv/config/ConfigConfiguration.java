@@ -56,6 +56,7 @@ public class ConfigConfiguration {
                 "management", new Listener(
                         environment.getProperty("management.server.address", ""),
                         environment.getProperty("management.server.port", Integer.class, 0))));
+        PeerExposure.check(properties, plan);
         return plan;
     }
 

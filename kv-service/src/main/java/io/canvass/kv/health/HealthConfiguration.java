@@ -8,6 +8,7 @@ import io.canvass.kv.config.Capacity;
 import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.config.Exposure;
 import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.config.PeerExposure;
 import io.canvass.kv.disk.FreeSpace;
 import io.canvass.kv.lease.ExpiryListener;
 import io.canvass.kv.lease.LeaseTimes;
@@ -137,9 +138,12 @@ public class HealthConfiguration {
 
     /** Always UP, because neither a restart nor a failover fixes an insecure configuration. */
     @Bean
-    HealthIndicator securityHealthIndicator(Exposure exposure, Security security) {
+    HealthIndicator securityHealthIndicator(
+            Exposure exposure, Security security, KvProperties properties, ClusterPlan plan) {
+        String peerPort = PeerExposure.isOpen(properties, plan) ? "open" : "closed";
         return () -> {
-            Health.Builder health = Health.up().withDetail("authentication", security.isOn() ? "on" : "off");
+            Health.Builder health = Health.up().withDetail("authentication", security.isOn() ? "on" : "off")
+                    .withDetail("peerPort", peerPort);
             return exposure.allowsAnonymousRemoteAccess() && !security.isOn()
                     ? health.withDetail("warning", "Anyone who can reach this node has full access (kv.security.insecure=true).").build()
                     : health.build();

@@ -35,6 +35,7 @@ import io.canvass.kv.tools.keys.PutCommand;
 import io.canvass.kv.tools.keys.UsageCommand;
 import io.canvass.kv.tools.keys.WatchCommand;
 import io.canvass.kv.tools.migrate.MigrateCommand;
+import io.canvass.kv.tools.rollout.PeerSecretCommand;
 import io.canvass.kv.tools.rollout.PreflightCommand;
 import io.canvass.kv.tools.transfer.ExportCommand;
 import io.canvass.kv.tools.transfer.ImportCommand;
@@ -93,6 +94,7 @@ public final class Kvctl {
             entry("logout", () -> LoginCommand.Logout.class),
             entry("member", () -> MemberCommand.class),
             entry("migrate-etcd", () -> MigrateCommand.class),
+            entry("peer-secret", () -> PeerSecretCommand.class),
             entry("preflight", () -> PreflightCommand.class),
             entry("pull", () -> PullCommand.class),
             entry("push", () -> PushCommand.class),

@@ -120,7 +120,8 @@ class CheckSettingsCommandTest {
             kv.data-dir: DIR/short                                                     | is not a directory
             kv.data-dir: DIR/unmounted/data                                            | unmounted is not a directory
             kv.data-dir: DIR                                                           | restore into it was not finished
-            kv.peer.host: 0.0.0.0                                                      | kv.cluster.confirm-new
+            kv.peer.host: 0.0.0.0                                                      | kv.peer.tls.bundle
+            kv.peer: {host: 0.0.0.0, insecure: true}                                   | kv.cluster.confirm-new
             {server.address: 192.0.2.77, kv.security.insecure: true}                   | cannot listen there
             logging.file.name: DIR/short/node.log                                      | logging.file
             """)

@@ -18,22 +18,27 @@ class AvailabilityTest {
     @Test
     void theInitialAdminTokenCanBeRemoved() {
         Manifests both = Manifests.of("three-nodes", Map.of("auth.kvctlToken.existingSecret", "canvass-kvctl"));
-        assertThat(secrets(both.nodePod())).containsExactlyInAnyOrder("canvass-admin", "canvass-kvctl");
+        assertThat(secrets(both.nodePod()))
+                .containsExactlyInAnyOrder("kv-canvass-peers", "canvass-admin", "canvass-kvctl");
         Manifests without = Manifests.of("three-nodes",
                 Map.of("auth.kvctlToken.existingSecret", "canvass-kvctl", "auth.adminToken.existingSecret", ""));
-        for (PodSpec pod : without.pods()) {
-            assertThat(secrets(pod)).containsExactly("canvass-kvctl");
+        for (PodSpec pod : podsWithToken(without)) {
+            assertThat(secrets(pod)).filteredOn(name -> !name.endsWith("-peers")).containsExactly("canvass-kvctl");
             assertThat(pod.getContainers().getFirst().getEnv()).contains(new EnvVar("KVCTL_TOKEN_FILE", "/etc/canvass/kvctl/token", null));
         }
         assertThat(without.settingsFile())
                 .containsEntry("kv.security.authentication", "true").doesNotContainKey("kv.security.admin-token-file");
     }
 
+    private static List<PodSpec> podsWithToken(Manifests manifests) {
+        return manifests.pods().stream().filter(pod -> !pod.getServiceAccountName().endsWith("-peers")).toList();
+    }
+
     /** Only the nodes need the initial admin token. */
     @Test
     void jobsMountOnlyOneToken() {
         Manifests both = Manifests.of("three-nodes", Map.of("auth.kvctlToken.existingSecret", "canvass-kvctl"));
-        for (PodSpec pod : both.pods()) {
+        for (PodSpec pod : podsWithToken(both)) {
             if (!pod.equals(both.nodePod())) {
                 assertThat(secrets(pod)).containsExactly("canvass-kvctl");
             }

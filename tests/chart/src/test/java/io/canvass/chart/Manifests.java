@@ -176,6 +176,14 @@ record Manifests(List<HasMetadata> all) {
         return job("-preflight");
     }
 
+    /** The Secret that a Job of the same name creates, if any. */
+    List<String> peerSecrets() {
+        return every(Job.class).stream()
+                .map(job -> job.getMetadata().getName())
+                .filter(name -> name.endsWith("-peers"))
+                .toList();
+    }
+
     Job job(String partOfName) {
         return every(Job.class).stream().filter(job -> job.getMetadata().getName().contains(partOfName)).findFirst().orElseThrow();
     }

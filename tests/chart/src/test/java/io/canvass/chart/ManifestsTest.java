@@ -164,7 +164,9 @@ class ManifestsTest {
     void referencedResourcesComeFromTheChartOrTheValues(String set) {
         Manifests manifests = Manifests.of(set);
         String values = Chart.text(Chart.valuesFile(set));
-        List<String> made = manifests.every(Certificate.class).stream().map(one -> one.getSpec().getSecretName()).toList();
+        List<String> made = Stream.concat(
+                manifests.every(Certificate.class).stream().map(one -> one.getSpec().getSecretName()),
+                manifests.peerSecrets().stream()).toList();
         assertThat(secrets(manifests)).allMatch(name -> made.contains(name) || values.contains(name));
         Map<String, Set<String>> maps = manifests.every(ConfigMap.class).stream()
                 .collect(Collectors.toMap(map -> map.getMetadata().getName(), map -> map.getData().keySet()));
@@ -231,8 +233,9 @@ class ManifestsTest {
                 .flatMap(container -> Stream.concat(container.getCommand().stream(), container.getArgs().stream()))
                 .filter(argument -> argument.startsWith("--url="))
                 .toList();
-        assertThat(urls).as("all pods but the nodes and the one that binds the claim")
-                .hasSize(manifests.pods().size() - 1 - manifests.every(PersistentVolumeClaim.class).size())
+        assertThat(urls).as("all pods but the nodes, and those that bind the claim and create the Secret")
+                .hasSize(manifests.pods().size() - 1 - manifests.every(PersistentVolumeClaim.class).size()
+                        - manifests.peerSecrets().size())
                 .allMatch(url -> url.startsWith("--url=" + scheme + "://" + service) && url.endsWith(":" + port));
         assertThat(manifests.environmentOf("x").get("KV_NODE_URL")).startsWith(scheme + "://");
         assertThat(manifests.settings().getData().get("voters")).contains("=" + scheme + "://");
@@ -242,7 +245,8 @@ class ManifestsTest {
     @ParameterizedTest
     @MethodSource("sets")
     void everyNodeSettingAppearsInAGoldenFile(String set) {
-        Set<String> asked = new HashSet<>(Set.of("KV_MEMORY_TOTAL", "JAVA_TOOL_OPTIONS", "kv.security.insecure"));
+        Set<String> asked = new HashSet<>(
+                Set.of("KV_MEMORY_TOTAL", "JAVA_TOOL_OPTIONS", "kv.security.insecure", "kv.security.trusted-origins"));
         for (String golden : List.of("three-nodes", "everything")) {
             asked.addAll(Manifests.of(golden).environmentOf("x").keySet());
             asked.addAll(Manifests.of(golden).settingsFile().keySet());

@@ -47,7 +47,8 @@ class PitfallsTest {
         Manifests manifests = Manifests.of("three-nodes");
         assertThat(manifests.nodes().getSpec().getPodManagementPolicy()).isEqualTo("Parallel");
         assertThat(Chart.text(Chart.source().resolve("values.schema.json"))).as("immutable, so not configurable").doesNotContain("podManagement");
-        assertThat(manifests.every(Job.class)).hasSize(1);
+        assertThat(manifests.every(Job.class)).extracting(job -> job.getMetadata().getName())
+                .containsExactlyInAnyOrder("kv-canvass-preflight", "kv-canvass-peers");
         assertThat(manifests.nodes().getSpec().getUpdateStrategy().getRollingUpdate().getPartition()).isNotNull();
         assertThat(Chart.notes("three-nodes", "1.35.2", Map.of())).contains("kubernetes/kubernetes#137409");
         assertThat(Chart.notes("three-nodes", "1.34.9", Map.of())).doesNotContain("137409");
@@ -197,8 +198,10 @@ class PitfallsTest {
         assertThat(Manifests.of(set).node().getVolumeMounts())
                 .allMatch(mount -> mount.getSubPath() == null && mount.getSubPathExpr() == null);
         Map<String, Object> settings = Manifests.of(set).settingsFile();
-        if (settings.keySet().stream().anyMatch(name -> name.startsWith("spring.ssl."))) {
-            assertThat(settings).containsEntry("spring.ssl.bundle.pem.canvass.reload-on-update", "true");
+        for (String name : settings.keySet()) {
+            if (name.endsWith(".keystore.certificate")) {
+                assertThat(settings).containsEntry(name.replace("keystore.certificate", "reload-on-update"), "true");
+            }
         }
     }
 }

@@ -33,12 +33,13 @@ class PlatformTest {
                 .containsEntry("argocd.argoproj.io/sync-options", "Prune=false,Delete=false");
     }
 
-    /** Helm's own records are Secrets. */
+    /** No key may reach Helm's records or a rendering. A template may only ask whether a Secret exists. */
     @Test
     void noTemplateReadsOrWritesASecret() throws IOException {
         try (Stream<Path> files = Files.walk(Chart.source().resolve("templates"))) {
             assertThat(files.filter(Files::isRegularFile)).isNotEmpty()
-                    .noneMatch(file -> Chart.text(file).contains("\"Secret\"") || Chart.text(file).contains("kind: Secret"));
+                    .map(file -> Chart.text(file).replace("(not (lookup \"v1\" \"Secret\"", ""))
+                    .noneMatch(text -> text.contains("\"Secret\"") || text.contains("kind: Secret"));
         }
     }
 
@@ -90,7 +91,8 @@ class PlatformTest {
         assertThat(Manifests.of("everything", Map.of("serviceAccount.create", "false", "serviceAccount.name", "ours")).pods())
                 .hasSize(6).extracting(PodSpec::getServiceAccountName).containsOnly("ours");
         assertThat(Manifests.of("three-nodes", Map.of("preflight.serviceAccountName", "early")).pods())
-                .extracting(PodSpec::getServiceAccountName).containsExactly(Chart.NAME, "early", Chart.NAME);
+                .extracting(PodSpec::getServiceAccountName)
+                .containsExactly(Chart.NAME, Chart.NAME + "-peers", "early", Chart.NAME);
     }
 
     @Test

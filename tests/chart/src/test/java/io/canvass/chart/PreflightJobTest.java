@@ -74,6 +74,10 @@ class PreflightJobTest {
         return Manifests.of(set).settings().getData();
     }
 
+    private static Manifests ownForClients() {
+        return Manifests.of("tls-by-secret", Map.of("tls.peer", "false"));
+    }
+
     private void mountCertificates() throws IOException {
         Files.createFile(folder.resolve("ca.crt"));
         Files.createFile(folder.resolve("tls.crt"));
@@ -150,7 +154,7 @@ class PreflightJobTest {
                 .contains("urls=http://" + SERVICE + ";");
         mountCertificates();
         String both = "urls=https://" + SERVICE + ",http://" + SERVICE + ";";
-        assertThat(run(Manifests.of("tls-by-secret"), installed("three-nodes")).output()).contains(both);
+        assertThat(run(ownForClients(), installed("three-nodes")).output()).contains(both);
         assertThat(run(Manifests.of("tls-by-secret", Map.of("tls.client", "false")), installed("tls-by-secret")).output()).contains(both);
         assertThat(run(Manifests.of("tls-by-secret"), installed("tls-by-secret")).output())
                 .contains("urls=https://" + SERVICE + ";", "certificate=" + folder.resolve("tls.crt"));
@@ -165,9 +169,32 @@ class PreflightJobTest {
                 .contains("urls=http://" + SERVICE + "/a/kv;");
     }
 
+    /** As under Argo CD, the chart is rendered without a cluster. */
+    @ParameterizedTest
+    @CsvSource({"require, 1", "dial, 1", "accept, 0", "insecure, 0"})
+    void itRefusesToSkipAStepFromTheReleasedChart(String mode, int expected) throws Exception {
+        Map<String, String> released = Manifests.decode(
+                Chart.text(Chart.resources().resolve("released/three-nodes.yaml"))).settings().getData();
+        Result result = run(Manifests.of("three-nodes", Map.of("tls.peerMode", mode)), released);
+        assertThat(result.status()).as(result.output()).isEqualTo(expected);
+        assertThat(result.output().contains("roll out tls.peerMode=accept, then dial")).isEqualTo(expected == 1);
+    }
+
+    @Test
+    void itAcceptsTheReleasedChartWithItsOwnCertificateOrOneNode() throws Exception {
+        mountCertificates();
+        Map<String, String> released = new HashMap<>(installed("tls-by-secret"));
+        released.remove("peers");
+        released.put("application.yaml", "server.address: \"0.0.0.0\"\nkv.peer.tls.mode: \"require\"\n");
+        assertThat(run(Manifests.of("tls-by-secret"), released).status()).isZero();
+        assertThat(run(Manifests.of("three-nodes"), released).output()).contains("from own:require to chart:require");
+        released.put("replicas", "1");
+        assertThat(run(Manifests.of("three-nodes"), released).status()).isZero();
+    }
+
     @Test
     void anUpgradeToAMissingCertificateIsRefused() throws Exception {
-        Result result = run(Manifests.of("tls-by-secret"), installed("three-nodes"));
+        Result result = run(ownForClients(), installed("three-nodes"));
         assertThat(result.status()).isEqualTo(1);
         assertThat(result.output()).contains("tls.existingSecret is canvass-certificates, but no such Secret");
     }

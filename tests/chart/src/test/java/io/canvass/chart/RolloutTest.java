@@ -47,6 +47,7 @@ class RolloutTest {
                 .withCurrentRevision("a").withUpdateRevision("b").endStatus().build();
         Map<String, Object> found = new HashMap<>(Map.of("StatefulSet/" + Chart.NAME, nodes, "StatefulSet/", Map.of("items", List.of(nodes)),
                 "ConfigMap/" + Chart.NAME, installed.settings()));
+        found.put("Secret/" + Chart.NAME + "-peers", Map.of("kind", "Secret"));
         for (int i = 0; i < words.size(); i++) {
             found.put("Pod/" + Chart.NAME + "-" + i, Map.of(
                     "metadata", (words.get(i).equals("old") ? OLD : installed).nodes().getSpec().getTemplate().getMetadata(),
@@ -115,7 +116,7 @@ class RolloutTest {
         assertThat(new ObjectMapper().readValue(template, PodTemplateSpec.class)).isEqualTo(manifests.nodes().getSpec().getTemplate());
         assertThat(manifests.one(Role.class).getRules())
                 .allSatisfy(rule -> assertThat(rule.getResourceNames()).isNotEmpty().allMatch(name -> name.startsWith(Chart.NAME)));
-        Manifests without = Manifests.of(SET, values("preflight.repair=false"));
+        Manifests without = upgrade(OLD, "old old old", "preflight.repair=false");
         assertThat(without.every(Role.class)).isEmpty();
         assertThat(without.every(ServiceAccount.class)).hasSize(1);
         assertThat(without.preflightEnvironment(Map.of())).doesNotContainKey("KVCTL_REPAIR");

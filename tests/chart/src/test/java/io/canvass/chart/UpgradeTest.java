@@ -14,16 +14,23 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 /** The chart, rendered as an upgrade of an installed release. */
 @Tag("gate")
 class UpgradeTest {
     private static final Map<String, String> SETTING = Map.of("config.kv\\.raft\\.election-timeout", "2s");
     private static final Manifests RELEASED = Manifests.decode(Chart.text(Chart.resources().resolve("released/three-nodes.yaml")));
+
+    private static final Manifests EARLIER =
+            Manifests.decode(Chart.text(Chart.resources().resolve("released/29cfd461.yaml")));
+    private static final Map<String, String> PLAIN_PEERS = Map.of("tls.peerMode", "insecure");
 
     private enum State {
         RUNNING(3, "a"),
@@ -63,18 +70,18 @@ class UpgradeTest {
     }
 
     @Test
-    void podsOfTheReleasedChartKeepTheirSettingsUntilTheLastIsReplaced() {
-        String mounted = RELEASED.settings().getData().get("application.yaml");
-        Manifests first = upgrade(RELEASED, State.RUNNING, "three-nodes", SETTING);
-        assertThat(first.settings().getMetadata().getName()).isEqualTo(RELEASED.settings().getMetadata().getName());
-        assertThat(first.settings().getData()).containsAllEntriesOf(RELEASED.settings().getData());
-        assertThat(upgrade(first, State.STALLED, "three-nodes", SETTING).settings().getData()).containsEntry("application.yaml", mounted);
+    void podsOfAnEarlierChartKeepTheirSettingsUntilTheLastIsReplaced() {
+        String mounted = EARLIER.settings().getData().get("application.yaml");
+        Manifests first = upgrade(EARLIER, State.RUNNING, "three-nodes", PLAIN_PEERS);
+        assertThat(first.settings().getMetadata().getName()).isEqualTo(EARLIER.settings().getMetadata().getName());
+        assertThat(first.settings().getData()).containsAllEntriesOf(EARLIER.settings().getData());
+        assertThat(upgrade(first, State.STALLED, "three-nodes", PLAIN_PEERS).settings().getData()).containsEntry("application.yaml", mounted);
         assertThat(Manifests.of("three-nodes").settings().getData()).as("rendered without a cluster").containsKey("application.yaml");
     }
 
     @Test
     void theImmutableFieldsAreThoseOfTheReleasedChart() {
-        Manifests upgraded = upgrade(RELEASED, State.RUNNING, "three-nodes", Map.of());
+        Manifests upgraded = upgrade(RELEASED, State.RUNNING, "three-nodes", PLAIN_PEERS);
         assertThat(immutable(upgraded.nodes().getSpec())).isEqualTo(immutable(RELEASED.nodes().getSpec()));
         assertThat(upgraded.preflightEnvironment(RELEASED.settings().getData())).containsEntry("RENDERED_REPLICAS", "3");
     }
@@ -96,7 +103,7 @@ class UpgradeTest {
                 Arguments.of("nameOverride", "other", "nameOverride and fullnameOverride cannot change"),
                 Arguments.of("ports.peer", "9090", "ports.peer and clusterDomain cannot change"),
                 Arguments.of("clusterDomain", "example.net", "ports.peer and clusterDomain cannot change"),
-                Arguments.of("tls.enabled", "false", "cannot go from require to off in one rollout. Roll out tls.peerMode=dial first"));
+                Arguments.of("tls.enabled", "false", "cannot go from own:require to chart:require in one rollout"));
     }
 
     @ParameterizedTest
@@ -115,14 +122,57 @@ class UpgradeTest {
     @Test
     void tlsBetweenNodesGoesOnOneStepAtATimeButACorrectionMayJump() {
         assertThatThrownBy(() -> upgrade(RELEASED, State.RUNNING, "tls-by-secret", Map.of()))
-                .hasMessageContaining("Roll out tls.peerMode=accept first");
+                .hasMessageContaining("roll out tls.peerMode=accept, then dial, then require");
         Manifests installed = RELEASED;
         for (String mode : List.of("accept", "dial", "require")) {
             installed = upgrade(installed, State.RUNNING, "tls-by-secret", Map.of("tls.peerMode", mode));
         }
         for (State broken : List.of(State.STALLED, State.DOWN)) {
-            assertThat(upgrade(installed, broken, "three-nodes", Map.of("ports.peer", "9090")).settingsFile()).doesNotContainKey("kv.peer.tls.mode");
+            assertThat(upgrade(installed, broken, "three-nodes", Map.of("ports.peer", "9090")).settingsFile())
+                    .containsEntry("kv.peer.tls.bundle", "canvass-peers");
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(State.class)
+    void aReleaseWithoutTlsIsRefusedInEveryStateAndThenUpgradesInSteps(State state) {
+        assertThatThrownBy(() -> upgrade(RELEASED, state, "three-nodes", Map.of()))
+                .hasMessageContaining("from off to chart:require")
+                .hasMessageContaining("roll out tls.peerMode=accept, then dial, then require");
+        Manifests installed = RELEASED;
+        for (String mode : List.of("accept", "dial", "require")) {
+            installed = upgrade(installed, state, "three-nodes", Map.of("tls.peerMode", mode));
+            assertThat(installed.settingsFile()).containsEntry("kv.peer.tls.mode", mode);
+        }
+    }
+
+    @Test
+    void aReleaseWhosePodsRestartTogetherNeedsNoSteps() {
+        assertThat(upgrade(RELEASED, State.RUNNING, "three-nodes", Map.of("once.onDelete", "1")).settingsFile())
+                .containsEntry("kv.peer.tls.mode", "require");
+        Manifests alone = Manifests.of("three-nodes", Map.of("replicas", "1", "tls.peerMode", "insecure"));
+        assertThat(upgrade(alone, State.DOWN, "three-nodes", Map.of("replicas", "1")).settingsFile())
+                .containsEntry("kv.peer.tls.mode", "require");
+    }
+
+    /** A node in the mode dial connects with TLS, so it needs peers that have the same CA. */
+    @ParameterizedTest
+    @CsvSource({
+        "accept, accept, true", "accept, dial, false", "dial, accept, false", "dial, dial, false",
+        "require, accept, false", "require, require, false", "insecure, accept, true", "accept, insecure, true"
+    })
+    void theSourceOfTheCertificateChangesOnlyWhileNoNodeDialsWithTls(String from, String to, boolean passes) {
+        Manifests installed = Manifests.of("three-nodes", Map.of("tls.peerMode", from));
+        Throwable refusal =
+                catchThrowable(() -> upgrade(installed, State.RUNNING, "tls-by-secret", Map.of("tls.peerMode", to)));
+        assertThat(refusal == null).as("%s", refusal).isEqualTo(passes);
+    }
+
+    @Test
+    void tlsForClientsTakesOneRolloutBesideTheChartsCertificate() {
+        Manifests installed = Manifests.of("three-nodes");
+        assertThat(upgrade(installed, State.RUNNING, "tls-by-secret", Map.of("tls.peer", "false")).settingsFile())
+                .containsEntry("server.ssl.bundle", "canvass").containsEntry("kv.peer.tls.bundle", "canvass-peers");
     }
 
     @Test

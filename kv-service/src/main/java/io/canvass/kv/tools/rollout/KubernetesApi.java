@@ -22,7 +22,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.MissingNode;
 
-/** The few requests that the preflight sends to Kubernetes, within one namespace. */
+/** The few requests that the chart's Jobs send to Kubernetes, within one namespace. */
 final class KubernetesApi implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -31,6 +31,7 @@ final class KubernetesApi implements AutoCloseable {
 
     enum Kind {
         POD("/api/v1", "pods"),
+        SECRET("/api/v1", "secrets"),
         STATEFUL_SET("/apis/apps/v1", "statefulsets"),
         JOB("/apis/batch/v1", "jobs");
 
@@ -71,22 +72,30 @@ final class KubernetesApi implements AutoCloseable {
         return send("PATCH", kind, name, JsonMapper.shared().writeValueAsString(patch));
     }
 
-    private JsonNode send(String method, Kind kind, String name, String patch) throws IOException, InterruptedException {
-        String what = method + " " + kind.resource + "/" + name;
+    /** Returns false, and changes nothing, if an object of that name exists. */
+    boolean create(Kind kind, Map<String, ?> object) throws IOException, InterruptedException {
+        return !send("POST", kind, "", JsonMapper.shared().writeValueAsString(object)).isMissingNode();
+    }
+
+    /** @param name empty for a POST */
+    private JsonNode send(String method, Kind kind, String name, String json) throws IOException, InterruptedException {
+        boolean creates = name.isEmpty();
+        String path = kind.resource + (creates ? "" : "/" + name);
+        String what = method + " " + path;
         HttpResponse<String> response;
         JsonNode body;
         try {
-            HttpRequest.Builder request = client.request(kind.group + "/namespaces/" + namespace + "/" + kind.resource + "/" + name)
-                    .method(method, HttpRequest.BodyPublishers.ofString(patch));
-            if (!patch.isEmpty()) {
-                request.header("Content-Type", "application/json-patch+json");
+            HttpRequest.Builder request = client.request(kind.group + "/namespaces/" + namespace + "/" + path)
+                    .method(method, HttpRequest.BodyPublishers.ofString(json));
+            if (!json.isEmpty()) {
+                request.header("Content-Type", creates ? "application/json" : "application/json-patch+json");
             }
             response = client.exchange(request, HttpResponse.BodyHandlers.ofString());
             body = JsonMapper.shared().readTree(response.body());
         } catch (IOException | JacksonException | ToolException e) {
             throw new IOException("Kubernetes did not answer " + what + " (" + e + ")", e);
         }
-        if (response.statusCode() == 404 && patch.isEmpty()) {
+        if ((response.statusCode() == 404 && json.isEmpty()) || (response.statusCode() == 409 && creates)) {
             return MissingNode.getInstance();
         }
         if (response.statusCode() / 100 != 2) {

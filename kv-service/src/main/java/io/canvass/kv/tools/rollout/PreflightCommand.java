@@ -24,6 +24,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
+import tools.jackson.databind.JsonNode;
 
 @Command(
         name = "preflight",
@@ -85,6 +86,10 @@ public final class PreflightCommand implements Callable<Integer> {
             defaultValue = "24",
             description = "Warn if the snapshot is older than this. Default: ${DEFAULT-VALUE}.")
     private long maxSnapshotAgeHours;
+
+    @Option(names = "--insecure-peers", description = "Accept members without TLS between nodes, because you set"
+            + " kv.peer.insecure on each one as you upgrade it.")
+    private boolean insecurePeers;
 
     @Option(
             names = "--revision",
@@ -153,7 +158,7 @@ public final class PreflightCommand implements Callable<Integer> {
         try (ClusterClient client = new ClusterClient(node, timeout, credentials)) {
             Preflight preflight = new Preflight(client, limits, Clock.systemUTC());
             List<Preflight.Check> checks = new ArrayList<>(
-                    revision.isEmpty() ? preflight.run(node) : new PodRollout(preflight, limits, plan()).run(node));
+                    revision.isEmpty() ? ofHosts(preflight, node) : new PodRollout(preflight, limits, plan()).run(node));
             otherRelease().ifPresent(checks::add);
             checks.forEach(check -> Output.of(spec)
                     .printf("%-9s %-10s %s%n", check.verdict(), check.name(), check.detail()));
@@ -161,6 +166,16 @@ public final class PreflightCommand implements Callable<Integer> {
             Output.of(spec).println(failed ? "Do not begin the rollout." : "The rollout may begin.");
             return failed ? ExitStatus.REFUSED : ExitStatus.DONE;
         }
+    }
+
+    /** The chart checks TLS between its pods itself, because it knows their new settings. */
+    private List<Preflight.Check> ofHosts(Preflight preflight, URI node) throws InterruptedException {
+        JsonNode cluster = preflight.members(node);
+        List<Preflight.Check> checks = new ArrayList<>(preflight.check(cluster));
+        if (!insecurePeers) {
+            checks.addAll(PlainPeers.check(preflight, cluster));
+        }
+        return checks;
     }
 
     /** The chart's Job runs the new image, so a version that was set for an earlier upgrade cannot mislead it. */

@@ -371,6 +371,45 @@ class PreflightTest {
         return out.toString().lines().filter(line -> line.contains(" snapshot ")).findFirst().orElseThrow();
     }
 
+    /** Every member reports this host, this version and these two answers. */
+    private void peers(String host, int protocol, String certificates, String security) {
+        String more = "\"address\":\"" + host + ":9080\",\"peerProtocol\":{\"max\":" + protocol + "},\"voter\"";
+        answers.replaceAll((_, answer) -> answer.replace("\"voter\"", more));
+        for (int n = 1; n <= 3; n++) {
+            answers.put("/n" + n + "/v1/certificates", certificates.replace('\'', '"'));
+            answers.put("/n" + n + "/actuator/health/cluster/security",
+                    "{\"details\":" + security.replace('\'', '"') + "}");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            kv.example.net | {}          | {'authentication':'on'}
+            192.0.2.1      | {'http':{}} | {'authentication':'on'}
+            [2001:db8::1]  | {}          | {'authentication':'off'}
+            """)
+    void membersThatWouldNotStartWithoutPeerTlsFailTheCheck(String host, String certificates, String security) {
+        peers(host, 14, certificates, security);
+        assertThat(preflight()).isEqualTo(ExitStatus.REFUSED);
+        assertThat(out.toString()).containsPattern("FAILED +peers .* off on n1, n2, n3")
+                .contains("kv.peer.tls.mode=accept, then dial, then require", "kv.peer.insecure=true");
+        assertThat(preflight("--insecure-peers")).isEqualTo(ExitStatus.DONE);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            kv.example.net | 14 | {'peer':{}} | {}
+            127.0.0.1      | 14 | {}          | {}
+            [::1]          | 14 | {}          | {}
+            kv.example.net | 14 | {}          | {'warning':'kv.security.insecure=true'}
+            kv.example.net | 14 | {}          | {'peerPort':'open'}
+            kv.example.net | 15 | {}          | {}
+            """)
+    void membersThatWillStartPass(String host, int protocol, String certificates, String security) {
+        peers(host, protocol, certificates, security);
+        assertThat(preflight()).as("%s", out).isEqualTo(ExitStatus.DONE);
+    }
+
     @Test
     void aSnapshotDatedInTheFutureHasNoAge() throws Exception {
         Path file = Files.write(folder.resolve("snapshot"), Copies.snapshot(folder, 2));
@@ -378,7 +417,8 @@ class PreflightTest {
         Preflight.Limits limits = new Preflight.Limits(3, "", 1000, file, Duration.ofHours(24));
         try (ClusterClient nodes =
                 new ClusterClient(URI.create(url(0)), Duration.ofSeconds(5), new Credentials(Optional.empty(), Optional.empty()))) {
-            assertThat(new Preflight(nodes, limits, behind).run(URI.create(url(1))).getLast())
+            Preflight preflight = new Preflight(nodes, limits, behind);
+            assertThat(preflight.check(preflight.members(URI.create(url(1)))).getLast())
                     .satisfies(check -> assertThat(check.verdict()).isEqualTo(Preflight.Verdict.WARNING))
                     .satisfies(check -> assertThat(check.detail()).contains("in the future"));
         }
