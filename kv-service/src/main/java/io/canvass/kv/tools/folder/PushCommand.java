@@ -42,8 +42,9 @@ import tools.jackson.databind.node.ObjectNode;
 @Command(
         name = "push",
         description = "Write the files of a folder to the keys under PREFIX, in one transaction. Checks the syntax of"
-                + " YAML, JSON and properties files, and lists the changes. Hidden files are skipped. If others"
-                + " change the prefix meanwhile, nothing is pushed, and the exit status is 5.")
+                + " YAML, JSON and properties files, and lists the changes. Hidden files are skipped, and files that"
+                + " Git ignores are refused. If others change the prefix meanwhile, nothing is pushed, and the exit"
+                + " status is 5.")
 public final class PushCommand implements Callable<Integer> {
     static final int DIFFERS = 6;
 
@@ -79,6 +80,10 @@ public final class PushCommand implements Callable<Integer> {
             description = "Do not check the syntax of these files, such as 'templates/*'. Can be repeated.")
     private List<String> unchecked = new ArrayList<>();
 
+    @Option(names = "--ignored", paramLabel = "PATTERN",
+            description = "Push these files, such as 'generated/*', although Git ignores them. Can be repeated.")
+    private List<String> ignored = new ArrayList<>();
+
     @Option(names = "--hidden", paramLabel = "NAME", description = "Include this name, such as .env. Can be repeated.")
     private List<String> hidden = new ArrayList<>();
 
@@ -97,8 +102,7 @@ public final class PushCommand implements Callable<Integer> {
         Problems.requireUsage(instances.maxWait.isPositive() && instances.maxWait.compareTo(Duration.ofHours(1)) <= 0,
                 "--max-wait must be between 1ms and 1h.");
         NavigableMap<String, Bytes> files = new SourceFolder(prefix, hidden, this::note).read(folder);
-        GitIndex.ignored(folder).filter(files::containsKey)
-                .forEach(name -> note("Warning: Git ignores " + Printable.key(name) + ", but push includes it."));
+        IgnoredFiles.requireNone(folder, files.keySet().stream().filter(name -> !isNamed(name)).toList());
         if (prune && files.isEmpty()) {
             throw new ToolException(ExitStatus.REFUSED, "The folder " + folder + " is empty, so --prune would delete"
                     + " all keys. Nothing was pushed. To delete them, use 'kvctl del --prefix'.");
@@ -108,6 +112,14 @@ public final class PushCommand implements Callable<Integer> {
         } catch (CanvassException e) {
             throw ClientFailures.explain(e);
         }
+    }
+
+    private boolean isNamed(String name) {
+        return matches(ignored, name) || hidden.contains(name.substring(name.lastIndexOf('/') + 1));
+    }
+
+    private static boolean matches(List<String> patterns, String name) {
+        return patterns.stream().anyMatch(pattern -> PatternMatchUtils.simpleMatch(pattern, name));
     }
 
     private int push(CanvassClient client, NavigableMap<String, Bytes> files, StoredFiles stored) {
@@ -161,7 +173,7 @@ public final class PushCommand implements Callable<Integer> {
         Set<Bytes> written = Set.copyOf(plan.changes.stream().map(Change::key).toList());
         Problems problems = new Problems();
         files.forEach((name, content) -> {
-            if (unchecked.stream().noneMatch(pattern -> PatternMatchUtils.simpleMatch(pattern, name))) {
+            if (!matches(unchecked, name)) {
                 Optional<Finding> error = SyntaxCheck.error(Format.of(name), content.array());
                 boolean changed = written.contains(Bytes.ofUtf8(prefix + name));
                 if (changed && error.isEmpty()) {

@@ -100,15 +100,12 @@ class PushCommandTest extends FolderCommands {
     }
 
     @Test
-    void ignoredFilesAndThoseOfOtherProgramsArePushedWithAWarning() throws Exception {
-        git("init", "-q");
-        Files.writeString(top.resolve(".gitignore"), "build/\n.env\n");
+    void theFilesOfOtherProgramsArePushedWithAWarning() throws Exception {
         write("build/local", "1");
         write(".env", "A=1");
         write("tasks.yml", "- name: a");
-        assertThat(push(REFUSED, "--strict")).contains("tasks.yml: line 1").doesNotContain("ignores .env");
-        assertThat(push(DONE, "--hidden=.env")).doesNotContain("ignores tasks")
-                .contains("Git ignores build/local", "Git ignores .env", "Warning: tasks.yml: line 1");
+        assertThat(push(REFUSED, "--strict")).contains("tasks.yml: line 1");
+        assertThat(push(DONE, "--hidden=.env")).contains("Warning: tasks.yml: line 1");
         assertThat(store.contents()).containsOnlyKeys("app/build/local", "app/.env", "app/tasks.yml");
 
         put("1", "app/.git/config", "app/.kvctl/x");
