@@ -9,14 +9,17 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 import io.canvass.raft.core.Bytes;
+import org.springframework.util.FileSystemUtils;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 /**
- * Keeps the copy behind {@code .kvctl/current}, and the one before it. They are outside the folder, because many
- * programs read all subfolders. Their names are random, and other users learn them only from that link. By default,
- * no copy leaves the volume: another container may see nothing else. A mount point keeps only the current one, inside.
- * So does a folder with the mark {@link #INSIDE}.
+ * Keeps the copy behind {@code .kvctl/current}, and the one before it. A copy misses a later {@code chmod}, and
+ * outlives its folder, so there is none unless the option is given or the link exists.
+ *
+ * <p>Without the option, the copies are beside the folder, because many programs read all subfolders. Their names are
+ * random, and other users learn them only from that link. No copy leaves the volume: another container may see nothing
+ * else. A mount point keeps only the current one, inside. So does a folder with the mark {@link #INSIDE}.
  *
  * @param option the value of {@code --copies}, or empty
  */
@@ -26,10 +29,35 @@ record CurrentCopy(String option, Consumer<String> warnings) {
     /** Marks a folder in which an earlier release kept its copies. A container may mount only that folder. */
     static final String INSIDE = "inside";
 
-    /** If no place takes the copy, a script must fail, and not read old files. The pull itself continues. */
     void publish(Path root, Map<String, Bytes> files) throws IOException {
+        Path link = root.resolve(PulledFolder.STATE + "/current");
+        List<Path> earlier = List.of(root.resolveSibling(name(root)), linkedPlace(link));
+        boolean wanted = !option.isEmpty() || Files.isSymbolicLink(link);
+        publish(root, files, wanted ? places(root) : List.of(), link);
+        for (Path place : earlier) {
+            try {
+                if (place.endsWith(name(root)) && Files.isDirectory(place, NOFOLLOW_LINKS) && isOwn(root, place)
+                        && !place.toRealPath().equals(linkedPlace(link))) {
+                    FileSystemUtils.deleteRecursively(place);
+                }
+            } catch (IOException e) {
+                warnings.accept(Problems.describe(e) + ". Delete the unused copies in " + place + ".");
+            }
+        }
+    }
+
+    /** The folder of the linked copy. Without a copy, it is that of the link. */
+    private static Path linkedPlace(Path link) throws IOException {
+        return (Files.exists(link) ? link.toRealPath() : link).resolveSibling("");
+    }
+
+    /**
+     * If no place takes the copy, a script must fail, and not read old files. The pull itself continues. A link without
+     * a target stays, so that the next pull tries again.
+     */
+    private void publish(Path root, Map<String, Bytes> files, List<Path> places, Path link) throws IOException {
         String problem = "";
-        for (Path place : places(root)) {
+        for (Path place : places) {
             try {
                 publish(root, files, place);
                 return;
@@ -37,14 +65,23 @@ record CurrentCopy(String option, Consumer<String> warnings) {
                 problem += Problems.describe(e) + ". ";
             }
         }
-        FileTree.remove(List.of(root.resolve(PulledFolder.STATE + "/current")));
+        FileTree.remove(List.of(link));
         if (!problem.isEmpty()) {
-            warnings.accept(problem + "There is no .kvctl/current. Choose another place with --copies.");
+            Files.createSymbolicLink(link, Path.of("missing"));
+            warnings.accept(problem + ".kvctl/current has no target. Choose another place with --copies.");
         }
     }
 
+    private static String name(Path root) {
+        return ".kvctl-" + UUID.nameUUIDFromBytes(Bytes.ofUtf8(root.toUri().toString()).array());
+    }
+
+    private static boolean isOwn(Path root, Path place) throws IOException {
+        return Files.getOwner(place).equals(Files.getOwner(root.resolve(PulledFolder.STATE + "/.gitignore")));
+    }
+
     List<Path> places(Path root) throws IOException {
-        String name = ".kvctl-" + UUID.nameUUIDFromBytes(Bytes.ofUtf8(root.toUri().toString()).array());
+        String name = name(root);
         if (!option.isEmpty()) {
             return option.equals(NONE) ? List.of() : List.of(Path.of(option, name));
         }
@@ -60,7 +97,7 @@ record CurrentCopy(String option, Consumer<String> warnings) {
         if (!place.equals(state)) {
             if (!Files.isDirectory(place, NOFOLLOW_LINKS)) {
                 Files.writeString(Files.createDirectory(place).resolve(".gitignore"), "*\n");
-            } else if (!Files.getOwner(place).equals(Files.getOwner(state.resolve(".gitignore")))) {
+            } else if (!isOwn(root, place)) {
                 throw new IOException(place + " belongs to another user");
             }
             Files.setAttribute(place, "unix:mode", 0711, NOFOLLOW_LINKS);

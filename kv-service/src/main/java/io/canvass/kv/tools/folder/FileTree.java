@@ -42,9 +42,18 @@ final class FileTree {
             Map<String, Object> known = entries.getOrDefault(name, Map.of());
             Boolean folder = Files.isDirectory(entry);
             if (known.get("mode") instanceof Integer mode && folder.equals(known.get("isDirectory"))) {
-                Files.setAttribute(entry, "unix:mode", folder ? mode | 0700 : (mode & 0777) | 0400, NOFOLLOW_LINKS);
+                int granted = folder ? mode | 0700 : (mode & 0777) | 0400;
                 try {
                     Files.setAttribute(entry, "unix:gid", known.get("gid"), NOFOLLOW_LINKS);
+                } catch (FileSystemException _) {
+                    // Only root and the members of a group can choose it.
+                }
+                if (!Files.getAttribute(entry, "unix:gid", NOFOLLOW_LINKS).equals(known.get("gid"))) {
+                    // The new group gets no more rights than it had among the others.
+                    granted &= ~0070 | (granted << 3);
+                }
+                Files.setAttribute(entry, "unix:mode", granted, NOFOLLOW_LINKS);
+                try {
                     Files.setAttribute(entry, "unix:uid", known.get("uid"), NOFOLLOW_LINKS);
                 } catch (FileSystemException _) {
                     // Only root can give a file away.

@@ -80,7 +80,8 @@ public final class PullCommand implements Callable<Integer> {
     @Option(names = "--hidden", paramLabel = "NAME", description = "Include this name, such as .env. Can be repeated.")
     private List<String> hidden = new ArrayList<>();
 
-    @Option(names = "--copies", paramLabel = "DIR", description = "Keep the copies for .kvctl/current here, or 'none'.")
+    @Option(names = "--copies", paramLabel = "DIR",
+            description = "Keep a copy of the files here, and link .kvctl/current to it. 'none' deletes the copies.")
     private String copies = "";
 
     @Mixin

@@ -25,6 +25,7 @@ import static io.canvass.kv.tools.cli.ExitStatus.DONE;
 import static io.canvass.kv.tools.cli.ExitStatus.REFUSED;
 import static io.canvass.kv.tools.cli.ExitStatus.USAGE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
 import static org.awaitility.Awaitility.await;
 
 @Tag("gate")
@@ -34,7 +35,7 @@ class PullCommandTest extends FolderCommands {
         put("1", "app/a", "app/eu/b", "app/c", "app/d/e", "app/edited", "app/.git/config", "app/shedlock/job", "apple");
         put("", "app/", "app/folder/");
         store.seedLeased(Bytes.ofUtf8("app/instance"), new byte[0]);
-        assertThat(pull(DONE)).contains("5 written", "ShedLock's: 5");
+        assertThat(pull(DONE, "--copies", top.toString())).contains("5 written", "ShedLock's: 5");
         assertThat(files()).containsOnlyKeys("a", "eu/b", "c", "d/e", "edited");
         assertThat(folder.resolve(".git")).doesNotExist();
         push(DONE, "--check", "--prune");
@@ -51,6 +52,21 @@ class PullCommandTest extends FolderCommands {
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(folder.resolve(name))))
                     .isEqualTo("rwx------");
         }
+    }
+
+    @Test
+    void byDefaultNoOtherFileHasTheContentOfAPulledOne() throws IOException {
+        for (String value : List.of("hunter1", "hunter2", "hunter3")) {
+            put(value, "app/a", "app/eu/b");
+            pull(DONE, "--", "true");
+            try (Stream<Path> all = Files.walk(top)) {
+                assertThat(all.filter(Files::isRegularFile).filter(file -> contentOf(file.toFile()).contains("hunter")))
+                        .containsOnly(folder.resolve("a"), folder.resolve("eu/b"));
+            }
+        }
+        assertThat(top.toFile().list()).containsOnly("config");
+        assertThat(folder.resolve(".kvctl").toFile().list())
+                .containsOnly(".gitignore", "lock", "files", "prefix", "accepted");
     }
 
     @Test
@@ -198,7 +214,7 @@ class PullCommandTest extends FolderCommands {
     @Test
     void aSinglePullPutsThePreviousFilesAndTheirCopyBack() throws IOException {
         put("1", "app/a", "app/secret");
-        pull(DONE, "--", "chmod", "600", folder + "/secret");
+        pull(DONE, "--copies", top.toString(), "--", "chmod", "600", folder + "/secret");
         Path copy = folder.resolve(".kvctl/current").toRealPath();
         assertThat(Files.getPosixFilePermissions(copy.resolve("secret")))
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardWatchEventKinds;
 import java.nio.file.WatchService;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.util.FileSystemUtils;
 
@@ -80,7 +82,7 @@ class PulledFolderTest {
 
     @Test
     void aResolvedCopyStaysUntilTheSecondUpdateAfterIt() throws Exception {
-        pull(Map.of("a", "1", "b", "1"));
+        pullWithCopies(Map.of("a", "1", "b", "1"));
         Path copy = root.resolve(".kvctl/current").toRealPath();
         pull(Map.of("a", "2"));
         pull(Map.of("a", "2"));
@@ -100,7 +102,42 @@ class PulledFolderTest {
         pull(Map.of("a", "2"));
         assertThat(followingLinks("a")).containsExactly("2");
         assertThat(top.toFile().list()).containsOnly("config", "volume");
+        assertThat(top.resolve("volume")).isEmptyDirectory();
         assertThat(warnings).isEmpty();
+    }
+
+    /** An earlier release removed only the link. */
+    @Test
+    void copiesBesideTheFolderThatNoLinkLeadsToAreDeleted() throws Exception {
+        pullWithCopies(Map.of("a", "1"));
+        Files.delete(root.resolve(".kvctl/current"));
+        pull(Map.of("a", "1"));
+        assertThat(top.toFile().list()).containsOnly("config");
+    }
+
+    @Test
+    void theCopiesOfAnotherFolderAreNeverDeleted() throws Exception {
+        pullWithCopies(Map.of("a", "1"));
+        Path theirs = root.resolve(".kvctl/current").toRealPath();
+        root = Files.createDirectory(top.resolve("duplicate"));
+        link(".kvctl/current", theirs.toString());
+        copies = CurrentCopy.NONE;
+        pull(Map.of("a", "2"));
+        assertThat(theirs.resolve("a")).hasContent("1");
+    }
+
+    /** No file can get the group -1, so this also fails for root. */
+    @ParameterizedTest
+    @CsvSource({"640, rw-------", "664, rw-r--r--", "751, rwx--x--x"})
+    void aFileThatCannotKeepItsGroupGivesTheNewGroupNoMoreThanOthers(String mode, String expected) throws Exception {
+        Path file = Files.createFile(root.resolve("a"));
+        Map<String, Object> known = new HashMap<>(Files.readAttributes(file, "unix:uid,gid,isDirectory"));
+        known.put("mode", Integer.parseInt(mode, 8));
+        new FileTree.Access(Map.of("a", known)).grant("a", file);
+        assertThat((int) Files.getAttribute(file, "unix:mode") & 0777).isEqualTo(known.get("mode"));
+        known.put("gid", -1);
+        new FileTree.Access(Map.of("a", known)).grant("a", file);
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file))).isEqualTo(expected);
     }
 
     @Test
@@ -119,7 +156,7 @@ class PulledFolderTest {
     /** A mount point gets the same layout. */
     @Test
     void withoutAPlaceBesideItTheFolderKeepsOnlyTheCurrentCopy() throws Exception {
-        pull(Map.of("a", "0"));
+        pullWithCopies(Map.of("a", "0"));
         Path beside = root.resolve(".kvctl/current/..").toRealPath();
         FileSystemUtils.deleteRecursively(beside);
         Files.createFile(beside);
@@ -143,11 +180,14 @@ class PulledFolderTest {
 
     @Test
     void aCopyThatCannotBeWrittenStopsNoUpdateAndLeavesNoOldLink() throws Exception {
-        pull(Map.of("a", "1"));
+        pullWithCopies(Map.of("a", "1"));
         copies = Files.createFile(top.resolve("file")).toString();
         pull(Map.of("a", "2"));
         assertThat(followingLinks("a")).containsExactly("2");
-        assertThat(warnings.getFirst()).contains("There is no .kvctl/current");
+        assertThat(warnings.getFirst()).contains(".kvctl/current has no target");
+        copies = "";
+        pull(Map.of("a", "3"));
+        assertOnly("a", "3");
     }
 
     private List<String> followingLinks(String name) throws IOException {
@@ -158,7 +198,7 @@ class PulledFolderTest {
 
     @Test
     void aWalkFindsEachFileOnceAndNoOldContent() throws Exception {
-        pull(Map.of("a", "value 1", "eu/secret", "value 1"));
+        pullWithCopies(Map.of("a", "value 1", "eu/secret", "value 1"));
         pull(Map.of("a", "value 2"));
         assertOnly("a", "value 2");
     }
@@ -189,14 +229,16 @@ class PulledFolderTest {
             assertThat(root.resolve(".kvctl/current/a")).startsWith(root).hasContent(value);
         }
 
-        copies = CurrentCopy.NONE;
-        pull(Map.of("a", "value 6"));
-        assertThat(followingLinks("a")).containsExactly("value 6");
-
-        copies = "";
         Files.delete(root.resolve(".kvctl/inside"));
-        pull(Map.of("a", "value 7"));
-        assertOnly("a", "value 7");
+        pull(Map.of("a", "value 6"));
+        assertOnly("a", "value 6");
+
+        for (String option : List.of(CurrentCopy.NONE, "")) {
+            copies = option;
+            pull(Map.of("a", "value 7"));
+            assertThat(followingLinks("a")).containsExactly("value 7");
+            assertThat(root.resolve("..").toFile().list()).containsOnly("config");
+        }
     }
 
     @Test
@@ -211,7 +253,7 @@ class PulledFolderTest {
 
     @Test
     void anUpdateThatFailsHalfwayIsTakenBack() throws Exception {
-        pull(Map.of("a", "value 1"));
+        pullWithCopies(Map.of("a", "value 1"));
         try (PulledFolder folder = new PulledFolder(root, new CurrentCopy(copies, warnings::add))) {
             Map<String, Bytes> files = Map.of("b", Bytes.ofUtf8("value 2"), "c/d", Bytes.ofUtf8("value 2"));
             PullPlan plan = new PullPlan(folder, files, OPTIONS);
@@ -234,6 +276,13 @@ class PulledFolderTest {
         Files.createDirectories(root.resolve(name).getParent());
         Files.deleteIfExists(root.resolve(name));
         Files.createSymbolicLink(root.resolve(name), Path.of(target));
+    }
+
+    /** Leaves the folder as an earlier release did by default. Later pulls have no option. */
+    private void pullWithCopies(Map<String, String> texts) throws IOException {
+        copies = top.toString();
+        pull(texts);
+        copies = "";
     }
 
     private void pull(Map<String, String> texts) throws IOException {
