@@ -115,3 +115,13 @@ test('a restore neither revives a leased key nor takes a lease away', async ({ c
     await cluster.call('DELETE', pathOf(key));
     await refused(leased.revision, 'This version had a lease');
 });
+
+test('a restore frees no lock of ShedLock', async ({ cluster, open, prefix }) => {
+    const key = `${prefix}shedlock/invoices`;
+    const released = await put(cluster, key, '2020-01-01T00:00:00Z');
+    await put(cluster, key, '2090-01-01T00:00:00.5Z');
+    const page = await open(`${linkTo(key)}&revision=${released.revision}`);
+    await press(page, `Restore revision ${released.revision}`);
+    await page.getByText('This is a lock of ShedLock').waitFor();
+    await expectTexts(page.getByRole('dialog').getByRole('button'), ['Close']);
+});

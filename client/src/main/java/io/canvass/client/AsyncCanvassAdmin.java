@@ -123,18 +123,16 @@ public final class AsyncCanvassAdmin {
     }
 
     public CompletableFuture<Long> importKeys(Path file) {
-        return Transfer.upload(calls, importRequest(), file).thenApply(json -> json.number("imported"));
+        return importUnleasedKeys(file).thenApply(ImportResult::imported);
     }
 
     public CompletableFuture<ImportResult> importUnleasedKeys(Path file) {
-        return Transfer.upload(calls, importRequest().query("skip-leased", true), file)
-                .thenApply(json -> new ImportResult(json.number("imported"), json.number("leased")));
-    }
-
-    private static Request importRequest() {
-        return Request.of("POST", "/v1/import")
+        Request request = Request.of("POST", "/v1/import")
+                .query("skip-leased", true)
                 .header("Content-Type", "application/x-ndjson")
                 .header("Idempotency-Key", UUID.randomUUID().toString());
+        return Transfer.upload(calls, request, file)
+                .thenApply(json -> new ImportResult(json.number("imported"), json.number("leased")));
     }
 
     public CompletableFuture<List<NamedLock>> locks(String prefix, ReadOption... options) {

@@ -138,14 +138,14 @@ public final class CanvassAdmin {
     }
 
     /**
-     * Writes the keys of an export in several transactions, and returns their number. A key that had a lease is written without
-     * one, and never expires; see {@link #importUnleasedKeys}.
+     * Writes the keys of an export in several transactions, and returns their number. It skips the keys that had a
+     * lease, such as service registrations, and the locks of ShedLock.
      */
     public long importKeys(Path file) {
         return Results.await(() -> async.importKeys(file));
     }
 
-    /** Like {@link #importKeys}, but skips the keys that had a lease, such as locks and service registrations. */
+    /** Like {@link #importKeys}, but also counts the skipped keys. */
     public ImportResult importUnleasedKeys(Path file) {
         return Results.await(() -> async.importUnleasedKeys(file));
     }

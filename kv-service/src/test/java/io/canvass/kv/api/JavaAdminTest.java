@@ -150,9 +150,10 @@ class JavaAdminTest extends ApiTest {
     }
 
     @Test
-    void anExportIsImported(@TempDir Path folder) {
+    void anExportIsImportedWithoutItsLeasedKeys(@TempDir Path folder) {
+        client.put("app/leader", "web-1", WriteOption.ttl(Duration.ofHours(1)));
         List.of("app/a", "app/b", "other").forEach(key -> client.put(key, key));
-        assertThat(admin.exportKeys("app/", folder.resolve("export"))).isEqualTo(2);
+        assertThat(admin.exportKeys("app/", folder.resolve("export"))).isEqualTo(3);
         client.deletePrefix("app/");
         assertThat(admin.importKeys(folder.resolve("export"))).isEqualTo(2);
         assertThat(client.get("app/b").orElseThrow().text()).isEqualTo("app/b");

@@ -16,6 +16,7 @@ import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.service.Series;
 import io.canvass.kv.service.Writes;
+import io.canvass.kv.store.model.ShedLockKeys;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Operation;
 import io.canvass.proto.kv.v1.Put;
@@ -55,7 +56,7 @@ final class ImportRun {
     private boolean headed;
     private boolean ended;
 
-    /** What happens to a key that had a lease when it was exported. */
+    /** What happens to a key that had a lease when it was exported, and to a lock of ShedLock. */
     enum LeasedKeys {
         WRITE_WITHOUT_LEASE,
         SKIP
@@ -69,7 +70,7 @@ final class ImportRun {
         this.leasedKeys = leasedKeys;
     }
 
-    /** The number of entries read so far that had a lease, whether or not they were skipped. */
+    /** The number of entries read so far that had a lease or are locks of ShedLock, whether skipped or not. */
     long leased() {
         return leased;
     }
@@ -137,6 +138,7 @@ final class ImportRun {
             } else {
                 Put put = Put.newBuilder().setKey(slots.requireKey()).setValue(slots.requireValue()).build();
                 read++;
+                line.leased |= ShedLockKeys.isLock(put.getKey().toByteArray(), put.getValue().toByteArray());
                 leased += line.leased ? 1 : 0;
                 if (!line.leased || leasedKeys == LeasedKeys.WRITE_WITHOUT_LEASE) {
                     add(put);

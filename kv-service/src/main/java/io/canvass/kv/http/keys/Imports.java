@@ -46,7 +46,8 @@ final class Imports implements Endpoints {
     }
 
     private void post(HttpServletRequest request, HttpServletResponse response) throws IOException {
-        ImportRun.LeasedKeys leased = QueryParameters.parse(request.getQueryString(), List.of(SKIP_LEASED)).flag(SKIP_LEASED)
+        QueryParameters query = QueryParameters.parse(request.getQueryString(), List.of(SKIP_LEASED));
+        ImportRun.LeasedKeys leased = query.text(SKIP_LEASED).isEmpty() || query.flag(SKIP_LEASED)
                 ? ImportRun.LeasedKeys.SKIP
                 : ImportRun.LeasedKeys.WRITE_WITHOUT_LEASE;
         RequestHeaders.requirePlainBody(request);

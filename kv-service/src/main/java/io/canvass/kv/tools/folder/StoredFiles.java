@@ -7,13 +7,13 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 import io.canvass.client.CanvassClient;
 import io.canvass.client.CanvassException;
 import io.canvass.client.Entry;
 import io.canvass.client.Page;
+import io.canvass.kv.store.model.ShedLockKeys;
 import io.canvass.kv.tools.cli.Arguments;
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.tools.cli.Printable;
@@ -32,9 +32,6 @@ record StoredFiles(String prefix, List<String> hidden, long revision, List<Entry
     static final int MAX_FILES = 10_000;
     static final int MAX_BYTES = 64 << 20;
     static final String LIMITS = "10,000 files or 64 MiB";
-
-    private static final String SHEDLOCK = "shedlock/";
-    private static final Pattern LOCK_TIME = Pattern.compile("\\+?\\d+-\\d\\d-\\d\\dT[\\d:.]+Z");
 
     /** Adds the slash, so that {@code app} does not select {@code apple}. */
     static String prefix(String argument) {
@@ -76,16 +73,15 @@ record StoredFiles(String prefix, List<String> hidden, long revision, List<Entry
         String name = key.substring(prefix.length());
         return entry.lease().isPresent()
                 || shedLockFolder(key).isPresent()
-                // The setting canvass.lock.prefix need not end with a slash.
-                || (key.contains(SHEDLOCK) && LOCK_TIME.matcher(entry.text()).matches())
+                || ShedLockKeys.isLock(entry.keyBytes(), entry.value())
                 || (key.endsWith("/") && entry.size() == 0)
                 || (FileNames.isHidden(name, hidden) && FileNames.problem(prefix, name).isEmpty());
     }
 
     /** The key up to the end of {@code shedlock/}, if it is in such a folder. */
     static Optional<String> shedLockFolder(String key) {
-        int start = ("/" + key).indexOf("/" + SHEDLOCK);
-        return start < 0 ? Optional.empty() : Optional.of(key.substring(0, start + SHEDLOCK.length()));
+        int start = ("/" + key).indexOf("/" + ShedLockKeys.FOLDER);
+        return start < 0 ? Optional.empty() : Optional.of(key.substring(0, start + ShedLockKeys.FOLDER.length()));
     }
 
     /** Equal for two reads if no managed key was written or deleted between them. */

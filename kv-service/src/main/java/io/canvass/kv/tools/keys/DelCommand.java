@@ -1,13 +1,21 @@
 package io.canvass.kv.tools.keys;
 
+import java.util.Iterator;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 import io.canvass.client.CanvassClient;
+import io.canvass.client.DeniedException;
+import io.canvass.client.Entry;
 import io.canvass.client.KeyRange;
+import io.canvass.client.ReadOption;
+import io.canvass.kv.store.model.ShedLockKeys;
 import io.canvass.kv.tools.cli.Arguments;
 import io.canvass.kv.tools.cli.ClusterOptions;
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.tools.cli.JsonOutput;
+import io.canvass.kv.tools.cli.Printable;
 import io.canvass.kv.tools.cli.ToolException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -16,6 +24,9 @@ import picocli.CommandLine.Parameters;
 /** {@code kvctl del}. */
 @Command(name = "del", description = "Delete a key. Exit status 1 if it does not exist.")
 public final class DelCommand extends StoreCommand {
+    private static final int MAX_KEYS_IN_ONE_STEP = 10_000;
+    private static final int MAX_URL_KEY_BYTES = 1024;
+
     @Parameters(paramLabel = "KEY")
     private String key = "";
 
@@ -24,6 +35,10 @@ public final class DelCommand extends StoreCommand {
 
     @Option(names = "--in-steps", description = "With --prefix, allow more than 10,000 keys. They are deleted in several revisions.")
     private boolean inSteps;
+
+    @Option(names = "--include-leased",
+            description = "With --prefix, allow leased keys and ShedLock's locks among other keys.")
+    private boolean includeLeased;
 
     @Option(names = "--json", description = ClusterOptions.WithJson.DESCRIPTION)
     private boolean json;
@@ -47,7 +62,42 @@ public final class DelCommand extends StoreCommand {
     }
 
     private long deletePrefix(CanvassClient client, String text) {
+        if (!includeLeased) {
+            requireNoLockAmongData(client, text);
+        }
         return inSteps ? client.deleteInSteps(KeyRange.prefix(text)) : client.deletePrefix(text);
+    }
+
+    /** A prefix that has nothing but locks and leased keys is aimed at them. A lock that is taken later is missed. */
+    private void requireNoLockAmongData(CanvassClient client, String text) {
+        Optional<Entry> lock = Optional.empty();
+        boolean data = false;
+        try (Stream<Entry> entries = client.list(KeyRange.prefix(text), ReadOption.keysOnly())) {
+            Iterator<Entry> rest = entries.limit(inSteps ? Long.MAX_VALUE : MAX_KEYS_IN_ONE_STEP).iterator();
+            while (rest.hasNext() && (lock.isEmpty() || !data)) {
+                Entry entry = rest.next();
+                if (entry.lease().isPresent() || isShedLock(client, entry)) {
+                    lock = Optional.of(entry);
+                } else {
+                    data = true;
+                }
+            }
+        } catch (DeniedException _) {
+            // A delete needs only the right to write.
+            return;
+        }
+        if (lock.isPresent() && data) {
+            throw new ToolException(ExitStatus.REFUSED, Printable.key(lock.get().keyBytes()) + " has a lease or belongs"
+                    + " to ShedLock, so deleting it could free the lock of a running program. Nothing was deleted. Use"
+                    + " a longer prefix, or add --include-leased.");
+        }
+    }
+
+    private static boolean isShedLock(CanvassClient client, Entry listed) {
+        byte[] key = listed.keyBytes();
+        // A key that a URL cannot hold is no lock, because the starter could not read it.
+        return listed.key().contains(ShedLockKeys.FOLDER) && key.length <= MAX_URL_KEY_BYTES
+                && client.get(key).filter(entry -> ShedLockKeys.isLock(key, entry.value())).isPresent();
     }
 
     private static int count(boolean existed) {

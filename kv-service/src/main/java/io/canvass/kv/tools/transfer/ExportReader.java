@@ -11,6 +11,7 @@ import java.util.function.UnaryOperator;
 
 import io.canvass.kv.files.TextFile;
 import io.canvass.kv.store.model.ApplyLimits;
+import io.canvass.kv.store.model.ShedLockKeys;
 import io.canvass.kv.tools.cli.ApiJson;
 import io.canvass.kv.tools.cli.Printable;
 import io.canvass.raft.core.Bytes;
@@ -159,7 +160,8 @@ final class ExportReader {
         byte[] whole = Arrays.copyOf(prefix, prefix.length + key.length);
         System.arraycopy(key, 0, whole, prefix.length, key.length);
         String flags = object.hasNonNull("flags") ? object.path("flags").asString() : "0";
-        boolean leased = object.hasNonNull("lease") || !object.path("session").asString("").isEmpty() || CONSUL_LOCKS.contains(flags);
+        boolean leased = object.hasNonNull("lease") || !object.path("session").asString("").isEmpty()
+                || CONSUL_LOCKS.contains(flags) || ShedLockKeys.isLock(whole, value);
         items.accept(new Item(line, Bytes.wrap(whole), Bytes.wrap(value), leased, !flags.equals("0")));
     }
 

@@ -59,7 +59,8 @@ public final class ImportCommand implements Runnable {
 
     @Option(
             names = "--include-leased",
-            description = "Also write keys that had a lease or were locks of Consul. They get no lease, so they never expire.")
+            description = "Also write keys that had a lease, and the locks of Consul and ShedLock. They get no lease,"
+                    + " so they never expire.")
     private boolean includeLeased;
 
     @Option(names = "--consul", description = "Read Consul's format, even if its entries have no flags.")
@@ -164,8 +165,8 @@ public final class ImportCommand implements Runnable {
         text.append(revision > 0 ? ", up to revision " + revision + "." : ".");
         if (leased > 0) {
             text.append(includeLeased
-                    ? " This includes " + keys(leased) + " that had a lease, and will not expire."
-                    : " Skipped " + keys(leased) + " with a lease; see --include-leased.");
+                    ? " This includes " + keys(leased) + " that had a lease or a lock, and will not expire."
+                    : " Skipped " + keys(leased) + " with a lease or a lock; see --include-leased.");
         }
         if (flagged > 0) {
             text.append(" Consul's flags of ").append(keys(flagged)).append(" are not kept.");

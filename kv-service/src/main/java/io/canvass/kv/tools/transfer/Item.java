@@ -9,7 +9,7 @@ import tools.jackson.databind.node.ObjectNode;
  * One key of a file to import.
  *
  * @param line where it begins in the file
- * @param leased whether it belonged to a lease, or to a session or lock of Consul
+ * @param leased whether it belonged to a lease, or to a session or lock of Consul, or is a lock of ShedLock
  * @param flagged whether it had flags in Consul
  */
 record Item(long line, Bytes key, Bytes value, boolean leased, boolean flagged) {

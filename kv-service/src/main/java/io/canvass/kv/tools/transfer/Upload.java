@@ -68,8 +68,10 @@ final class Upload {
             lines.write('\n');
         }
         String idempotencyKey = UUID.randomUUID().toString();
+        String path = "/v1/import" + (part.stream().anyMatch(Item::leased) ? "?skip-leased=false" : "");
         try {
-            revision = session.call(node -> post(node, lines.toByteArray(), idempotencyKey)).path("revision").asLong();
+            revision = session.call(node -> post(node, path, lines.toByteArray(), idempotencyKey))
+                    .path("revision").asLong();
         } catch (ToolException e) {
             throw stopped("at or after " + part.getFirst().place() + ": " + ABOUT_THE_PART.matcher(String.valueOf(e.getMessage())).replaceAll(""));
         }
@@ -78,9 +80,9 @@ final class Upload {
         partBytes = 0;
     }
 
-    private static ClusterClient.Answer post(ClusterClient node, byte[] lines, String idempotencyKey) {
+    private static ClusterClient.Answer post(ClusterClient node, String path, byte[] lines, String idempotencyKey) {
         ClusterClient.Answer answer = node.send(
-                node.request("/v1/import")
+                node.request(path)
                         .header("Content-Type", "application/x-ndjson")
                         .header("Idempotency-Key", idempotencyKey)
                         .POST(HttpRequest.BodyPublishers.ofByteArray(lines)),

@@ -18,6 +18,8 @@ record Change(Action action, Bytes key, Bytes value, long expectedRevision) {
         DELETE,
         /** Left alone, because it has or had a lease. */
         LEASED,
+        /** Left alone, because it is or was a lock of ShedLock. */
+        SHEDLOCK,
         /** Left alone, because an option says so. */
         KEEP,
         /** Left alone, because it was written after the preview. */

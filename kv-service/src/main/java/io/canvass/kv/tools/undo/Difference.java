@@ -3,6 +3,7 @@ package io.canvass.kv.tools.undo;
 import java.util.Optional;
 import java.util.stream.Stream;
 
+import io.canvass.kv.store.model.ShedLockKeys;
 import io.canvass.kv.store.model.StoredValue;
 import io.canvass.kv.tools.undo.Change.Action;
 import io.canvass.raft.core.Bytes;
@@ -29,6 +30,10 @@ record Difference(Bytes key, Optional<StoredValue> earlier, Optional<StoredValue
     Action action() {
         if (isLeased(earlier) || isLeased(current)) {
             return Action.LEASED;
+        }
+        if (Stream.concat(earlier.stream(), current.stream())
+                .anyMatch(entry -> ShedLockKeys.isLock(key.array(), entry.value().array()))) {
+            return Action.SHEDLOCK;
         }
         if (earlier.isEmpty()) {
             return Action.DELETE;

@@ -42,8 +42,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "undo",
         description = "Return a key or prefix to an earlier revision, or to its content in a backup. Shows the changes, and asks before"
-                + " it makes them. Keys that have or had a lease are left alone. So are keys that others write meanwhile; the exit status"
-                + " is then 5.")
+                + " it makes them. Keys that have or had a lease, and ShedLock's locks, are left alone. So are keys"
+                + " that others write meanwhile; the exit status is then 5.")
 public final class UndoCommand implements Callable<Integer> {
     static final int CONFLICTS = 5;
     private static final int PREVIEW_LINES = 20;

@@ -94,6 +94,7 @@ abstract sealed class UndoReport {
             out.println("Compared with revision " + revision + ": " + count(Action.CREATE) + " to create, " + count(Action.UPDATE)
                     + " to update, " + count(Action.DELETE) + " to delete.");
             leftAlone(Action.LEASED, "because of a lease");
+            leftAlone(Action.SHEDLOCK, "because of ShedLock");
             leftAlone(Action.KEEP, "as requested");
         }
 

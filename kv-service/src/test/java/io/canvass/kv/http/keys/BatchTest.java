@@ -155,24 +155,27 @@ class BatchTest extends ApiTest {
         assertThat(store.contents()).isEqualTo(Map.of("a", "1"));
     }
 
-    @Test
-    void anImportCanSkipTheKeysThatHadALease() {
-        Wire.Reply reply = http.post("/v1/import?skip-leased=true", "application/x-ndjson", """
+    @ParameterizedTest
+    @ValueSource(strings = {"", "?skip-leased=true"})
+    void anImportSkipsTheKeysThatHadALeaseAndTheLocksOfShedLock(String query) {
+        Wire.Reply reply = http.post("/v1/import" + query, "application/x-ndjson", """
                 {"export":1,"revision":99,"prefix":""}
                 {"key":"a","value":"1"}
                 {"key":"b","value":"2","lease":null}
                 {"key":"c","value":"3","lease":0}
                 {"key":"lock/7f3a","value":"","lease":"7f3a"}
                 {"key":"lock/etcd","value":"","lease":7587869871234}
-                {"end":true,"count":5}
+                {"key":"shedlock/job","value":"2030-01-01T00:00:00Z"}
+                {"key":"shedlock/time","value":"5m"}
+                {"end":true,"count":7}
                 """);
-        assertThat(reply.text()).isEqualToIgnoringNewLines("{\"imported\":3,\"revision\":1,\"leased\":2}");
-        assertThat(store.contents()).containsOnlyKeys("a", "b", "c");
+        assertThat(reply.text()).isEqualToIgnoringNewLines("{\"imported\":4,\"revision\":1,\"leased\":3}");
+        assertThat(store.contents()).containsOnlyKeys("a", "b", "c", "shedlock/time");
     }
 
     @Test
-    void anImportRestoresAnExportWithoutItsLeases() {
-        Wire.Reply reply = imported("""
+    void anImportCanRestoreAnExportWithoutItsLeases() {
+        Wire.Reply reply = http.post("/v1/import?skip-leased=false", TYPE, """
                 {"export":1,"revision":99,"prefix":"a"}
                 {"key":"a","value":"1","revision":7,"createRevision":3,"version":2,"lease":"7f3a"}
                 {"key64":"_w","value64":"AP8=","revision":8,"createRevision":8,"version":1}

@@ -38,7 +38,7 @@ class TransferCommandsTest extends SecuredNode {
         Path export = folder.resolve("export");
         assertThat(column("exported", "export", "e/", "-o", export)).containsExactly("2502");
         assertPrivate(export);
-        run("del", "--prefix", "e/");
+        run("del", "--prefix", "e/", "--include-leased");
 
         assertThat(run("import", export, "--dry-run")).startsWith("Would import 2501 keys");
         assertThat(run("list", "e/", "--count")).isEqualTo("0\n");
@@ -47,6 +47,18 @@ class TransferCommandsTest extends SecuredNode {
         assertThat(out).contains("\"key64\":\"ZS__\",\"value64\":\"/wA=\"");
         run("import", export, "--include-leased");
         run("get", "e/lock");
+    }
+
+    @Test
+    void anImportFreesNoLockOfShedLockUnlessItIsAskedTo() throws IOException {
+        run("put", "s/shedlock/job", "2020-01-01T00:00:00Z");
+        run("put", "s/shedlock/default-time", "5m");
+        Path export = file("locks", run("export", "s/"));
+        run("put", "s/shedlock/job", "2090-01-01T00:00:00Z");
+        assertThat(run("import", export)).contains("Imported 1 key", "Skipped 1 key");
+        assertThat(run("get", "s/shedlock/job")).startsWith("2090");
+        run("import", export, "--include-leased");
+        assertThat(run("get", "s/shedlock/job")).startsWith("2020");
     }
 
     @Test

@@ -108,6 +108,27 @@ class UndoCommandTest {
         assertThat(store.contents()).isEqualTo(Map.of("app/color", "old", "app/lock/2", "", "app/taken", ""));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"--revision", "--backup"})
+    void noLockOfShedLockIsFreedOrRevived(String kind) throws Exception {
+        String past = "2020-01-01T00:00:00.5Z";
+        String future = "+12030-01-01T00:00:00Z";
+        put(past, "app/shedlock/taken", "app/launch");
+        put(future, "app/shedlock/released", "app/shedlock/deleted");
+        put("5m", "app/shedlock/default-time");
+        String source = mark(kind);
+        put(future, "app/shedlock/taken", "app/shedlock/new", "app/x-shedlock/new", "app/launch");
+        put(past, "app/shedlock/released");
+        put("wrong", "app/shedlock/default-time");
+        store.remove("app/shedlock/deleted");
+
+        undo(ExitStatus.DONE, "app/", "--prefix", source, "--yes");
+        assertThat(store.contents()).isEqualTo(Map.of(
+                "app/shedlock/taken", future, "app/shedlock/new", future, "app/x-shedlock/new", future,
+                "app/shedlock/released", past, "app/launch", past, "app/shedlock/default-time", "5m"));
+        assertThat(output).contains("shedlock  app/shedlock/taken", "because of ShedLock: 5 keys");
+    }
+
     @Test
     void writesAfterThePreviewSurviveAndTheRestIsUndoneDespiteACompaction() throws Exception {
         put("old", "create", "create-raced", "update", "update-raced", "update-removed");

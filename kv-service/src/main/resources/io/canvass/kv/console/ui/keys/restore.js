@@ -10,6 +10,9 @@ import * as store from './store.js';
 
 /** @typedef {{old: store.Entry, current: store.Entry}} Plan */
 
+// The rule of the server's ShedLockKeys.
+const SHEDLOCK_EXPIRY = /^\+?\d+-\d\d-\d\dT[\d:.]+Z$/;
+
 export class Restore {
     /** @type {Plan | undefined} */
     #plan;
@@ -56,7 +59,7 @@ export class Restore {
     /** @param {Plan} plan whose difference the user has seen */
     async now(plan) {
         this.#plan = plan;
-        await (obstacle(plan) ? this.#draw() : this.#write(plan));
+        await (obstacle(this.#key, plan) ? this.#draw() : this.#write(plan));
     }
 
     /** @param {Plan} plan */
@@ -93,7 +96,7 @@ export class Restore {
 
     #draw() {
         const plan = this.#plan;
-        const refusal = plan && obstacle(plan);
+        const refusal = plan && obstacle(this.#key, plan);
         this.#dialog.show(html`
             <p class="mono review">${name(this.#key)}</p>
             ${this.#notice()}
@@ -116,8 +119,11 @@ export class Restore {
     }
 }
 
-/** @param {Plan} plan */
-function obstacle({ old, current }) {
+/**
+ * @param {import('../core/bytes.js').Bytes} key
+ * @param {Plan} plan
+ */
+function obstacle(key, { old, current }) {
     if (!old.version) {
         return banner('info', 'This revision deleted the key', 'Choose an earlier one.');
     }
@@ -127,6 +133,10 @@ function obstacle({ old, current }) {
     }
     if (current.lease && !old.lease) {
         return banner('warn', 'The key now has a lease, so it cannot be restored', 'A running program may own it. You can still edit it.');
+    }
+    if (key.includes('shedlock/') && [old, current].some(({ value }) => SHEDLOCK_EXPIRY.test(value))) {
+        return banner('warn', 'This is a lock of ShedLock, so it cannot be restored',
+            'An earlier value could free the lock of a running job. You can still edit or delete it.');
     }
     return current.revision && old.value === current.value ? banner('info', 'The key already has this value') : undefined;
 }
