@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +30,8 @@ public final class AuditLog {
     private final LongSupplier clockMillis;
     private final Deque<Entry> newest = new ArrayDeque<>();
     private final RefusalThrottle flood = new RefusalThrottle();
+    private Secrets secrets = new Secrets(_ -> false);
+    private Predicate<String> isName = _ -> false;
     private long sequence;
     private long dropped;
 
@@ -86,6 +90,12 @@ public final class AuditLog {
         }
     }
 
+    /** {@link Security} knows the cluster's secrets and names, but is created after its audit log. */
+    synchronized void maskWith(Secrets known, Predicate<String> names) {
+        secrets = known;
+        isName = names;
+    }
+
     public boolean tellsWrites() {
         return writesToo;
     }
@@ -130,9 +140,14 @@ public final class AuditLog {
 
     private Entry keep(Event event, Call call, int status, String detail) {
         sequence++;
+        // A change that succeeded had a real name, which may be deleted by now.
+        UnaryOperator<String> mask = secrets.mask(call.path(), status / 100 == 2 ? _ -> true : isName);
+        WrittenKeys.Summary written = call.written().summary();
         Entry entry = new Entry(
                 sequence, clockMillis.getAsLong(), event, call.caller().name(), call.remote(), call.method(),
-                shortened(call.path()), status, call.id(), detail, call.written().summary());
+                shortened(mask.apply(call.path())), status, call.id(), mask.apply(detail),
+                new WrittenKeys.Summary(
+                        written.names().stream().map(mask).toList(), written.count(), written.revision()));
         if (newest.size() >= capacity) {
             newest.removeFirst();
         }

@@ -32,6 +32,10 @@ public final class TokenIndex {
         return state.equals(current) ? this : new TokenIndex(current);
     }
 
+    boolean has(Bytes hash) {
+        return names.containsKey(hash);
+    }
+
     /** The principals that currently accept this secret, including expired principals. */
     public List<Principal> holders(Bytes hash, long nowMillis) {
         return names.getOrDefault(hash, Set.of()).stream()

@@ -68,6 +68,11 @@ public final class Tokens {
         return Optional.of(new Presented(text.substring(PREFIX.length(), dot), text.substring(dot + 1)));
     }
 
+    /** The name in an issued token; empty for any other text. */
+    public static Optional<String> nameIn(String text) {
+        return parse(text).map(Presented::principal);
+    }
+
     /**
      * The hash to store for a token that an admin has chosen.
      *

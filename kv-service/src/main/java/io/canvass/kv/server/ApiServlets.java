@@ -3,6 +3,7 @@ package io.canvass.kv.server;
 import java.util.Set;
 
 import io.canvass.kv.console.ConsoleRequests;
+import io.micrometer.common.KeyValues;
 import io.micrometer.observation.ObservationRegistry;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.Filter;
@@ -16,6 +17,8 @@ import org.springframework.boot.webmvc.autoconfigure.DispatcherServletAutoConfig
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.Ordered;
+import org.springframework.http.server.observation.DefaultServerRequestObservationConvention;
+import org.springframework.http.server.observation.ServerRequestObservationContext;
 import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.filter.RequestContextFilter;
 import org.springframework.web.filter.ServerHttpObservationFilter;
@@ -39,7 +42,16 @@ class ApiServlets {
     /** Replaces Boot's filter, which covers every path. {@link RequestTimers} times the API. */
     @Bean
     FilterRegistrationBean<ServerHttpObservationFilter> observationFilter(ObjectProvider<ObservationRegistry> registry) {
-        return forSpringOnly(new ServerHttpObservationFilter(registry.getIfAvailable(() -> ObservationRegistry.NOOP)));
+        return forSpringOnly(new ServerHttpObservationFilter(
+                registry.getIfAvailable(() -> ObservationRegistry.NOOP), new WithoutPath()));
+    }
+
+    /** A path may contain a secret, so a span has only its route, as those of the API do. */
+    private static final class WithoutPath extends DefaultServerRequestObservationConvention {
+        @Override
+        public KeyValues getHighCardinalityKeyValues(ServerRequestObservationContext context) {
+            return KeyValues.empty();
+        }
     }
 
     @Bean

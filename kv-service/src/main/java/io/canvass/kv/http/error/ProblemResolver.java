@@ -12,6 +12,7 @@ import io.canvass.kv.http.request.KeyPath;
 import io.canvass.kv.http.request.RawPath;
 import io.canvass.kv.http.request.RequestIds;
 import io.canvass.kv.security.DeniedException;
+import io.canvass.kv.security.Security;
 import io.canvass.kv.service.Refusal;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -39,8 +40,10 @@ public final class ProblemResolver implements HandlerExceptionResolver, Ordered 
     private static final Logger log = LoggerFactory.getLogger(ProblemResolver.class);
 
     private final ProblemReplies replies;
+    private final Security security;
 
-    ProblemResolver(ProblemReplies replies) {
+    ProblemResolver(ProblemReplies replies, Security security) {
+        this.security = security;
         this.replies = replies;
     }
 
@@ -105,7 +108,7 @@ public final class ProblemResolver implements HandlerExceptionResolver, Ordered 
     }
 
     /** Handles the exceptions of Spring, and unexpected ones. */
-    private static Problem frameworkProblem(HttpServletRequest request, Exception exception) {
+    private Problem frameworkProblem(HttpServletRequest request, Exception exception) {
         if (exception instanceof HttpRequestMethodNotSupportedException refused) {
             String[] supported = refused.getSupportedMethods();
             return ContainerProblems.methodNotAllowed(
@@ -123,8 +126,9 @@ public final class ProblemResolver implements HandlerExceptionResolver, Ordered 
         if (status.isPresent() && !status.get().is5xxServerError()) {
             return ContainerProblems.ofStatus(status.get().value());
         }
-        log.error("Request {} failed: {} {}", RequestIds.of(request), request.getMethod(), request.getRequestURI(),
-                exception);
+        String path = ProblemReplies.Occurrence.of(request).path();
+        log.error("Request {} failed: {} {}", RequestIds.of(request), request.getMethod(),
+                security.secrets().mask(path, security::isName).apply(path), exception);
         return ContainerProblems.ofStatus(status.map(HttpStatusCode::value).orElse(500));
     }
 

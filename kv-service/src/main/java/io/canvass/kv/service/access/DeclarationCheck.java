@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.canvass.kv.security.Jwt;
+import io.canvass.kv.security.Secrets;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.security.TokenIndex;
 import io.canvass.kv.service.Refusal;
@@ -47,6 +48,20 @@ final class DeclarationCheck {
         tokens = new TokenIndex(state);
         roles = new HashMap<>(state.roles());
         declared.roles().forEach(role -> roles.put(role.name(), role));
+    }
+
+    /** Comes first, because the other checks quote names. */
+    void names(Secrets secrets) {
+        Set<String> own = declared.principals().stream()
+                .filter(holder -> holder.kind() == Kind.TOKEN)
+                .map(Holder::credential)
+                .filter(secret -> secret.length() >= Secrets.MIN_CHARACTERS)
+                .collect(Collectors.toSet());
+        Stream<String> names = Stream.concat(
+                declared.roles().stream().map(Role::name),
+                declared.principals().stream()
+                        .flatMap(holder -> Stream.concat(Stream.of(holder.name()), holder.roles().stream())));
+        require(names.noneMatch(name -> own.contains(name) || secrets.isSecret(name)), Secrets.AS_NAME);
     }
 
     void roles() {

@@ -1,9 +1,12 @@
 package io.canvass.kv.tools.auth;
 
+import java.net.http.HttpRequest;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
+import io.canvass.kv.security.Secrets;
+import io.canvass.kv.security.Tokens;
 import io.canvass.kv.store.model.AuthValidity;
 import io.canvass.kv.tools.cli.ApiJson;
 import io.canvass.kv.tools.cli.ClusterClient;
@@ -21,15 +24,57 @@ final class AuthApi {
     static final String ROLES = "/v1/auth/roles";
     static final String TOKENS = "/v1/auth/tokens";
     static final String IDENTITIES = "/v1/auth/identities";
+    private static final String TOKEN = "token:";
 
     private AuthApi() {}
 
     static String path(String root, String name) {
+        if (Secrets.hasFormOfToken(name)) {
+            throw secretGiven(Tokens.nameIn(name.strip()));
+        }
         if (!AuthValidity.isName(name)) {
             throw new ToolException(ExitStatus.USAGE, "The name of a role or token has 1 to 63 letters, digits, '.', '_' or '-', and"
                     + " begins with a letter or digit.");
         }
         return root + "/" + name;
+    }
+
+    /**
+     * The path of something that must exist. Proxies log paths, and a declared token looks like any long name. So such
+     * a name is sent only if the cluster lists it.
+     */
+    static String existing(ClusterClient client, String root, String name) {
+        if (name.length() < Secrets.MIN_CHARACTERS || Secrets.hasFormOfToken(name) || isListed(client, root, name)) {
+            return path(root, name);
+        }
+        if (name.strip().matches("[!-~]+")) {
+            HttpRequest.Builder check =
+                    client.request("/v1/auth/check").setHeader("Authorization", "Bearer " + name.strip());
+            JsonNode caller = client.send(check, ExitStatus.UNAVAILABLE).json();
+            if (caller.path("accepted").asBoolean(false) && caller.path("authentication").asBoolean(false)) {
+                String principal = caller.path("principal").asString("");
+                throw secretGiven(Optional.of(principal).filter(text -> text.startsWith(TOKEN))
+                        .map(text -> text.substring(TOKEN.length())));
+            }
+        }
+        throw new ToolException(ExitStatus.REFUSED, "The cluster has nothing of that kind with that name. Nothing was"
+                + " done. Give a name that the command 'list' shows, and never a secret.");
+    }
+
+    private static boolean isListed(ClusterClient client, String root, String name) {
+        String first = root + "?limit=" + Session.PAGE_ITEMS;
+        JsonNode page = client.get(first).object();
+        while (page.path("more").asBoolean(false) && ApiJson.ofLast(page, "name").compareTo(name) < 0) {
+            page = client.get(first + "&after=" + ClusterClient.segment(ApiJson.ofLast(page, "name"))).object();
+        }
+        return page.path("items").valueStream().anyMatch(item -> ApiJson.cell(item, "name").equals(name));
+    }
+
+    private static ToolException secretGiven(Optional<String> token) {
+        return new ToolException(ExitStatus.USAGE, "That is a secret, not a name. Nothing was done. " + token
+                .filter(AuthValidity::isName)
+                .map(name -> "It belongs to the token " + name + ". To end it, run: kvctl token revoke " + name)
+                .orElse("To end a JWT, delete its identity. To end the admin token, replace its file on each node."));
     }
 
     static Iterable<JsonNode> pages(Session session, String root) {

@@ -70,7 +70,10 @@ public final class IdentityCommand {
 
     private void change(ClusterOptions.WithJson cluster, String method, String name, Map<String, ?> body, String done) {
         try (ClusterClient client = cluster.client()) {
-            ClusterClient.Answer answer = client.change(method, AuthApi.path(AuthApi.IDENTITIES, name), body);
+            String path = method.equals("DELETE")
+                    ? AuthApi.existing(client, AuthApi.IDENTITIES, name)
+                    : AuthApi.path(AuthApi.IDENTITIES, name);
+            ClusterClient.Answer answer = client.change(method, path, body);
             AuthApi.report(spec, cluster, answer, done + " the identity " + name + ".");
         }
     }

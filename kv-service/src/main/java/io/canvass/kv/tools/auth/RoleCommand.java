@@ -17,6 +17,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import tools.jackson.databind.JsonNode;
 
 /** {@code kvctl role}. */
 @Command(name = "role", description = "Roles, which give rights to tokens.", synopsisSubcommandLabel = "COMMAND")
@@ -37,7 +38,8 @@ public final class RoleCommand {
     @Command(name = "show", description = "Show a role. Exit status 1 if it does not exist.")
     void show(@Mixin ClusterOptions.WithJson cluster, @Parameters(paramLabel = "NAME") String name) {
         try (Session session = cluster.session()) {
-            listing(cluster).add(session.get(AuthApi.path(AuthApi.ROLES, name))).end();
+            JsonNode role = session.call(client -> client.get(AuthApi.existing(client, AuthApi.ROLES, name)));
+            listing(cluster).add(role).end();
         }
     }
 
@@ -55,7 +57,8 @@ public final class RoleCommand {
     @Command(name = "delete", description = "Delete a role that is not in use.")
     void delete(@Mixin ClusterOptions.WithJson cluster, @Parameters(paramLabel = "NAME") String name) {
         try (ClusterClient client = cluster.client()) {
-            AuthApi.report(spec, cluster, client.change("DELETE", AuthApi.path(AuthApi.ROLES, name), Map.of()), "Deleted the role " + name + ".");
+            String path = AuthApi.existing(client, AuthApi.ROLES, name);
+            AuthApi.report(spec, cluster, client.change("DELETE", path, Map.of()), "Deleted the role " + name + ".");
         }
     }
 

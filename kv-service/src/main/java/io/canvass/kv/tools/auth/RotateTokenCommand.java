@@ -33,7 +33,7 @@ final class RotateTokenCommand extends SecretCommand {
 
     @Override
     ClusterClient.Answer issue(ClusterClient client, Map<String, Object> body) {
-        String path = AuthApi.path(AuthApi.TOKENS, name);
+        String path = AuthApi.existing(client, AuthApi.TOKENS, name);
         if (noExpiry && ttl.isPresent()) {
             throw new ToolException(ExitStatus.USAGE, "--ttl and --no-expiry cannot be used together.");
         }

@@ -41,14 +41,16 @@ public final class TokenCommand {
     @Command(name = "show", description = "Show a token's roles and expiry. Exit status 1 if it does not exist.")
     void show(@Mixin ClusterOptions.WithJson cluster, @Parameters(paramLabel = "NAME") String name) {
         try (Session session = cluster.session()) {
-            listing(cluster).add(session.get(AuthApi.path(AuthApi.TOKENS, name))).end();
+            JsonNode token = session.call(client -> client.get(AuthApi.existing(client, AuthApi.TOKENS, name)));
+            listing(cluster).add(token).end();
         }
     }
 
     @Command(name = "revoke", description = "Delete a token. Its roles stay.")
     void revoke(@Mixin ClusterOptions.WithJson cluster, @Parameters(paramLabel = "NAME") String name) {
         try (ClusterClient client = cluster.client()) {
-            AuthApi.report(spec, cluster, client.change("DELETE", AuthApi.path(AuthApi.TOKENS, name), Map.of()), "Revoked the token " + name + ".");
+            String path = AuthApi.existing(client, AuthApi.TOKENS, name);
+            AuthApi.report(spec, cluster, client.change("DELETE", path, Map.of()), "Revoked the token " + name + ".");
         }
     }
 

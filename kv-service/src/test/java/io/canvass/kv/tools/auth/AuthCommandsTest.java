@@ -1,11 +1,15 @@
 package io.canvass.kv.tools.auth;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 
 import io.canvass.kv.api.Rights;
+import io.canvass.kv.security.AuditLog;
+import io.canvass.kv.store.model.Commands;
 import io.canvass.kv.tools.SecuredNode;
 import io.canvass.kv.tools.cli.ExitStatus;
 import org.junit.jupiter.api.Test;
@@ -29,6 +33,39 @@ class AuthCommandsTest extends SecuredNode {
         run("token", "revoke", "app");
         assertThat(exits(ExitStatus.REFUSED, "--token-file", token, "get", "app/x")).contains("--token-file");
         run("token", "create", "app", "--prefix", "app/");
+    }
+
+    @Test
+    void aSecretInPlaceOfANameIsNotSentInAPathAndItsTokenIsNamed() throws IOException {
+        server.store().speak(Commands.NEWEST_VERSION);
+        String issued = run("token", "create", "issued", "--monitor").strip();
+        String declared = "0123456789abcdef".repeat(2);
+        file("declared.token", declared);
+        run("access", "apply", file("own.yaml", "tokens: [{name: own, roles: [issued], tokenFile: declared.token}]"));
+        long audited = auditedDeletes();
+
+        for (String command : List.of("token revoke", "token show", "token rotate", "role delete", "identity delete")) {
+            String[] words = command.split(" ", -1);
+            Map.of("issued", issued, "own", declared).forEach((name, secret) ->
+                    assertThat(exits(ExitStatus.USAGE, words[0], words[1], secret))
+                            .contains("kvctl token revoke " + name)
+                            .doesNotContain(secret));
+        }
+        assertThat(exits(ExitStatus.USAGE, "token", "revoke", Files.readString(folder.resolve("first-token")).strip()))
+                .contains("replace its file");
+        assertThat(auditedDeletes()).isEqualTo(audited);
+        assertThat(exits(ExitStatus.REFUSED, "token", "revoke", declared + "0")).doesNotContain(declared);
+
+        String longName = "billing-service-in-production-europe-west";
+        run("token", "create", longName, "--role", "issued");
+        run("token", "show", longName);
+        run("token", "revoke", longName);
+    }
+
+    private long auditedDeletes() {
+        return server.bean(AuditLog.class).page(0, 1000).entries().stream()
+                .filter(entry -> entry.method().equals("DELETE"))
+                .count();
     }
 
     @Test
