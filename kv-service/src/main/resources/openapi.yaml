@@ -806,6 +806,14 @@ paths:
         - {$ref: '#/components/parameters/dryRun'}
         - {name: prune, in: query, description: "Delete what is not declared, except the caller, users and roles in use", schema: {type: boolean, default: false}}
         - {name: overlap, in: query, description: How long a replaced secret stays valid, schema: {type: string, default: 1d}}
+        - name: Kv-Declaration-Name
+          in: header
+          description: Marks the entries, and deletes those that only this name declared before
+          schema: {type: string, maxLength: 2048}
+        - name: Kv-Declaration-Location
+          in: header
+          description: Where the file is. It takes the place of a missing name, unless that would be ambiguous
+          schema: {type: string, maxLength: 2048}
       requestBody:
         required: true
         content:

@@ -425,6 +425,21 @@ class IdentitiesTest {
     }
 
     @Test
+    void theCallersGroupCanLeaveItsFileOnlyAfterItsSuccessorHasCome() {
+        server.store().speak(Commands.DECLARATIONS_VERSION);
+        String name = "Kv-Declaration-Name: people";
+        String staff = "{'name':'staff'," + entry("'groups':'staff'", "admin") + "}";
+        String ops = "{'name':'ops'," + entry("'groups':'ops'", "admin") + "}";
+        String ann = as(issuer.claims("ann").claim("groups", List.of("staff", "ops")));
+        assertReply(wire.json("/v1/auth/apply", json("'identities':[" + staff + "]"), admin, name), 200);
+        assertReply(wire.get("/v1/auth/identities/staff", admin), 200, "\"declaredBy\":[\"people\"]");
+        assertReply(wire.json("/v1/auth/apply", json("'identities':[" + ops + "]"), ann, name), 400, "left the file");
+        assertReply(wire.json("/v1/auth/apply", json("'identities':[" + ops + "," + staff + "]"), ann, name), 200);
+        assertReply(wire.json("/v1/auth/apply", json("'identities':[" + ops + "]"), ann, name), 200);
+        assertThat(server.store().store().auth().principals()).containsOnlyKeys("admin", "ops", "team");
+    }
+
+    @Test
     void aMistypedClaimOrIssuerDoesNotLockItsAdminOut() {
         identity("ops", "'groups':'staff'", "admin");
         long revision = server.store().store().auth().revision();

@@ -17,6 +17,7 @@ import io.canvass.kv.http.request.PercentDecoding;
 import io.canvass.kv.http.request.RequestBody;
 import io.canvass.kv.http.request.RequestHeaders;
 import io.canvass.kv.security.Issuer;
+import io.canvass.kv.service.access.Ownership;
 import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.kv.store.model.AuthValidity;
 import io.canvass.kv.store.model.KeySpan;
@@ -188,6 +189,15 @@ final class AuthJson {
     static void role(JsonGenerator json, Role role) {
         json.writeStringProperty("name", role.name());
         rights(json, role.grants());
+        declaredBy(json, role.declaredBy());
+    }
+
+    private static void declaredBy(JsonGenerator json, String mark) {
+        if (!mark.isEmpty()) {
+            json.writeArrayPropertyStart("declaredBy");
+            Ownership.files(mark).forEach(json::writeString);
+            json.writeEndArray();
+        }
     }
 
     static void rights(JsonGenerator json, List<Role.Grant> grants) {
@@ -231,6 +241,7 @@ final class AuthJson {
         json.writeArrayPropertyStart("roles");
         principal.roles().forEach(json::writeString);
         json.writeEndArray();
+        declaredBy(json, principal.declaredBy());
         json.writeStringProperty("createdAt", Instant.ofEpochMilli(principal.createdMillis()).toString());
         expiry(json, principal.expiresMillis());
         if (principal.credential() instanceof Principal.Credential.Token token) {

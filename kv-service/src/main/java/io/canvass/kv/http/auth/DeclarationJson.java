@@ -43,7 +43,7 @@ final class DeclarationJson {
         this.json = json;
     }
 
-    Declaration read(QueryParameters query) {
+    Declaration read(QueryParameters query, Declaration.Source source) {
         Duration overlap = query.text("overlap")
                 .map(text -> Durations.parse("The overlap", text, Duration.ZERO, AuthRequests.MAX_TTL))
                 .orElse(AuthRequests.OVERLAP);
@@ -57,7 +57,7 @@ final class DeclarationJson {
             }
         }));
         json.end();
-        return new Declaration(roles, principals, query.flag("prune"), overlap);
+        return new Declaration(roles, principals, source, query.flag("prune"), overlap);
     }
 
     private Role role() {

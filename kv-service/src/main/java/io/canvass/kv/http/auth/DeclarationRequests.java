@@ -3,6 +3,7 @@ package io.canvass.kv.http.auth;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -19,6 +20,7 @@ import io.canvass.kv.service.LastAdmin;
 import io.canvass.kv.service.ReadBarrier;
 import io.canvass.kv.service.access.AccessChange;
 import io.canvass.kv.service.access.Declaration;
+import io.canvass.kv.service.access.Declaration.Source;
 import io.canvass.kv.service.access.DeclaredAccess;
 import io.canvass.kv.store.model.AuthState;
 import io.canvass.kv.store.model.Principal.Credential.Claims;
@@ -56,12 +58,14 @@ final class DeclarationRequests implements Endpoints {
         boolean dryRun = query.flag("dry-run");
         RequestHeaders.requirePlainBody(request);
         RequestHeaders.requireContentType(request, MediaType.APPLICATION_JSON);
+        // Headers, because a node that is not upgraded yet would refuse an unknown parameter or member.
+        Source source = new Source(header(request, Source.NAME_HEADER), header(request, Source.LOCATION_HEADER));
         Declaration declared;
         try (JsonReader json = new JsonReader("The declaration", RequestBody.bounded(request, MAX_BODY_BYTES), AuthJson.MAX_TEXT_CHARACTERS)) {
-            declared = new DeclarationJson(json).read(query);
+            declared = new DeclarationJson(json).read(query, source);
         }
         AuthState before = security.auth();
-        List<AccessChange> changes = dryRun ? access.preview(declared) : access.apply(declared);
+        DeclaredAccess.Outcome outcome = dryRun ? access.preview(declared) : access.apply(declared);
         Map<String, Claims> identities = declared.principals().stream()
                 .filter(holder -> holder.kind() == Declaration.Kind.IDENTITY)
                 .collect(Collectors.toMap(
@@ -72,10 +76,21 @@ final class DeclarationRequests implements Endpoints {
         Replies.sendJson(response, json -> {
             json.writeBooleanProperty("dryRun", dryRun);
             json.writeArrayPropertyStart("changes");
-            changes.forEach(change -> write(json, change));
+            outcome.changes().forEach(change -> write(json, change));
             json.writeEndArray();
+            if (!outcome.declaredBy().isEmpty()) {
+                json.writeStringProperty("declaredBy", outcome.declaredBy());
+            }
             warning.ifPresent(text -> json.writeStringProperty("warning", text));
         });
+    }
+
+    private static String header(HttpServletRequest request, String name) {
+        String value = Objects.requireNonNullElse(request.getHeader(name), "");
+        if (!Source.isValid(value)) {
+            throw QueryParameters.invalid("The header " + name + " " + Source.RULE + ".");
+        }
+        return value;
     }
 
     private static void write(JsonGenerator json, AccessChange change) {

@@ -16,7 +16,9 @@ public record AccessChange(Action action, Declaration.Kind kind, String name, Li
         CREATE,
         UPDATE,
         DELETE,
-        /** Not declared, but exempt from pruning. */
+        /** Exists already, and is marked as declared by this file. */
+        ADOPT,
+        /** Not declared, but not deleted either. */
         KEEP;
 
         public String word() {

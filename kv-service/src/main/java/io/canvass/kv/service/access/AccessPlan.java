@@ -2,6 +2,7 @@ package io.canvass.kv.service.access;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
@@ -30,13 +31,16 @@ import io.canvass.proto.kv.v1.RoleDelete;
 final class AccessPlan {
     private final AuthState state;
     private final Declaration declared;
+    private final Ownership ownership;
     private final String caller;
     private final long nowMillis;
     private final Set<String> principalNames;
     private final Set<String> changedRoles;
+    private final Set<String> usedRoles = new HashSet<>();
 
     /** @param caller the principal that applies the declaration; empty if there is none */
-    AccessPlan(AuthState state, Declaration declared, String caller, long nowMillis) {
+    AccessPlan(AuthState state, Declaration declared, Ownership ownership, String caller, long nowMillis) {
+        this.ownership = ownership;
         this.state = state;
         this.declared = declared;
         this.caller = caller;
@@ -46,6 +50,10 @@ final class AccessPlan {
                 .filter(role -> !Set.copyOf(presentGrants(role)).equals(Set.copyOf(role.grants())))
                 .map(Role::name)
                 .collect(Collectors.toSet());
+        declared.principals().forEach(holder -> usedRoles.addAll(holder.roles()));
+        state.principals().values().stream()
+                .filter(principal -> !principalNames.contains(principal.name()) && !deletes(principal))
+                .forEach(principal -> usedRoles.addAll(principal.roles()));
     }
 
     boolean deletes(Principal principal) {
@@ -54,7 +62,13 @@ final class AccessPlan {
 
     /** Users cannot be declared, so they are never pruned. */
     private boolean isSurplus(Principal principal) {
-        return declared.prune() && !principalNames.contains(principal.name()) && Kind.of(principal) != Kind.USER;
+        return !principalNames.contains(principal.name()) && Kind.of(principal) != Kind.USER
+                && isUnwanted(Kind.of(principal), principal.name());
+    }
+
+    /** For an entry that is not declared. */
+    private boolean isUnwanted(Kind kind, String name) {
+        return declared.prune() || ownership.isAbandoned(new Ownership.Entry(kind, name));
     }
 
     /**
@@ -70,14 +84,39 @@ final class AccessPlan {
         List<Holder> edited = declared.principals().stream().filter(holder -> !losesAllRoles(holder)).toList();
         return List.of(
                 state.principals().values().stream().filter(this::isSurplus).map(this::pruned).toList(),
+                marks(),
                 declared.principals().stream().flatMap(holder -> retirement(holder).stream()).toList(),
                 declared.roles().stream().filter(role -> !late.contains(role.name())).flatMap(role -> role(role).stream()).toList(),
                 edited.stream().flatMap(holder -> memberships(holder, presentRoles(holder), interimRoles(holder, late)).stream()).toList(),
                 declared.roles().stream().filter(role -> late.contains(role.name())).flatMap(role -> role(role).stream()).toList(),
                 edited.stream().flatMap(holder -> memberships(holder, interimRoles(holder, late), holder.roles()).stream()).toList(),
                 credentials.getOrDefault(false, List.of()),
-                declared.prune() ? prunedRoles() : List.of(),
+                prunedRoles(),
                 credentials.getOrDefault(true, List.of()));
+    }
+
+    /** A new entry gets its mark when it is created. */
+    private List<AccessChange> marks() {
+        return ownership.newMarks().entrySet().stream()
+                .filter(mark -> ownership.isListed(mark.getKey()) || outlastsDeletions(mark.getKey()))
+                .map(mark -> mark(mark.getKey(), mark.getValue()))
+                .sorted(Comparator.comparing(AccessChange::kind).thenComparing(AccessChange::name))
+                .toList();
+    }
+
+    private boolean outlastsDeletions(Ownership.Entry entry) {
+        return entry.kind() == Kind.ROLE
+                ? !isUnwanted(Kind.ROLE, entry.name()) || usedRoles.contains(entry.name())
+                : state.principal(entry.name()).filter(this::deletes).isEmpty();
+    }
+
+    private AccessChange mark(Ownership.Entry entry, String mark) {
+        AuthEdit.Declare.Builder declare = entry.kind() == Kind.ROLE
+                ? AuthEdit.Declare.newBuilder().setRole(entry.name())
+                : AuthEdit.Declare.newBuilder().setPrincipal(entry.name());
+        return change(ownership.isListed(entry) ? Action.ADOPT : Action.KEEP, entry.kind(), entry.name(),
+                List.of("declared by " + String.join(" and ", Ownership.files(mark))),
+                Command.newBuilder().setAuthEdit(AuthEdit.newBuilder().setDeclare(declare.setDeclaredBy(mark))));
     }
 
     /** The roles that gain a right and lose a member. They change after it has left, and before others join. */
@@ -116,15 +155,11 @@ final class AccessPlan {
     }
 
     private List<AccessChange> prunedRoles() {
-        Set<String> used = new HashSet<>();
-        declared.principals().forEach(holder -> used.addAll(holder.roles()));
-        state.principals().values().stream()
-                .filter(principal -> !principalNames.contains(principal.name()) && !deletes(principal))
-                .forEach(principal -> used.addAll(principal.roles()));
         Set<String> surplus = new TreeSet<>(state.roles().keySet());
         declared.roles().forEach(role -> surplus.remove(role.name()));
         return surplus.stream()
-                .map(name -> used.contains(name)
+                .filter(name -> isUnwanted(Kind.ROLE, name))
+                .map(name -> usedRoles.contains(name)
                         ? new AccessChange(Action.KEEP, Kind.ROLE, name, List.of("it is in use"), List.of())
                         : change(Action.DELETE, Kind.ROLE, name, List.of(),
                                 Command.newBuilder().setRoleDelete(RoleDelete.newBuilder().setName(name))))
@@ -133,6 +168,7 @@ final class AccessPlan {
 
     private Optional<AccessChange> role(Role role) {
         Role before = state.roles().get(role.name());
+        String mark = before == null ? declared.source().label() : "";
         List<Role.Grant> had = presentGrants(role);
         List<String> details = Stream.concat(
                         without(role.grants(), had).map(grant -> "+" + describe(grant)),
@@ -141,7 +177,7 @@ final class AccessPlan {
         return details.isEmpty()
                 ? Optional.empty()
                 : Optional.of(change(before == null ? Action.CREATE : Action.UPDATE, Kind.ROLE, role.name(), details,
-                        Command.newBuilder().setRolePut(role.wire())));
+                        Command.newBuilder().setRolePut(role.withDeclaredBy(mark).wire())));
     }
 
     private static String describe(Role.Grant grant) {
@@ -210,7 +246,8 @@ final class AccessPlan {
                             holder.roles().stream().map(role -> "+role " + role))
                     .toList();
             return Optional.of(change(Action.CREATE, holder.kind(), holder.name(), details,
-                    Command.newBuilder().setPrincipalPut(holder.put().setMustBeNew(true))));
+                    Command.newBuilder().setPrincipalPut(
+                            holder.put().setMustBeNew(true).setDeclaredBy(declared.source().label()))));
         }
         List<String> details = new ArrayList<>();
         if (before.expiresMillis() != holder.expiresMillis()) {

@@ -20,7 +20,35 @@ import io.canvass.raft.core.Bytes;
  * @param prune whether the other roles, tokens, certificates and identities are deleted
  * @param overlap how long a replaced secret stays valid
  */
-public record Declaration(List<Role> roles, List<Holder> principals, boolean prune, Duration overlap) {
+public record Declaration(
+        List<Role> roles, List<Holder> principals, Source source, boolean prune, Duration overlap) {
+    /**
+     * The file that a declaration comes from. Without either part, nothing is marked, and only pruning deletes.
+     *
+     * @param name what its user calls it; may be empty
+     * @param location where it is, with a slash before its file name; may be empty
+     */
+    public record Source(String name, String location) {
+        public static final String NAME_HEADER = "Kv-Declaration-Name";
+        public static final String LOCATION_HEADER = "Kv-Declaration-Location";
+        public static final String RULE = "must be at most 2048 visible ASCII characters, without spaces";
+
+        static final Source NONE = new Source("", "");
+
+        public static boolean isValid(String part) {
+            return part.matches("[!-~]{0,2048}");
+        }
+
+        /** What the entries are marked with. */
+        public String label() {
+            return name.isEmpty() ? location : name;
+        }
+    }
+
+    Declaration withoutSource() {
+        return new Declaration(roles, principals, Source.NONE, prune, overlap);
+    }
+
     public enum Kind {
         ROLE,
         TOKEN,

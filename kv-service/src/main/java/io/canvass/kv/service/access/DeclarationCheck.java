@@ -21,6 +21,7 @@ import io.canvass.kv.service.access.Declaration.Holder;
 import io.canvass.kv.service.access.Declaration.Kind;
 import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.kv.store.model.AuthState;
+import io.canvass.kv.store.model.AuthValidity;
 import io.canvass.kv.store.model.Principal;
 import io.canvass.kv.store.model.Principal.Credential;
 import io.canvass.kv.store.model.Principal.Credential.Claims;
@@ -61,7 +62,15 @@ final class DeclarationCheck {
                 declared.roles().stream().map(Role::name),
                 declared.principals().stream()
                         .flatMap(holder -> Stream.concat(Stream.of(holder.name()), holder.roles().stream())));
-        require(names.noneMatch(name -> own.contains(name) || secrets.isSecret(name)), Secrets.AS_NAME);
+        require(Stream.concat(names, Stream.of(declared.source().name()))
+                .noneMatch(name -> own.contains(name) || secrets.isSecret(name)), Secrets.AS_NAME);
+    }
+
+    void marks(Ownership ownership) {
+        Optional<String> doubt = declared.prune() ? Optional.empty() : ownership.doubt();
+        require(doubt.isEmpty(), doubt.orElse(""));
+        ownership.newMarks().forEach((entry, mark) -> require(mark.length() <= AuthValidity.MAX_DECLARED_BY_BYTES,
+                "Too many files declare the " + entry.kind().word() + " '" + entry.name() + "'. Leave it out."));
     }
 
     void roles() {
@@ -120,8 +129,10 @@ final class DeclarationCheck {
 
     /** Every change is authorized by itself, so the caller needs one role that makes it an admin throughout. */
     static Principal lastingAdmin(
-            AuthState state, Declaration declared, List<Principal> callers, Optional<Jwt> jwt, long nowMillis) {
-        DeclarationCheck check = new DeclarationCheck(state, declared, _ -> false, nowMillis);
+            AuthState state, Declaration declared, Ownership ownership, List<Principal> callers, Optional<Jwt> jwt,
+            long nowMillis) {
+        DeclarationCheck check = new DeclarationCheck(state, declared,
+                caller -> ownership.isAbandoned(new Ownership.Entry(Kind.of(caller), caller.name())), nowMillis);
         Set<String> names = declared.principals().stream().map(Holder::name).collect(Collectors.toSet());
         List<Principal> admins = callers.stream().filter(check::staysAdmin).toList();
         String loss = "' makes this request, and would lose its admin role";
@@ -149,6 +160,9 @@ final class DeclarationCheck {
         }
         // Only an identity for one subject is the caller's own credential. Any other may admit a whole group.
         boolean own = identity.credential() instanceof Claims claims && claims.required().containsKey("sub");
+        if (!own && deleted.test(identity)) {
+            return Optional.of("that identity has left the file. Keep it there until its successor is applied");
+        }
         return declared.prune() && !own
                 ? Optional.of("that identity would be pruned. Declare it, or first add its successor without pruning")
                 : Optional.empty();

@@ -9,6 +9,7 @@ import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
+import io.canvass.kv.service.access.Declaration.Source;
 import io.canvass.kv.tools.cli.ClusterClient;
 import io.canvass.kv.tools.cli.ClusterClient.Answer;
 import io.canvass.kv.tools.cli.ClusterOptions;
@@ -40,7 +41,8 @@ public final class AccessCommand {
 
     @Command(
             name = "apply",
-            description = "Create and update the roles and principals that a file declares. Safe to repeat.")
+            description = "Create and update the roles and principals that a file declares, and delete those that have"
+                    + " left it. Safe to repeat.")
     static final class Apply implements Callable<Integer> {
         @Spec
         private CommandSpec spec = CommandSpec.create();
@@ -53,7 +55,16 @@ public final class AccessCommand {
         @Option(names = "--dry-run", description = "Check the file and show the changes, but do not make them.")
         private boolean dryRun;
 
-        @Option(names = "--prune", description = "Delete all that FILE does not declare, except the caller, etcd's users and roles in use.")
+        @Option(
+                names = "--name",
+                paramLabel = "NAME",
+                defaultValue = "${env:KVCTL_ACCESS_NAME:-}",
+                description = "Tells FILE from the cluster's other files. Default: KVCTL_ACCESS_NAME, or its Git"
+                        + " repository and its path there, or else this host and its path.")
+        private String name = "";
+
+        @Option(names = "--prune", description = "Also delete what was made by hand or by other files, except the"
+                + " caller, etcd's users and roles in use.")
         private boolean prune;
 
         @Option(
@@ -72,6 +83,9 @@ public final class AccessCommand {
 
         @Override
         public Integer call() {
+            if (!Source.isValid(name)) {
+                throw new ToolException(ExitStatus.USAGE, "--name " + Source.RULE + ".");
+            }
             JsonNode result = send(new AccessFile(file).read().toString());
             if (json) {
                 JsonOutput.print(Output.of(spec), result);
@@ -81,16 +95,24 @@ public final class AccessCommand {
             if (result.has("warning")) {
                 spec.commandLine().getErr().println("Warning: " + result.path("warning").asString());
             }
+            if (!result.has("declaredBy")) {
+                spec.commandLine().getErr().println("The cluster cannot record yet which entries the file declares."
+                        + " Apply it again after the upgrade, before you remove an entry.");
+            }
             return ExitStatus.DONE;
         }
 
         private JsonNode send(String body) {
+            String location = FileLocation.of(file);
             try (Session session = cluster.session()) {
                 // A session repeats requests only after its first answer, and this one needs no leader.
                 session.get("/v1/auth/whoami");
                 Answer answer = session.send(
                         "/v1/auth/apply?dry-run=" + dryRun + "&prune=" + prune + "&overlap=" + Math.ceilDiv(overlap.toMillis(), 1000) + "s",
-                        request -> request.header("Content-Type", "application/json").POST(HttpRequest.BodyPublishers.ofString(body)),
+                        request -> request.header("Content-Type", "application/json")
+                                .header(Source.NAME_HEADER, name)
+                                .header(Source.LOCATION_HEADER, location)
+                                .POST(HttpRequest.BodyPublishers.ofString(body)),
                         UnaryOperator.identity());
                 boolean uncertain = session.isUncertain() && !dryRun;
                 if (uncertain) {
@@ -114,7 +136,7 @@ public final class AccessCommand {
             int count = 0;
             for (JsonNode change : changes) {
                 String action = change.path("action").asString();
-                count += action.equals("keep") ? 0 : 1;
+                count += action.equals("keep") || action.equals("adopt") ? 0 : 1;
                 table.row(action, change.path("kind").asString(), change.path("name").asString(),
                         change.path("details").valueStream().map(JsonNode::asString).collect(Collectors.joining(", ")));
             }

@@ -86,7 +86,7 @@ class AccessCommandTest {
         http = new Wire(server.port());
         rights = new Rights(server.store());
         server.store().reset();
-        server.store().speak(Commands.ETCD_USERS_VERSION);
+        server.store().speak(Commands.DECLARATIONS_VERSION);
         write("caller", ADMIN);
         write("web.token", SECRET + "\n");
     }
@@ -107,7 +107,7 @@ class AccessCommandTest {
         assertThat(http.get("/v1/audit?limit=1000", Rights.ADMIN).text()).contains("apply?create=certificate:batch").doesNotContain(SECRET);
 
         applied(blocks[1], "--prune", "--json");
-        assertThat(output).isEqualToIgnoringNewLines("{\"dryRun\":false,\"changes\":[]}");
+        assertThat(output).matches("\\{\"dryRun\":false,\"changes\":\\[],\"declaredBy\":\"\\S+\"}\n");
         assertThat(auth().revision()).isEqualTo(3);
 
         applied(blocks[1].replace("dns:batch", "dns:jobs"));
@@ -256,12 +256,12 @@ class AccessCommandTest {
         String token = rights.token("web", List.of("app"), 0).split(" ", -1)[2];
         write("web.token", token);
         applied(FILE);
-        assertThat(output).doesNotContain("web");
+        assertThat(output).containsPattern("adopt +token +web").doesNotContainPattern("(create|update) +token");
         assertThat(List.of(put(token, "app/a"), put(token.substring("cvt_web.".length()), "app/a"))).containsExactly(201, 401);
     }
 
     @Test
-    void onlyPruningDeletesAndItSparesTheCallerAndUsers() throws IOException {
+    void pruningSparesTheCallerAndUsers() throws IOException {
         write("caller", rights.token("me", Rights.grant(Right.ADMIN, "")).split(" ", -1)[2]);
         rights.token("old", Rights.grant(Right.READ, ""));
         rights.role("pg", Rights.grant(Right.READ, ""));
@@ -272,7 +272,7 @@ class AccessCommandTest {
         assertThat(auth().principals()).containsOnlyKeys("me", "old", "patroni", "web");
 
         String renamed = FILE.replace("name: web", "name: shop");
-        refused(renamed, "also the token of 'web'");
+        refused(renamed, "also the token of 'web'", "--name", "other");
         applied(renamed, "--prune");
         assertThat(auth().principals()).containsOnlyKeys("me", "patroni", "shop");
         assertThat(auth().roles()).containsOnlyKeys("me", "pg", "app", "no");
@@ -393,7 +393,7 @@ class AccessCommandTest {
             assertThat(auth().principal("web").orElseThrow().roles()).hasSameElementsAs(roles);
         }
         refused(FILE, "at most 1000 ");
-        refused("certificates: [{name: more, roles: [r0], certificate: 'dns:a'}]", "at most 10000 ");
+        refused("certificates: [{name: more, roles: [r0], certificate: 'dns:a'}]", "at most 10000 ", "--name", "b");
         assertThat(http.json("/v1/auth/apply", "{}" + " ".repeat((4 << 20) - 2), Rights.ADMIN).status()).isEqualTo(200);
     }
 
@@ -426,9 +426,9 @@ class AccessCommandTest {
         assertThat(apply(file, options)).as(output).isZero();
     }
 
-    private void refused(String file, String message) throws IOException {
+    private void refused(String file, String message, String... options) throws IOException {
         long before = auth().revision();
-        assertThat(apply(file)).as(output).isEqualTo(ExitStatus.REFUSED);
+        assertThat(apply(file, options)).as(output).isEqualTo(ExitStatus.REFUSED);
         assertThat(output).contains(message).doesNotContain("\tat ", SECRET, ADMIN);
         assertThat(auth().revision()).isEqualTo(before);
     }
