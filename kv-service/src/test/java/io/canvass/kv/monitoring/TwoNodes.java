@@ -22,14 +22,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** A cluster of two complete nodes inside this JVM. */
-final class TwoNodes implements AutoCloseable {
+public final class TwoNodes implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private final List<ConfigurableApplicationContext> contexts = new ArrayList<>();
     private final List<Throwable> failures = new ArrayList<>();
     private final HttpClient http = HttpClient.newHttpClient();
 
-    TwoNodes(Path directory, String... settings) throws IOException, InterruptedException {
+    public TwoNodes(Path directory, String... settings) throws IOException, InterruptedException {
         int first = Ports.next();
         int second = Ports.next();
         String voters = "kv-1@127.0.0.1:" + first + ",kv-2@127.0.0.1:" + second;
@@ -78,18 +78,18 @@ final class TwoNodes implements AutoCloseable {
         }
     }
 
-    HttpResponse<String> get(int node, String path) throws IOException, InterruptedException {
+    public HttpResponse<String> get(int node, String path) throws IOException, InterruptedException {
         return send(node, HttpRequest.newBuilder(uri(node, path)).build());
     }
 
-    HttpResponse<String> put(int node, String path, String value, String... headers)
+    public HttpResponse<String> put(int node, String path, String value, String... headers)
             throws IOException, InterruptedException {
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(uri(node, path)).PUT(HttpRequest.BodyPublishers.ofString(value));
         return send(node, (headers.length == 0 ? request : request.headers(headers)).build());
     }
 
-    HttpResponse<String> callEtcd(int node, String path) throws IOException, InterruptedException {
+    public HttpResponse<String> callEtcd(int node, String path) throws IOException, InterruptedException {
         URI uri = URI.create("http://127.0.0.1:" + etcdPort(node) + path);
         return send(node, HttpRequest.newBuilder(uri).POST(HttpRequest.BodyPublishers.noBody()).build());
     }
@@ -98,17 +98,17 @@ final class TwoNodes implements AutoCloseable {
         return http.send(request, HttpResponse.BodyHandlers.ofString());
     }
 
-    int etcdPort(int node) {
+    public int etcdPort(int node) {
         return contexts.get(node).getBean(EtcdPort.class).port();
     }
 
-    URI uri(int node, String path) {
+    public URI uri(int node, String path) {
         return URI.create("http://127.0.0.1:"
                 + contexts.get(node).getEnvironment().getRequiredProperty("local.server.port") + path);
     }
 
     /** Stops a node gracefully, which leaves the other without a majority. */
-    void stop(int node) {
+    public void stop(int node) {
         contexts.get(node).close();
     }
 

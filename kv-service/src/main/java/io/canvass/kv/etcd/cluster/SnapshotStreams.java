@@ -10,7 +10,6 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.UnsafeByteOperations;
-import io.canvass.kv.admin.LocalView;
 import io.canvass.kv.backup.Backups;
 import io.canvass.kv.backup.EtcdSnapshot;
 import io.canvass.kv.config.KvProperties;
@@ -21,6 +20,7 @@ import io.canvass.kv.service.Admission;
 import io.canvass.kv.service.Admitted;
 import io.canvass.kv.service.Consistency;
 import io.canvass.kv.service.ReadBarrier;
+import io.canvass.kv.service.Refusal;
 import io.canvass.kv.store.model.RequiredPermission;
 import io.canvass.kv.store.model.Right;
 import io.canvass.kv.tasks.ClientClock;
@@ -40,7 +40,6 @@ final class SnapshotStreams {
     private final Backups backups;
     private final Admission admission;
     private final ReadBarrier reads;
-    private final LocalView view;
     private final Calls calls;
     private final Headers headers;
     private final ClientClock clock;
@@ -50,12 +49,11 @@ final class SnapshotStreams {
             0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Thread.ofPlatform().name("kv-snapshot").daemon().factory());
 
     SnapshotStreams(
-            Backups backups, Admission admission, ReadBarrier reads, LocalView view, Calls calls, Headers headers,
+            Backups backups, Admission admission, ReadBarrier reads, Calls calls, Headers headers,
             ClientClock clock, KvProperties settings) {
         this.backups = backups;
         this.admission = admission;
         this.reads = reads;
-        this.view = view;
         this.calls = calls;
         this.headers = headers;
         this.clock = clock;
@@ -66,9 +64,8 @@ final class SnapshotStreams {
         stream.execute(() -> {
             Call call = Admitted.current().orElseThrow().call();
             admission.authorize(call, () -> BACKUP);
-            // As in etcd, a survivor without a majority gives what it has.
-            Consistency had = reads.awaitFreshness(view.state().leader().isPresent() ? Consistency.LINEARIZABLE : Consistency.LOCAL);
-            Transfer transfer = new Transfer(stream, call, had);
+            requireCurrentState();
+            Transfer transfer = new Transfer(stream, call);
             stream.onReady(transfer.changed::release);
             sender.execute(transfer);
             stream.onEnd(() -> {
@@ -78,23 +75,35 @@ final class SnapshotStreams {
         });
     }
 
+    private void requireCurrentState() {
+        try {
+            reads.awaitFreshness(Consistency.LINEARIZABLE);
+        } catch (Refusal e) {
+            if (e.kind() != Refusal.Kind.NO_QUORUM) {
+                throw e;
+            }
+            // After etcd's UNAVAILABLE, etcdctl would repeat the call without a time limit, and show no reason.
+            throw Status.FAILED_PRECONDITION.withDescription("canvass: No majority has confirmed that this node's state"
+                    + " is current, so no snapshot was sent. Retry, or use another node. If the majority is lost, run"
+                    + " 'kvctl snapshot save --consistency local' and 'kvctl snapshot to-etcd'.").asRuntimeException();
+        }
+    }
+
     private final class Transfer implements Runnable {
         private final Calls.Stream<SnapshotResponse> stream;
         private final Call call;
-        private final Consistency consistency;
         private final Semaphore changed = new Semaphore(0);
 
-        Transfer(Calls.Stream<SnapshotResponse> stream, Call call, Consistency consistency) {
+        Transfer(Calls.Stream<SnapshotResponse> stream, Call call) {
             this.stream = stream;
             this.call = call;
-            this.consistency = consistency;
         }
 
         @Override
         public void run() {
             try {
                 backups.writeForEtcd(this::hasEnded, this::write);
-                LOG.info("Sent a {} snapshot for etcd to {}. {}", consistency.word(), call.remote(), EtcdSnapshot.LEFT_OUT);
+                LOG.info("Sent a snapshot for etcd to {}. {}", call.remote(), EtcdSnapshot.LEFT_OUT);
                 stream.end(Status.OK);
             } catch (CancellationException | InterruptedException _) {
                 stream.end(Status.UNAVAILABLE.withDescription("canvass: The snapshot was aborted, because the node is stopping."));
