@@ -6,8 +6,6 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,10 +13,6 @@ import java.util.List;
 import java.util.PriorityQueue;
 
 import io.canvass.kv.store.CopyReader.Visitor;
-
-import static java.nio.file.StandardOpenOption.CREATE_NEW;
-import static java.nio.file.StandardOpenOption.READ;
-import static java.nio.file.StandardOpenOption.WRITE;
 
 /**
  * Sorts rows by revision in a fixed amount of memory. Rows of one revision keep their order. Each time the memory is
@@ -37,7 +31,7 @@ final class RevisionOrder implements AutoCloseable {
     /** The part of a run's memory that buffers its heads. */
     private static final int HEAD_SHARE = 8;
 
-    private final FileChannel file;
+    private final ScratchFile file;
     private final DataOutputStream out;
     private final Arena arena = Arena.ofConfined();
     private final ByteBuffer memory;
@@ -59,8 +53,8 @@ final class RevisionOrder implements AutoCloseable {
      * @param memoryBytes native memory, at least as much as the largest body
      */
     RevisionOrder(Path path, int memoryBytes) throws IOException {
-        file = FileChannel.open(path, CREATE_NEW, READ, WRITE);
-        out = new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(file), WRITE_BYTES));
+        file = ScratchFile.at(path);
+        out = new DataOutputStream(new BufferedOutputStream(file, WRITE_BYTES));
         memory = arena.allocate(memoryBytes).asByteBuffer();
     }
 
@@ -89,7 +83,7 @@ final class RevisionOrder implements AutoCloseable {
             out.write(body(row));
         }
         out.flush();
-        runs.add(new Run(fileBytes(), held.size(), file.position()));
+        runs.add(new Run(fileBytes(), held.size(), file.size()));
         held.clear();
         memory.clear();
     }

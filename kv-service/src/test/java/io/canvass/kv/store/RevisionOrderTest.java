@@ -1,5 +1,6 @@
 package io.canvass.kv.store;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,8 +14,10 @@ import io.canvass.kv.store.RevisionOrder.Row;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class RevisionOrderTest {
     @ParameterizedTest
@@ -51,6 +54,27 @@ class RevisionOrderTest {
         added.sort(Comparator.comparingLong(Row::revision));
         assertThat(heads.stream().map(Row::size).toList()).isEqualTo(added.stream().map(Row::size).toList());
         assertThat(texts(whole)).isEqualTo(texts(added));
+    }
+
+    /** The positions are in a revision, a size, a length and a body, in later runs, and in the last byte. */
+    @ParameterizedTest
+    @ValueSource(ints = {7, 11, 12, 15, 5000, 65_535, 65_536, 150_000, 304_799})
+    void aFlippedBitInTheFileEndsTheReadBeforeAWrongRow(int position, @TempDir Path folder) throws Exception {
+        List<Row> intact = new ArrayList<>();
+        List<Row> read = new ArrayList<>();
+        try (RevisionOrder order = new RevisionOrder(folder.resolve("rows"), 50_000)) {
+            for (int i = 0; i < 300; i++) {
+                order.add(new Row(i * 7 % 300, i, new byte[1000]));
+            }
+            order.read(Parts.ALL, intact::add);
+            byte[] bytes = Files.readAllBytes(folder.resolve("rows"));
+            bytes[position] ^= 1;
+            Files.write(folder.resolve("rows"), bytes);
+
+            assertThatThrownBy(() -> order.read(Parts.ALL, read::add))
+                    .isInstanceOf(IOException.class).hasMessageContaining("damaged");
+        }
+        assertThat(texts(read)).isEqualTo(texts(intact.subList(0, read.size())));
     }
 
     private static List<String> texts(List<Row> rows) {

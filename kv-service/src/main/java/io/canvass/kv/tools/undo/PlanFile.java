@@ -6,27 +6,23 @@ import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
+import java.io.OutputStream;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.function.Consumer;
 
+import io.canvass.kv.store.ScratchFile;
 import io.canvass.raft.core.Bytes;
 
 /** Keeps the previewed changes on disk, so that exactly these are written, even if their history is compacted meanwhile. */
 final class PlanFile implements Closeable {
-    private final FileChannel file;
+    private final ScratchFile file;
     private final DataOutputStream out;
     private long size;
 
-    /** Only its owner can read a temporary file. On Unix, it is also unlinked at once. */
     PlanFile(Path directory) throws IOException {
-        file = FileChannel.open(Files.createTempFile(directory, "kvctl-undo", ".plan"),
-                StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);
-        out = new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(file)));
+        file = ScratchFile.in(directory, "kvctl-undo");
+        out = new DataOutputStream(new BufferedOutputStream(file));
     }
 
     long size() {
@@ -46,7 +42,9 @@ final class PlanFile implements Closeable {
     /** Call it once, after the last {@link #add}. */
     void forEach(Consumer<Change> action) throws IOException {
         out.flush();
-        DataInputStream in = new DataInputStream(new BufferedInputStream(Channels.newInputStream(file.position(0))));
+        // A damaged file must stop the undo before its first change.
+        file.content().transferTo(OutputStream.nullOutputStream());
+        DataInputStream in = new DataInputStream(new BufferedInputStream(file.content()));
         for (long i = 0; i < size; i++) {
             action.accept(new Change(Change.Action.valueOf(in.readUTF()), bytes(in), bytes(in), in.readLong()));
         }
