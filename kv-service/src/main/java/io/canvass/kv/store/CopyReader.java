@@ -109,7 +109,7 @@ public final class CopyReader {
     }
 
     /**
-     * Reads the copy from start to end, and sorts its existing keys by their last writes. Call it once.
+     * Reads the existing keys in their order, and sorts them by their last writes. Call it once.
      *
      * @param roomBytes the scratch file takes values up to this size. Beyond it, the file takes only keys, and their
      *     values are looked up later, which is several times slower
@@ -122,7 +122,7 @@ public final class CopyReader {
         long keys = 0;
         long bytes = 0;
         try (CopyScan versions = new CopyScan(database)) {
-            while (versions.next()) {
+            while (versions.nextSkippingHistory()) {
                 pace.visit(versions.bytes());
                 if (versions.isCurrent()) {
                     StoredValue entry = versions.entry();

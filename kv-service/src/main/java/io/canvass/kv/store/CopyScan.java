@@ -16,6 +16,9 @@ import org.rocksdb.ReadOptions;
  */
 final class CopyScan implements AutoCloseable {
     private static final int READAHEAD_BYTES = 2 << 20;
+    /** A seek costs about as much as steps over this many rows, or over this many bytes. */
+    private static final int SEEK_ROWS = 16;
+    private static final int SEEK_BYTES = 8 << 10;
 
     private final ReadOptions once = new ReadOptions().setFillCache(false).setReadaheadSize(READAHEAD_BYTES);
     private final Cursor index;
@@ -24,6 +27,9 @@ final class CopyScan implements AutoCloseable {
     private boolean begun;
     private int recordBytes;
     private boolean current;
+    /** The history that {@link #nextSkippingHistory} has read since the last current version. */
+    private int passedRows;
+    private int passedBytes;
     /** The entry at which the index stands, and the row of {@code versions} that must have its value. */
     private KeyState indexed = KeyState.ABSENT;
     private byte[] indexedRow = new byte[0];
@@ -40,6 +46,26 @@ final class CopyScan implements AutoCloseable {
      */
     boolean next() {
         advance();
+        return arrive();
+    }
+
+    /** Like {@link #next}, but seeks to the next current version after a few steps through old ones. */
+    boolean nextSkippingHistory() {
+        if (!begun || current) {
+            passedRows = 0;
+            passedBytes = 0;
+            return next() && index.isValid();
+        }
+        passedRows++;
+        passedBytes += bytes();
+        if (passedRows < SEEK_ROWS && passedBytes < SEEK_BYTES) {
+            return next();
+        }
+        versions.seek(indexedRow);
+        return arrive();
+    }
+
+    private boolean arrive() {
         if (!versions.isValid()) {
             if (index.isValid()) {
                 throw missing();
