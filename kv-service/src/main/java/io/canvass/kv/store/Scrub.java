@@ -10,6 +10,8 @@ import java.util.stream.Stream;
 
 import io.canvass.kv.store.model.DamagedStateException;
 import io.canvass.kv.store.model.StoreException;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
@@ -49,14 +51,12 @@ final class Scrub {
      */
     int run(List<Table> tables) throws InterruptedException {
         int verified = 0;
-        try (Options options = new Options()) {
-            for (Table table : tables) {
-                if (stopped.getAsBoolean()) {
-                    return verified;
-                }
-                verified += verify(options, table) ? 1 : 0;
-                pace(table.bytes());
+        for (Table table : tables) {
+            if (stopped.getAsBoolean()) {
+                return verified;
             }
+            verified += verify(table) ? 1 : 0;
+            pace(table.bytes());
         }
         LOG.info("Verified the checksums of {} SST files in the state store", verified);
         return verified;
@@ -64,10 +64,10 @@ final class Scrub {
 
     /** Verifies one SST file or those in an unchanging directory, without a rate limit. */
     static void verifyAll(Path directory) {
-        try (Stream<Path> files = Files.walk(directory); Options options = new Options()) {
+        try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : (Iterable<Path>) files::iterator) {
                 if (file.toString().endsWith(StateDirectories.TABLE_SUFFIX)) {
-                    verify(options, new Table(file, 0));
+                    verify(new Table(file, 0));
                 }
             }
         } catch (IOException e) {
@@ -75,8 +75,12 @@ final class Scrub {
         }
     }
 
-    private static boolean verify(Options options, Table table) {
-        try (SstFileReader reader = new SstFileReader(options)) {
+    private static boolean verify(Table table) {
+        // verifyChecksum skips the partitions of a filter. A reader that knows the filter verifies them when it opens.
+        try (Options options = new Options();
+                BloomFilter filter = new BloomFilter();
+                SstFileReader reader = new SstFileReader(
+                        options.setTableFormatConfig(new BlockBasedTableConfig().setFilterPolicy(filter)))) {
             reader.open(table.path().toString());
             reader.verifyChecksum();
             return true;
