@@ -1,7 +1,11 @@
 package io.canvass.kv.backup;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.List;
@@ -10,12 +14,16 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.canvass.kv.store.KvStore;
+import io.canvass.kv.tasks.Progress;
+import io.canvass.kv.tools.OpenFile;
 import io.canvass.raft.runtime.StateCopy;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -87,6 +95,24 @@ class EtcdSnapshotTest {
             assertThat(digestOfSnapshot(used -> free - used)).isEqualTo(expected);
             assertThat(mostBytes).isZero();
         }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aBitThatFlipsInTheSortedFileFailsTheConversionOfABackup(@TempDir Path scratch) throws Exception {
+        InputStream backup = new ByteArrayInputStream(Copies.snapshot(Copies.backups(store, root.resolve("saved"))));
+        OutputStream out = new ByteArrayOutputStream() {
+            @Override
+            public void write(byte[] part) throws IOException {
+                if (size() == 0) {
+                    OpenFile.flipBit(scratch.getFileName() + "/keys", (long) KEYS * VALUE_BYTES / 2);
+                    write(0);
+                }
+            }
+        };
+
+        assertThatThrownBy(() -> EtcdSnapshot.convert(backup, scratch, out, Progress.NONE))
+                .isInstanceOf(IOException.class).hasMessageContaining("damaged after it was written");
     }
 
     @Test
