@@ -50,13 +50,16 @@ final class Restarts {
             return;
         }
         ClockRaise raise = system.pendingRaise.get();
-        system.pendingRaise = Optional.empty();
         long nowMillis = LeaderChange.wallClockMillis(entry.data());
+        // A leader of an earlier release records no clock, and halts at once. Its successor raises again.
+        if (nowMillis > 0) {
+            system.pendingRaise = Optional.empty();
+        }
         long last = batch.isMigrating() ? migration.revisionAtEnd() : batch.revision();
         long by = raise.raised(last, nowMillis) - last;
         raiseBy(by);
         system.lastLease = raise.raised(Math.max(system.lastLease, entry.index()), nowMillis);
-        if (!raise.trusts(nowMillis)) {
+        if (nowMillis > 0 && !raise.trusts(nowMillis)) {
             LOG.warn("The first leader's clock showed {}, which does not fit the restored data from {}. The revision is"
                             + " raised by {}. Correct the clocks, because another restore could repeat revisions",
                     Instant.ofEpochMilli(nowMillis), Instant.ofEpochMilli(raise.sinceMillis()), by);

@@ -62,10 +62,12 @@ class RestartsTest extends StoreTest {
     }
 
     @Test
-    void aLeaderWithoutAClockGivesTheFixedRaise() {
+    void aLeaderWithoutAClockGivesTheFixedRaiseAndItsSuccessorRaisesAgain() {
         apply(RAISE);
         elect(0);
         assertThat(store.revision()).isEqualTo(ClockRaise.FIXED_RAISE);
+        elect(NOW);
+        assertThat(store.revision()).isEqualTo(NOW * 1000);
     }
 
     @Test
