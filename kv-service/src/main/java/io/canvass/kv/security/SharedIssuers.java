@@ -105,7 +105,7 @@ public final class SharedIssuers {
 
     /** Whether a token with these claims has one that an identity requires. */
     static boolean meets(JwtClaims claims, String name, String wanted) {
-        return name.equals(NAMESPACE) && wanted.equals(ANY_NAMESPACE)
+        return (name.equals(NAMESPACE) && wanted.equals(ANY_NAMESPACE))
                 ? claims.text(name).isPresent()
                 : claims.has(name, wanted);
     }
