@@ -2,6 +2,12 @@ package io.canvass.kv.api;
 
 import java.io.IOException;
 import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -13,6 +19,7 @@ import java.util.stream.IntStream;
 
 import io.canvass.kv.backup.Backups;
 import io.canvass.kv.backup.Copies;
+import io.canvass.kv.etcd.EtcdNode;
 import io.canvass.kv.http.json.JsonBody;
 import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.replica.LeaseLimit;
@@ -23,6 +30,7 @@ import io.canvass.kv.store.model.Right;
 import io.canvass.proto.kv.v1.AdminReply.Refusal;
 import io.canvass.proto.kv.v1.Refused;
 import io.canvass.proto.kv.v1.Result;
+import io.canvass.raft.core.Bytes;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -110,6 +118,7 @@ class EveryProblemTest extends ApiTest {
             case LOCK_NOT_FOUND -> http.get(LOCK);
             case METHOD_NOT_ALLOWED -> http.call("PATCH", KEY, NONE);
             case NOT_ACCEPTABLE -> http.get(KEY, "Accept: image/png");
+            case LENGTH_REQUIRED -> streamedOverHttp2();
             case REQUEST_TIMEOUT -> stopsSending();
             case LOCK_HELD -> lockedBy("job-7", "job-8");
             case QUEUE_FULL -> refused(Refused.Reason.QUEUE_FULL, "PUT", LOCK + "?wait=1s", "{\"owner\":\"job-8\",\"ttl\":\"15s\"}");
@@ -219,6 +228,19 @@ class EveryProblemTest extends ApiTest {
 
     private Wire.Reply newToken(Refused.Reason reason) {
         return refused(reason, "POST", "/v1/auth/tokens", "{\"name\":\"t\",\"roles\":[\"r\"]}");
+    }
+
+    private static Wire.Reply streamedOverHttp2() throws Exception {
+        try (EtcdNode node = EtcdNode.start("server.http2.enabled=true");
+                HttpClient client = HttpClient.newHttpClient()) {
+            HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(node.httpUrl() + KEY));
+            // Only a request without a body upgrades the connection.
+            client.send(request.build(), BodyHandlers.discarding());
+            HttpResponse<byte[]> reply = client.send(
+                    request.PUT(BodyPublishers.fromPublisher(BodyPublishers.ofString("v"))).build(),
+                    BodyHandlers.ofByteArray());
+            return new Wire.Reply(reply.statusCode(), reply.headers().map(), Bytes.wrap(reply.body()));
+        }
     }
 
     private static Wire.Reply guarded(Function<TestServer, Wire.Reply> request) {

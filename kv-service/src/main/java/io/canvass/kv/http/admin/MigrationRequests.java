@@ -77,7 +77,7 @@ final class MigrationRequests implements Endpoints {
         RequestHeaders.requirePlainBody(request);
         if (RawPath.of(request).equals(PATH + "/keys")) {
             // A read, whose position is too long for a URL.
-            byte[] after = RequestBody.bounded(request, migrations.maxStepBytes()).readAllBytes();
+            byte[] after = RequestBody.bounded(request, migrations.maxStepBytes()).readOpaque();
             send(request, response, migrations.read(Migrated.KEYS, Bytes.wrap(after)));
             return;
         }
@@ -92,7 +92,7 @@ final class MigrationRequests implements Endpoints {
         }
         MigrationStep step;
         try {
-            step = MigrationStep.parseFrom(RequestBody.bounded(request, migrations.maxStepBytes()).readAllBytes());
+            step = MigrationStep.parseFrom(RequestBody.bounded(request, migrations.maxStepBytes()).readOpaque());
         } catch (InvalidProtocolBufferException _) {
             throw QueryParameters.invalid("The body is not a MigrationStep.");
         }
@@ -109,7 +109,7 @@ final class MigrationRequests implements Endpoints {
 
     private AuthEdit authEdit(HttpServletRequest request) throws IOException {
         try {
-            return AuthEdit.parseFrom(RequestBody.bounded(request, migrations.maxStepBytes()).readAllBytes());
+            return AuthEdit.parseFrom(RequestBody.bounded(request, migrations.maxStepBytes()).readOpaque());
         } catch (InvalidProtocolBufferException _) {
             throw QueryParameters.invalid("The body is not an AuthEdit.");
         }

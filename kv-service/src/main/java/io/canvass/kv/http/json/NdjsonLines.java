@@ -77,6 +77,15 @@ public final class NdjsonLines {
         finishKept = finish;
     }
 
+    /**
+     * Call this before acting on lines that count as the whole body when it ends.
+     *
+     * @throws ProblemException 411 if a body that its client cancels could look complete
+     */
+    public void requireKnownEnd() {
+        in.requireKnownEnd();
+    }
+
     /** Whether the next read would block. */
     public boolean waits() throws IOException {
         return from == to && in.available() == 0;

@@ -160,6 +160,9 @@ public enum ProblemType {
             "This attempt changed nothing, but an earlier attempt with this Idempotency-Key may have been applied. The time in"
                     + " Idempotency-Since is too long ago, or the first result is no longer stored in full.",
             "Read the keys to see what happened. To write again, use a new Idempotency-Key."),
+    LENGTH_REQUIRED("length-required", 411, "The body needs a Content-Length", Outcome.NOT_APPLIED, false,
+            "Over HTTP/2, a value or an import that its client cancels would look complete without this header.",
+            "Send Content-Length, or use HTTP/1.1. Behind a proxy, let the proxy use HTTP/1.1 to the node."),
     PRECONDITION_FAILED("precondition-failed", 412, "The precondition failed", Outcome.NOT_APPLIED, false,
             "The key does not satisfy If-Match or If-None-Match. 'current' and the ETag header show its current state.",
             "Read the key again, and retry with its current ETag."),

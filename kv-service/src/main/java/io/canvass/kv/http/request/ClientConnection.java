@@ -48,6 +48,11 @@ public abstract class ClientConnection implements Client {
         return body.read(target, offset, length);
     }
 
+    /** Whether a read always fails if the client has cancelled its body. Otherwise it may report the body's end. */
+    protected boolean reportsCancelledBody() {
+        return true;
+    }
+
     /** Records that this node stopped reading the request's body to make room for other requests. */
     protected final void markCutOff() {
         cutOff = true;

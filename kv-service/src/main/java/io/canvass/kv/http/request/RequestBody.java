@@ -63,7 +63,7 @@ public final class RequestBody extends InputStream {
         }
     }
 
-    /** Opens a body of at most {@code maxBytes}. */
+    /** Opens a body of at most {@code maxBytes}. If a part of it can be valid, use {@link #readOpaque}. */
     public static RequestBody bounded(HttpServletRequest request, long maxBytes) throws IOException {
         return parsed(request, maxBytes, maxBytes);
     }
@@ -86,7 +86,7 @@ public final class RequestBody extends InputStream {
     }
 
     static Bytes value(HttpServletRequest request, int maxBytes, LongSupplier nanoTime) throws IOException {
-        byte[] value = new RequestBody(request, Kind.VALUE, maxBytes, maxBytes, nanoTime).readAllBytes();
+        byte[] value = new RequestBody(request, Kind.VALUE, maxBytes, maxBytes, nanoTime).readOpaque();
         UploadChecks.requireNoForm(request, value);
         return Bytes.wrap(value);
     }
@@ -96,6 +96,35 @@ public final class RequestBody extends InputStream {
         if (keptBytes > Admitted.SMALL_BYTES) {
             Admitted.current().ifPresent(admitted -> admitted.holdBody(keptBytes));
         }
+    }
+
+    /**
+     * Reads a body whose format does not show its end. An empty one needs no length, because many clients send none
+     * with it.
+     *
+     * @throws ProblemException 411, as {@link #requireKnownEnd} does
+     */
+    public byte[] readOpaque() {
+        if (!isEndKnown() && read() >= 0) {
+            throw lengthRequired();
+        }
+        return readAllBytes();
+    }
+
+    /** @throws ProblemException 411 if a body that its client cancels could look complete */
+    public void requireKnownEnd() {
+        if (!isEndKnown()) {
+            throw lengthRequired();
+        }
+    }
+
+    private boolean isEndKnown() {
+        return declaredBytes >= 0 || connection == null || connection.reportsCancelledBody();
+    }
+
+    private static ProblemException lengthRequired() {
+        return Problem.of(ProblemType.LENGTH_REQUIRED, "Over HTTP/2, this body needs a Content-Length header."
+                + " Nothing was done. Send the header, or use HTTP/1.1, also from a proxy to the node.").asException();
     }
 
     /** Restarts the timeout. */
@@ -120,9 +149,6 @@ public final class RequestBody extends InputStream {
             }
             used += n;
         }
-        if (count < declaredBytes) {
-            throw incomplete();
-        }
         return used == buffer.length ? buffer : Arrays.copyOf(buffer, used);
     }
 
@@ -146,6 +172,9 @@ public final class RequestBody extends InputStream {
             // Tomcat now sends an error page, even if the handler reports the failure in its own way.
             request.setAttribute(Problem.class.getName(), Refusals.expected(failure));
             throw failure;
+        }
+        if (n < 0 && count < declaredBytes) {
+            throw incomplete();
         }
         count += Math.max(n, 0);
         if (count > maxBytes) {

@@ -53,6 +53,12 @@ final class StreamClient extends ClientConnection {
         return false;
     }
 
+    /** Tomcat closes a stream a moment before it records the reset, and does not show whether END_STREAM came. */
+    @Override
+    protected boolean reportsCancelledBody() {
+        return false;
+    }
+
     @Override
     protected int read(InputStream body, byte[] target, int offset, int length) throws IOException {
         if (wasCutOff()) {

@@ -28,7 +28,6 @@ import io.canvass.kv.fuzz.Http2;
 import io.canvass.kv.http.request.ClientConnection;
 import io.micrometer.core.instrument.MeterRegistry;
 import jakarta.servlet.Filter;
-import jakarta.servlet.RequestDispatcher;
 import jakarta.servlet.http.HttpServletRequest;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -48,6 +47,7 @@ import static org.awaitility.Awaitility.await;
 @Tag("full")
 class Http2LimitsTest {
     private static final int GOAWAY = 7;
+    private static final int PUT_BYTES = 1000;
     private static final int FIRST_WINDOW = 65_535;
     private static final KvProperties SETTINGS = TestServer.settings("watch.max-streams=5000", "watch.progress-interval=60s");
     private static final Capacity CAPACITY = Clients.smallNode(SETTINGS);
@@ -214,7 +214,8 @@ class Http2LimitsTest {
             socket.getOutputStream().write(widen(Http2.begun(), 0).bytes());
             for (int i = 0; i < 200; i++) {
                 // Every other body never ends.
-                Http2 upload = request(new Http2(), i, "PUT", "/v1/kv/cut").frame(Http2.DATA, i % 2 * Http2.END_STREAM, 2 * i + 1, new byte[10]);
+                Http2 upload = request(new Http2(), i, "PUT", "/v1/kv/cut")
+                        .frame(Http2.DATA, i % 2 * Http2.END_STREAM, 2 * i + 1, new byte[i % 2 == 0 ? 10 : PUT_BYTES]);
                 socket.getOutputStream().write(upload.bytes());
 
                 assertThat(body(socket)).containsAnyOf("evision", "arrived too slowly");
@@ -295,29 +296,6 @@ class Http2LimitsTest {
 
     private static Http2 widen(Http2 frames, int stream) {
         return frames.frame(Http2.WINDOW_UPDATE, 0, stream, new byte[] {1, 0, 0, 0});
-    }
-
-    @Test
-    void aCancelledUploadOfUnknownLengthIsNotStored() throws IOException {
-        CompletableFuture<Boolean> begun = new CompletableFuture<>();
-        CompletableFuture<Boolean> ended = new CompletableFuture<>();
-        Filter untilReset = (request, response, next) -> {
-            begun.complete(true);
-            await().until(() -> request.getAttribute(RequestDispatcher.ERROR_EXCEPTION) != null);
-            next.doFilter(request, response);
-            ended.complete(true);
-        };
-        TestServer own = TestServer.start(SETTINGS, List.of(CAPACITY, untilReset), "--server.http2.enabled=true");
-        try (Socket socket = new Wire(own.port()).connect()) {
-            socket.getOutputStream().write(uploads(Http2.begun(), 0, 1, "PUT", "/v1/kv/half").bytes());
-            await().until(begun::isDone);
-            socket.getOutputStream().write(new Http2().frame(Http2.RST_STREAM, 0, 1, new byte[] {0, 0, 0, 8}).bytes());
-            await().until(ended::isDone);
-
-            assertThat(own.store().commands()).isEmpty();
-        } finally {
-            own.stop();
-        }
     }
 
     /** The filter makes each request outlast its stream. */
@@ -403,6 +381,9 @@ class Http2LimitsTest {
     private static Http2 request(Http2 frames, int number, String method, String path) {
         Map<String, String> headers = new TreeMap<>(
                 Map.of(":method", method, ":scheme", "http", ":authority", "t", ":path", path, "content-type", "application/x-ndjson"));
+        if (method.equals("PUT")) {
+            headers.put("content-length", Integer.toString(PUT_BYTES));
+        }
         return frames.frame(Http2.HEADERS, Http2.END_HEADERS | (method.equals("GET") ? Http2.END_STREAM : 0), 2 * number + 1,
                 Http2.block(headers));
     }
