@@ -60,6 +60,8 @@ public final class BoundedHttp2 extends Http2Protocol {
         setOverheadCountFactor(0);
         setOverheadDataThreshold(0);
         setOverheadWindowUpdateThreshold(0);
+        // A proxy that ends TLS passes on its client's scheme. Http2Requests replaces it with the connection's.
+        setAllowSchemeMismatch(true);
     }
 
     /** Tomcat calls this when the port is configured. */
