@@ -28,6 +28,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
@@ -105,7 +106,9 @@ final class MetricsPort implements SmartLifecycle {
             open.remove(channel);
             limit.cancel(false);
         });
-        channel.pipeline().addLast(new HttpServerCodec(), new OneRequest());
+        // Hand-written probes have bare line feeds, and no second request can hide behind them here.
+        HttpDecoderConfig lenient = new HttpDecoderConfig().setStrictLineParsing(false);
+        channel.pipeline().addLast(new HttpServerCodec(lenient), new OneRequest());
     }
 
     private static void close(Channel channel) {

@@ -1,13 +1,22 @@
 package io.canvass.kv.etcd.gateway;
 
+import java.util.Arrays;
 import java.util.List;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.DecoderException;
+import io.netty.handler.codec.DecoderResult;
+import io.netty.handler.codec.http.HttpConstants;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpMessage;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpRequestDecoder;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.util.AsciiString;
 
@@ -22,6 +31,8 @@ final class RequestDecoder extends HttpRequestDecoder {
     private final HttpPeer peer;
     private final Runnable onInput;
     private boolean paused;
+    private boolean inBody;
+    private boolean bareLineFeed;
     private int headers;
 
     /** @param onInput runs before each attempt to decode */
@@ -66,8 +77,40 @@ final class RequestDecoder extends HttpRequestDecoder {
             peer.pauseInput();
         } else {
             onInput.run();
-            super.decode(context, input, out);
+            int lineFeed = inBody ? -1 : input.indexOf(input.readerIndex(), input.writerIndex(), HttpConstants.LF);
+            if (lineFeed < 0) {
+                super.decode(context, input, out);
+            } else {
+                decodeLine(context, input.readSlice(lineFeed + 1 - input.readerIndex()), out);
+            }
+            out.forEach(this::decoded);
         }
+    }
+
+    /** Hand-written probes end their lines without the carriage return that Netty requires. */
+    private void decodeLine(ChannelHandlerContext context, ByteBuf line, List<Object> out) throws Exception {
+        int length = line.readableBytes() - 1;
+        if (length > 0 && line.getByte(length - 1) == HttpConstants.CR) {
+            super.decode(context, line, out);
+        } else {
+            byte[] repaired = Arrays.copyOf(ByteBufUtil.getBytes(line), length + 2);
+            repaired[length] = HttpConstants.CR;
+            repaired[length + 1] = HttpConstants.LF;
+            super.decode(context, Unpooled.wrappedBuffer(repaired), out);
+            bareLineFeed = true;
+        }
+    }
+
+    /** A proxy may find the end of a request with a bare line feed elsewhere. So only a read is served, as the last. */
+    private void decoded(Object part) {
+        if (part instanceof HttpRequest request && bareLineFeed) {
+            HttpUtil.setKeepAlive(request, false);
+            boolean reads = request.method().equals(HttpMethod.GET) || request.method().equals(HttpMethod.HEAD);
+            if (!reads && request.decoderResult().isSuccess()) {
+                request.setDecoderResult(DecoderResult.failure(new DecoderException("A line has no carriage return")));
+            }
+        }
+        inBody = !(part instanceof LastHttpContent);
     }
 
     @Override
@@ -80,6 +123,8 @@ final class RequestDecoder extends HttpRequestDecoder {
     @Override
     protected HttpMessage createMessage(String[] line) throws Exception {
         headers = 0;
+        // Blank lines before a request do not count.
+        bareLineFeed = false;
         if (!line[2].equals("HTTP/1.1") && !line[2].equals("HTTP/1.0")) {
             throw new IllegalArgumentException("The version is not HTTP/1.1 or HTTP/1.0");
         }

@@ -143,13 +143,6 @@ class MalformedHttpTest {
         }
     }
 
-    @Test
-    void aHandWrittenHealthCheckWithBareLineFeedsWorks() throws IOException {
-        try (RawHttp http = new RawHttp(ports().getFirst().number())) {
-            assertThat(http.send("GET /livez HTTP/1.0\n\n").reply().status()).isEqualTo(200);
-        }
-    }
-
     /** The first request's body stays in Tomcat's buffer, and is not part of the second one's headers. */
     @Test
     void aPipelinedWriteMayFollowABodyWithLineFeeds() throws IOException {

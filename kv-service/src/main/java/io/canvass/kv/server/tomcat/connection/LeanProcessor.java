@@ -6,6 +6,7 @@ import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 
 import io.canvass.kv.config.Capacity;
 import io.canvass.kv.service.Admitted;
@@ -37,6 +38,7 @@ public final class LeanProcessor extends Http11Processor {
     private static final int SPARE_INPUT_BYTES = LazyBuffers.PARKED_READ_BYTES / 2;
 
     private static final ByteBuffer NO_BYTES = ByteBuffer.allocate(0);
+    private static final Set<String> READS = Set.of("GET", "HEAD", "OPTIONS");
     private static final int READER_CHARS = 64;
     /** The heap for a processor without buffers, and with them. */
     private static final int OBJECT_BYTES = 8 << 10;
@@ -257,10 +259,7 @@ public final class LeanProcessor extends Http11Processor {
     /** Accepts names such as {@code kv_1:8080}, which containers and nginx upstreams often have. Tomcat rejects them with 400. */
     @Override
     protected void parseHost(MessageBytes host) {
-        if (ParsedHeaders.areAmbiguous(request, input.getByteBuffer())) {
-            response.setStatus(400);
-            setErrorState(ErrorState.CLOSE_CLEAN, null);
-        }
+        guardAgainstAmbiguousEnd();
         if (host == null || host.isNull() || !hasUnusualName(host.toString())) {
             super.parseHost(host);
             return;
@@ -274,6 +273,21 @@ public final class LeanProcessor extends Http11Processor {
         MessageBytes name = getRequest().serverName();
         if (!name.isNull()) {
             name.setString(sent.substring(0, name.getLength()));
+        }
+    }
+
+    /**
+     * Refuses a request whose end a proxy may have found elsewhere. Hand-written health checks have bare line feeds, so
+     * such a read is served, as the last request of its connection.
+     */
+    private void guardAgainstAmbiguousEnd() {
+        boolean bare = ParsedHeaders.haveBareLineFeed(input.getByteBuffer());
+        if (ParsedHeaders.haveLengthAndChunks(request, input.getByteBuffer())
+                || (bare && !READS.contains(request.getMethod()))) {
+            response.setStatus(400);
+            setErrorState(ErrorState.CLOSE_CLEAN, null);
+        } else if (bare) {
+            response.setHeader(Constants.CONNECTION, Constants.CLOSE);
         }
     }
 

@@ -8,6 +8,7 @@ import jakarta.servlet.ServletOutputStream;
 import org.apache.catalina.connector.CoyoteOutputStream;
 import org.apache.catalina.connector.OutputBuffer;
 import org.apache.catalina.connector.Response;
+import org.apache.coyote.http11.Constants;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,16 @@ final class LeanResponse extends Response {
     LeanResponse(org.apache.coyote.Response response, LeanProcessor processor) {
         super(response, LEAST_BYTES);
         this.processor = processor;
+    }
+
+    /** Keeps the processor's decision to close the connection. */
+    @Override
+    public void reset() {
+        String connection = getHeader(Constants.CONNECTION);
+        super.reset();
+        if (connection != null) {
+            setHeader(Constants.CONNECTION, connection);
+        }
     }
 
     boolean hasWriter() {

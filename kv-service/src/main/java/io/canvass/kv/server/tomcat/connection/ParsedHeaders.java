@@ -21,25 +21,30 @@ final class ParsedHeaders {
     private static final byte[] EMPTY = {};
 
     private static final Pattern LENGTH = Pattern.compile("\ncontent-length:", Pattern.CASE_INSENSITIVE);
-    private static final Pattern BARE_LINE_FEED = Pattern.compile("[^\r]\n");
 
     private ParsedHeaders() {}
 
     /**
-     * Whether a proxy may have found the request's end elsewhere: it has both a length and chunks, or a line that ends
-     * without a carriage return (RFC 9112, 6.3 and 2.2). Tomcat accepts both, and has no setting for that. A GET or
-     * HEAD without a body may have such lines, because hand-written health checks do.
+     * Whether a line ends without a carriage return (RFC 9112, 2.2). Tomcat accepts that, and has no setting for it.
      *
      * @param input the input buffer, whose position is the end of the headers
      */
-    static boolean areAmbiguous(Request request, ByteBuffer input) {
-        boolean chunked = request.getHeader(Constants.TRANSFERENCODING) != null;
-        boolean reads = "GET".equals(request.getMethod()) || "HEAD".equals(request.getMethod());
-        if (reads && !chunked && request.getHeader("Content-Length") == null) {
-            return false;
+    static boolean haveBareLineFeed(ByteBuffer input) {
+        boolean begun = false;
+        for (int i = 0; i < input.position(); i++) {
+            byte next = input.get(i);
+            if (begun && next == '\n' && input.get(i - 1) != '\r') {
+                return true;
+            }
+            begun |= next > ' ';
         }
-        String text = StandardCharsets.ISO_8859_1.decode(input.duplicate().flip()).toString().stripLeading();
-        return BARE_LINE_FEED.matcher(text).find() || (chunked && LENGTH.matcher(text).find());
+        return false;
+    }
+
+    /** Whether the request has both a length and chunks (RFC 9112, 6.3). Tomcat has removed the length by now. */
+    static boolean haveLengthAndChunks(Request request, ByteBuffer input) {
+        return request.getHeader(Constants.TRANSFERENCODING) != null
+                && LENGTH.matcher(StandardCharsets.ISO_8859_1.decode(input.duplicate().flip())).find();
     }
 
     /** Gives each part its own copy, and drops the parts of earlier requests. */
