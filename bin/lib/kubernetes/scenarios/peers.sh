@@ -37,7 +37,8 @@ check_stranger_cannot_join() {
     cat "$WORK/stranger"
     has_voters 3
     say "A pod without the certificate tried to join for 40 s, and the cluster still has three members."
-    quote TLS "$WORK/stranger"
+    k logs kv-canvass-0 >"$WORK/refusal"
+    quote "is plaintext" "$WORK/refusal"
 }
 
 has_loaded() { [ "$(ask_pod "$1" /v1/certificates | jq -r .peer.certificate.sha256)" = "$2" ]; }

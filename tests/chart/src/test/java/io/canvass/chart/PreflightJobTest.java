@@ -193,6 +193,12 @@ class PreflightJobTest {
     }
 
     @Test
+    void aCertificateForClientsOnlyIsNotCheckedAsThePeers() throws Exception {
+        mountCertificates();
+        assertThat(run(ownForClients(), installed("three-nodes")).output()).contains("check-settings certificate=\n");
+    }
+
+    @Test
     void anUpgradeToAMissingCertificateIsRefused() throws Exception {
         Result result = run(ownForClients(), installed("three-nodes"));
         assertThat(result.status()).isEqualTo(1);
