@@ -5,6 +5,11 @@
 {{- if and $any (not (.Values.maintenance).enabled) }}true{{ end -}}
 {{- end -}}
 
+{{/* Not empty if the Job runs. It also runs without declarations, to delete what an earlier revision declared. */}}
+{{- define "canvass.appliesAccess" -}}
+{{- if or (include "canvass.declaresAccess" .) (not (or .Values.auth.insecure (.Values.maintenance).enabled)) }}true{{ end -}}
+{{- end -}}
+
 {{- define "canvass.checkAccess" -}}
 {{- if .Values.auth.insecure }}
 {{- fail "access: roles and tokens have no effect with auth.insecure=true. Set auth.adminToken.existingSecret instead. Nothing was changed." }}
@@ -61,7 +66,12 @@ spec:
         - |
           # Status 3 and 4 mean that the cluster is not ready yet. The Job's deadline ends the wait.
           until kvctl access apply /etc/canvass/access/access.json "$@"; do
-            case $? in 3 | 4) sleep 5 ;; *) exit 1 ;; esac
+            case $? in 3 | 4) sleep 5 && continue ;; esac
+            {{- if not (or (include "canvass.declaresAccess" .) .Values.auth.adminToken.existingSecret) }}
+            # Nothing is declared, so auth.kvctlToken needs no admin right.
+            kvctl whoami && ! kvctl role list && exit 0
+            {{- end }}
+            exit 1
           done
         - access
         - --url={{ include "canvass.url" . }}
@@ -70,6 +80,8 @@ spec:
         - --prune
         {{- end }}
       env:
+        - name: KVCTL_ACCESS_NAME
+          value: helm:{{ .Release.Namespace }}:{{ .Release.Name }}
         {{- include "canvass.toolEnv" $asAdmin | trim | nindent 8 }}
       terminationMessagePolicy: FallbackToLogsOnError
       securityContext:

@@ -1,4 +1,7 @@
-{{- if include "canvass.declaresAccess" . }}
+{{- if include "canvass.appliesAccess" . }}
+{{- /* With --reuse-values, a release may lack these defaults. */}}
+{{- $access := merge (dict) (default dict .Values.access) (dict "roles" list "certificates" list) }}
+{{- with set (omit . "Values") "Values" (set (omit .Values "access") "access" $access) }}
 {{- include "canvass.checkAccess" . }}
 {{- $pod := include "canvass.accessPod" . }}
 {{- $deadline := default 900 .Values.access.deadlineSeconds | int64 }}
@@ -18,4 +21,5 @@ spec:
   activeDeadlineSeconds: {{ $deadline }}
   template:
     {{- $pod | nindent 4 }}
+{{- end }}
 {{- end }}

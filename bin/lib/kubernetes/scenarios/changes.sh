@@ -116,9 +116,8 @@ scenario_access() {
     with_token "$new" put shop/color blue
     same "the value for the old token" blue "$(with_token "$old" get shop/color)"
     say "The declared token works, and an upgrade has rotated it."
-    apply_access --set-json 'access.tokens=[]' --set access.prune=true
+    apply_access --set-json 'access.tokens=[]' --set-json 'access.roles=[]'
     refused "token" with_token "$new" get shop/color
-    upgrade --set-json 'access.roles=[]' --set access.prune=false
     guide Ingress
     k describe ingress kv-canvass | grep -E 'kv-canvass:http \(.+:8080'
     say "The Ingress leads to the pods."

@@ -709,7 +709,7 @@ apiVersion: batch/v1
 kind: Job
 metadata:
   # Each revision has its own Job, which reads the Secrets again.
-  name: kv-canvass-access-8427d788
+  name: kv-canvass-access-2359e79f
   namespace: stores
   labels:
     app.kubernetes.io/name: canvass
@@ -756,12 +756,15 @@ spec:
             - |
               # Status 3 and 4 mean that the cluster is not ready yet. The Job's deadline ends the wait.
               until kvctl access apply /etc/canvass/access/access.json "$@"; do
-                case $? in 3 | 4) sleep 5 ;; *) exit 1 ;; esac
+                case $? in 3 | 4) sleep 5 && continue ;; esac
+                exit 1
               done
             - access
             - --url=https://kv-canvass.stores.svc.cluster.local:8080
             - --overlap=1d
           env:
+            - name: KVCTL_ACCESS_NAME
+              value: helm:stores:kv
             - name: KVCTL_CA
               value: /etc/canvass/tls/ca.crt
             - name: KVCTL_TOKEN_FILE
@@ -1000,7 +1003,7 @@ spec:
               
               if [ -n "${TLS_SECRET:-}" ]; then
                 if [ -e "$tls/tls.crt" ] && [ -e "$tls/ca.crt" ]; then
-                  export KVCTL_NODE_CERTIFICATE="$tls/tls.crt"
+                  [ -z "${KVCTL_NODE_IDS:-}" ] || export KVCTL_NODE_CERTIFICATE="$tls/tls.crt"
                 elif [ -n "${INSTALLED_VOTERS:-}" ]; then
                   refuse "tls.existingSecret is $TLS_SECRET, but no such Secret has tls.crt and ca.crt. Create it first."
                 fi

@@ -663,6 +663,110 @@ spec:
           requests:
             storage: 10Gi
 ---
+# Source: canvass/templates/access.yaml
+# Applies the declared roles and tokens. It is not a hook, because Helm would then wait for it during a repair.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  # Each revision has its own Job, which reads the Secrets again.
+  name: kv-canvass-access-f8a45467
+  namespace: stores
+  labels:
+    app.kubernetes.io/name: canvass
+    app.kubernetes.io/instance: kv
+    app.kubernetes.io/version: "0.1.0-SNAPSHOT"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: canvass-0.1.0-SNAPSHOT
+    app.kubernetes.io/component: access
+spec:
+  # During a rollout, the old pods may reject a new admin token.
+  backoffLimit: 4
+  activeDeadlineSeconds: 900
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: canvass
+        app.kubernetes.io/instance: kv
+        app.kubernetes.io/component: access
+      annotations:
+        canvass.io/access.json: '{"certificates":[],"roles":[],"tokens":[]}'
+    spec:
+      restartPolicy: Never
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext:
+        fsGroup: 10001
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 10001
+        runAsNonRoot: true
+        runAsUser: 10001
+        seccompProfile:
+          type: RuntimeDefault
+      serviceAccountName: "kv-canvass"
+      # The Job of an earlier revision must not outlast this one.
+      terminationGracePeriodSeconds: 1
+      containers:
+        - name: access
+          image: canvass:0.1.0-SNAPSHOT
+          imagePullPolicy: IfNotPresent
+          command:
+            - sh
+            - -c
+            - |
+              # Status 3 and 4 mean that the cluster is not ready yet. The Job's deadline ends the wait.
+              until kvctl access apply /etc/canvass/access/access.json "$@"; do
+                case $? in 3 | 4) sleep 5 && continue ;; esac
+                exit 1
+              done
+            - access
+            - --url=http://kv-canvass.stores.svc.cluster.local:8080
+            - --overlap=1d
+          env:
+            - name: KVCTL_ACCESS_NAME
+              value: helm:stores:kv
+            - name: KVCTL_TOKEN_FILE
+              value: /etc/canvass/admin/token
+          terminationMessagePolicy: FallbackToLogsOnError
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+              - ALL
+            readOnlyRootFilesystem: true
+          resources:
+            limits:
+              memory: 256Mi
+            requests:
+              cpu: 100m
+              memory: 256Mi
+          volumeMounts:
+            - name: access
+              mountPath: /etc/canvass/access
+              readOnly: true
+            - name: tmp
+              mountPath: /tmp
+            - name: admin-token
+              mountPath: /etc/canvass/admin
+              readOnly: true
+      volumes:
+        - name: access
+          projected:
+            defaultMode: 0440
+            sources:
+              - downwardAPI:
+                  items:
+                    - {path: access.json, fieldRef: {fieldPath: "metadata.annotations['canvass.io/access.json']"}}
+        - name: tmp
+          emptyDir:
+            sizeLimit: 1Gi
+        - name: admin-token
+          secret:
+            secretName: canvass-admin
+            defaultMode: 0440
+            items:
+              - key: token
+                path: token
+---
 # Source: canvass/templates/peer-secret.yaml
 apiVersion: batch/v1
 kind: Job
@@ -857,7 +961,7 @@ spec:
               
               if [ -n "${TLS_SECRET:-}" ]; then
                 if [ -e "$tls/tls.crt" ] && [ -e "$tls/ca.crt" ]; then
-                  export KVCTL_NODE_CERTIFICATE="$tls/tls.crt"
+                  [ -z "${KVCTL_NODE_IDS:-}" ] || export KVCTL_NODE_CERTIFICATE="$tls/tls.crt"
                 elif [ -n "${INSTALLED_VOTERS:-}" ]; then
                   refuse "tls.existingSecret is $TLS_SECRET, but no such Secret has tls.crt and ca.crt. Create it first."
                 fi

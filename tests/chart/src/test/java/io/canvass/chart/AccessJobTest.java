@@ -1,6 +1,7 @@
 package io.canvass.chart;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -56,6 +57,16 @@ class AccessJobTest {
                 .contains("issuers.kubernetes.audience: \"canvass\"", "kube-root-ca.crt", "=/etc/canvass/kubernetes,");
         assertThat(Manifests.of("three-nodes").nodes().toString()).doesNotContain("issuer");
         assertThatThrownBy(() -> Manifests.of("single-node", on)).hasMessageContaining("no effect with auth.insecure");
+    }
+
+    @Test
+    void itRunsUnderTheSameNameWhenTheLastDeclarationIsRemoved() {
+        for (String set : List.of("everything", "three-nodes")) {
+            Manifests manifests = Manifests.of(set);
+            assertThat(manifests.environmentOf(manifests.job("-access-"), Map.of()))
+                    .containsEntry("KVCTL_ACCESS_NAME", "helm:stores:kv");
+        }
+        assertThat(Chart.manifests("single-node")).doesNotContain("access apply");
     }
 
     @Test

@@ -34,13 +34,14 @@ class AvailabilityTest {
         return manifests.pods().stream().filter(pod -> !pod.getServiceAccountName().endsWith("-peers")).toList();
     }
 
-    /** Only the nodes need the initial admin token. */
+    /** Only the nodes and the access Job need the initial admin token. */
     @Test
     void jobsMountOnlyOneToken() {
         Manifests both = Manifests.of("three-nodes", Map.of("auth.kvctlToken.existingSecret", "canvass-kvctl"));
         for (PodSpec pod : podsWithToken(both)) {
             if (!pod.equals(both.nodePod())) {
-                assertThat(secrets(pod)).containsExactly("canvass-kvctl");
+                boolean access = pod.getContainers().getFirst().getName().equals("access");
+                assertThat(secrets(pod)).containsExactly(access ? "canvass-admin" : "canvass-kvctl");
             }
         }
     }

@@ -176,7 +176,7 @@ class OperationsTest {
         List<ObjectMeta> tools = new ArrayList<>(all.every(Job.class).stream().map(job -> job.getSpec().getTemplate().getMetadata()).toList());
         tools.add(all.one(CronJob.class).getSpec().getJobTemplate().getSpec().getTemplate().getMetadata());
         tools.add(all.one(Pod.class).getMetadata());
-        assertThat(tools).hasSize(5).allSatisfy(pod -> {
+        assertThat(tools).hasSize(6).allSatisfy(pod -> {
             assertThat(pod.getLabels()).containsEntry("team", "jobs").containsEntry("example.net/cost", "42");
             assertThat(pod.getAnnotations()).containsEntry("mesh", "none").containsEntry("example.net/scan", "true");
         });

@@ -48,7 +48,7 @@ class PitfallsTest {
         assertThat(manifests.nodes().getSpec().getPodManagementPolicy()).isEqualTo("Parallel");
         assertThat(Chart.text(Chart.source().resolve("values.schema.json"))).as("immutable, so not configurable").doesNotContain("podManagement");
         assertThat(manifests.every(Job.class)).extracting(job -> job.getMetadata().getName())
-                .containsExactlyInAnyOrder("kv-canvass-preflight", "kv-canvass-peers");
+                .hasSize(3).contains("kv-canvass-preflight", "kv-canvass-peers");
         assertThat(manifests.nodes().getSpec().getUpdateStrategy().getRollingUpdate().getPartition()).isNotNull();
         assertThat(Chart.notes("three-nodes", "1.35.2", Map.of())).contains("kubernetes/kubernetes#137409");
         assertThat(Chart.notes("three-nodes", "1.34.9", Map.of())).doesNotContain("137409");

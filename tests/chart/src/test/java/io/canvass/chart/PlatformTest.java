@@ -92,7 +92,7 @@ class PlatformTest {
                 .hasSize(6).extracting(PodSpec::getServiceAccountName).containsOnly("ours");
         assertThat(Manifests.of("three-nodes", Map.of("preflight.serviceAccountName", "early")).pods())
                 .extracting(PodSpec::getServiceAccountName)
-                .containsExactly(Chart.NAME, Chart.NAME + "-peers", "early", Chart.NAME);
+                .containsExactly(Chart.NAME, Chart.NAME, Chart.NAME + "-peers", "early", Chart.NAME);
     }
 
     @Test
