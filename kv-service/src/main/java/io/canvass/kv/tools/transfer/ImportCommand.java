@@ -1,5 +1,6 @@
 package io.canvass.kv.tools.transfer;
 
+import java.io.Closeable;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -7,7 +8,6 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -17,6 +17,7 @@ import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 
 import io.canvass.kv.files.TextFile;
+import io.canvass.kv.store.ScratchFile;
 import io.canvass.kv.tasks.Progress;
 import io.canvass.kv.tools.cli.ApiJson;
 import io.canvass.kv.tools.cli.Arguments;
@@ -26,6 +27,7 @@ import io.canvass.kv.tools.cli.Output;
 import io.canvass.kv.tools.cli.ProgressLine;
 import io.canvass.kv.tools.cli.Session;
 import io.canvass.kv.tools.cli.ToolException;
+import org.springframework.core.io.InputStreamSource;
 import org.springframework.util.StreamUtils;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -76,7 +78,7 @@ public final class ImportCommand implements Runnable {
 
     @Override
     public void run() {
-        try (Session session = cluster.session(); FileChannel content = Files.isRegularFile(file) && !isPiped() ? FileChannel.open(file) : copy()) {
+        try (Session session = cluster.session(); Content content = open()) {
             long revision;
             try (ProgressLine progress = ProgressLine.of(spec, dryRun ? 1 : 2)) {
                 read(stream(content, "Checking", progress), this::count);
@@ -95,14 +97,30 @@ public final class ImportCommand implements Runnable {
         return file.equals(Output.STANDARD);
     }
 
-    private FileChannel copy() throws IOException {
+    private record Content(Closeable file, long totalBytes, InputStreamSource fromStart) implements Closeable {
+        @Override
+        public void close() throws IOException {
+            file.close();
+        }
+    }
+
+    private Content open() throws IOException {
+        if (isPiped() || !Files.isRegularFile(file)) {
+            ScratchFile copy = copy();
+            return new Content(copy, copy.size(), copy::content);
+        }
+        long totalBytes = Files.size(file);
+        FileChannel channel = FileChannel.open(file);
+        return new Content(channel, totalBytes, () -> Channels.newInputStream(channel.position(0)));
+    }
+
+    private ScratchFile copy() throws IOException {
         Path folder = Path.of(System.getenv().getOrDefault("TMPDIR", System.getProperty("java.io.tmpdir")));
         try (InputStream in = isPiped() ? StreamUtils.nonClosing(System.in) : Files.newInputStream(file)) {
-            FileChannel copy = null;
+            ScratchFile copy = null;
             try {
-                copy = FileChannel.open(Files.createTempFile(folder, "kvctl-import", ""),
-                        StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);
-                in.transferTo(Channels.newOutputStream(copy));
+                copy = ScratchFile.in(folder, "kvctl-import");
+                in.transferTo(copy);
                 return copy;
             } catch (IOException e) {
                 if (copy != null) {
@@ -114,16 +132,15 @@ public final class ImportCommand implements Runnable {
     }
 
     /** Reads the file from its start, and leaves it open. */
-    private static InputStream stream(FileChannel content, String step, Progress progress) throws IOException {
-        long totalBytes = content.size();
-        return new FilterInputStream(StreamUtils.nonClosing(Channels.newInputStream(content.position(0)))) {
+    private static InputStream stream(Content content, String step, Progress progress) throws IOException {
+        return new FilterInputStream(StreamUtils.nonClosing(content.fromStart().getInputStream())) {
             private long readBytes;
 
             @Override
             public int read(byte[] bytes, int offset, int length) throws IOException {
                 int read = in.read(bytes, offset, length);
                 readBytes += Math.max(0, read);
-                progress.report(step, readBytes, totalBytes);
+                progress.report(step, readBytes, content.totalBytes());
                 return read;
             }
         };
