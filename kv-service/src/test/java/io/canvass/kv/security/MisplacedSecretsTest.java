@@ -151,6 +151,13 @@ class MisplacedSecretsTest {
     }
 
     @Test
+    void noErrorHasASecret() {
+        String errors = misplaceAll();
+        assertThat(errors).contains("There is no token '***'");
+        assertNoSecret(errors);
+    }
+
+    @Test
     void noSpanHasASecret() {
         List<String> tags = new CopyOnWriteArrayList<>();
         node.bean(ObservationRegistry.class).observationConfig().observationHandler(new ObservationHandler<>() {

@@ -2,6 +2,7 @@ package io.canvass.kv.http.error;
 
 import java.io.IOException;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 import io.canvass.kv.config.CapacityReport;
 import io.canvass.kv.http.calls.Replies;
@@ -127,22 +128,28 @@ public final class ProblemReplies {
 
     /** Returns the body for a request that was not parsed. Its caller counts as not authenticated. Does not block. */
     public byte[] ofUnreadRequest(Problem problem, String requestId) {
-        return KvJson.object(json -> write(json, problem, new Occurrence("", ""), reads.view(), !security.isOn(), requestId));
+        return KvJson.object(json ->
+                write(json, problem, new Occurrence("", ""), reads.view(), !security.isOn(), requestId, ""));
     }
 
     private void write(
             JsonGenerator json, Problem problem, Occurrence occurrence, ClusterView view, HttpServletRequest request) {
-        write(json, problem, occurrence, view, revealsCluster(request, problem), RequestIds.of(request));
+        write(json, problem, occurrence, view, revealsCluster(request, problem), RequestIds.of(request),
+                Occurrence.text(request.getQueryString()));
     }
 
     private void write(
-            JsonGenerator json, Problem problem, Occurrence occurrence, ClusterView view, boolean revealsCluster, String requestId) {
+            JsonGenerator json, Problem problem, Occurrence occurrence, ClusterView view, boolean revealsCluster,
+            String requestId, String query) {
+        // An unknown caller must not learn which names exist.
+        UnaryOperator<String> mask = security.secrets()
+                .mask(occurrence.path() + "?" + query, name -> revealsCluster && security.isName(name));
         json.writeStringProperty("type", problem.reference());
         json.writeStringProperty("title", problem.title());
         json.writeNumberProperty("status", problem.status());
-        json.writeStringProperty("detail", detailOf(problem));
+        json.writeStringProperty("detail", mask.apply(detailOf(problem)));
         if (!occurrence.path().isEmpty()) {
-            json.writeStringProperty("instance", occurrence.path());
+            json.writeStringProperty("instance", mask.apply(occurrence.path()));
         }
         if ((occurrence.mayWrite() || problem.isOverload()) && problem.outcome() != ProblemType.Outcome.NONE) {
             json.writeStringProperty("outcome", problem.outcome().word());
