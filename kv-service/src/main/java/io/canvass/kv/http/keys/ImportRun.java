@@ -137,6 +137,10 @@ final class ImportRun {
                 end(json, line);
             } else {
                 Put put = Put.newBuilder().setKey(slots.requireKey()).setValue(slots.requireValue()).build();
+                if (!headed) {
+                    // Only an export has a last line that shows its end.
+                    lines.requireKnownEnd();
+                }
                 read++;
                 line.leased |= ShedLockKeys.isLock(put.getKey().toByteArray(), put.getValue().toByteArray());
                 leased += line.leased ? 1 : 0;
