@@ -18,7 +18,7 @@ import io.canvass.kv.store.model.AuthState;
  * deleted when it leaves the last of them.
  *
  * <p>A file without a given name is named by its location. That can be wrong in two ways: a file moves, or another
- * takes its place. The first is recognized if nothing has left the file. Where a guess could delete another file's
+ * takes its place. The first is recognized if it lists the same entries. Where a guess could delete another file's
  * entries, or could leave a removed token valid, the declaration is refused until it has a name.
  */
 public final class Ownership {
@@ -47,8 +47,8 @@ public final class Ownership {
         own.add(source.label());
         boolean isNew = !byFile.containsKey(source.label());
         byFile.forEach((file, entries) -> {
-            boolean moved = isNew && file.contains("/") && fileName(file).equals(fileName(source.location()))
-                    && listed.containsAll(entries);
+            boolean moved = isNew && source.name().isEmpty() && file.contains("/")
+                    && fileName(file).equals(fileName(source.location())) && listed.equals(entries);
             // Pruning deletes the rest of every file. A stale location would keep the listed entries alive.
             boolean pruned = declared.prune() && file.contains("/");
             if (moved || pruned || (file.equals(source.location()) && isLaterVersionOf(entries))) {

@@ -151,9 +151,18 @@ class RemovedAccessTest extends SecuredNode {
     @Test
     void aFileThatHasOnlyMovedIsRecognized() throws IOException {
         apply(declaring(FILE, "web", "former"));
-        apply(declaring(OTHER, "web", "former", "new"));
+        apply(declaring(OTHER, "web", "former"));
         apply(declaring(OTHER, "web"));
         assertThat(principals()).containsOnly("web");
+    }
+
+    @Test
+    void aCopyOfAnotherFileCannotDeleteThatFilesEntries() throws IOException {
+        apply(declaring(FILE, "web"));
+        assertThat(exits(ExitStatus.REFUSED, "access", "apply", declaring(OTHER, "web", "team"))).contains("--name");
+        apply(declaring(OTHER, "web"), "--name", "team");
+        apply(declaring(OTHER, "team"), "--name", "team");
+        assertThat(principals()).containsOnly("web", "team");
     }
 
     @Test
