@@ -211,7 +211,14 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
             // The audit log shows what the work did, even if the client has left.
             outcome = status;
         }
-        endWith(status, trailers);
+        endWith(isRepeatedWithoutEnd(status) ? Status.FAILED_PRECONDITION.withDescription(status.getDescription())
+                : status, trailers);
+    }
+
+    /** After {@code UNAVAILABLE}, etcdctl repeats the call for a snapshot without a time limit, and shows no reason. */
+    private boolean isRepeatedWithoutEnd(Status status) {
+        return status.getCode() == Status.Code.UNAVAILABLE
+                && getMethodDescriptor().getFullMethodName().equals("etcdserverpb.Maintenance/Snapshot");
     }
 
     private void endWith(Status status, Metadata trailers) {

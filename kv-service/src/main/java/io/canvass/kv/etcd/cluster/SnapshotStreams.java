@@ -82,7 +82,6 @@ final class SnapshotStreams {
             if (e.kind() != Refusal.Kind.NO_QUORUM) {
                 throw e;
             }
-            // After etcd's UNAVAILABLE, etcdctl would repeat the call without a time limit, and show no reason.
             throw Status.FAILED_PRECONDITION.withDescription("canvass: No majority has confirmed that this node's state"
                     + " is current, so no snapshot was sent. Retry, or use another node. If the majority is lost, run"
                     + " 'kvctl snapshot save --consistency local' and 'kvctl snapshot to-etcd'.").asRuntimeException();

@@ -56,15 +56,29 @@ class CutOffNodeTest {
         }
     }
 
-    /** etcdctl has no time limit for this call, and would repeat it after {@code UNAVAILABLE}. */
+    @Test
+    void anEmptyNodeEndsTheCallForASnapshotToo(@TempDir Path folder) throws Exception {
+        try (TwoNodes nodes = new TwoNodes(folder, "--kv.etcd.port=0", "--kv.request.timeout=1s")) {
+            await().atMost(PATIENCE).until(() -> nodes.get(0, "/v1/kv/key").statusCode() == 404);
+            nodes.stop(1);
+            await().atMost(PATIENCE).until(() -> nodes.get(0, "/readyz").statusCode() == 503);
+            requireNoSnapshotForEtcd(nodes.etcdPort(0), "no leader");
+        }
+    }
+
     private static void requireNoSnapshotForEtcd(int port) {
+        requireNoSnapshotForEtcd(port, "majority", "--consistency local", "to-etcd");
+    }
+
+    /** etcdctl has no time limit for this call, and would repeat it after {@code UNAVAILABLE}. */
+    private static void requireNoSnapshotForEtcd(int port, String... words) {
         ManagedChannel channel =
                 Grpc.newChannelBuilderForAddress("127.0.0.1", port, InsecureChannelCredentials.create()).build();
         try {
             var maintenance = MaintenanceGrpc.newBlockingStub(channel).withDeadlineAfter(PATIENCE);
             assertThatThrownBy(() -> maintenance.snapshot(SnapshotRequest.getDefaultInstance()).next())
                     .hasMessageStartingWith("FAILED_PRECONDITION")
-                    .hasMessageContainingAll("majority", "--consistency local", "to-etcd");
+                    .hasMessageContainingAll(words);
         } finally {
             channel.shutdownNow();
         }
