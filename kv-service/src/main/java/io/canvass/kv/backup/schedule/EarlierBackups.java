@@ -6,6 +6,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -33,6 +34,8 @@ import org.slf4j.LoggerFactory;
  * <p>One thread calls {@link #update} and {@link #names}. Any thread may call the other methods.
  */
 public final class EarlierBackups {
+    static final Duration NEW_FOR = Duration.ofHours(1);
+
     private static final String CLUSTER = "cluster-id";
     private static final String ID_IS_EXPLICIT = "cluster-id-is-explicit";
     private static final String FORMED_AT = "formed-at-seconds";
@@ -47,7 +50,7 @@ public final class EarlierBackups {
     private final String destination;
     /** Empty unless this node formed this cluster. */
     private final Properties notes;
-    private final boolean isFirstDestination;
+    private volatile boolean isFirstDestination;
 
     EarlierBackups(Path file, UUID cluster, String destination) {
         this.file = file;
@@ -76,6 +79,10 @@ public final class EarlierBackups {
             return false;
         }
         boolean first = !isListed();
+        if (first && !isNew(now)) {
+            notes.remove(FIRST_DESTINATION);
+            isFirstDestination = false;
+        }
         if (first) {
             notes.setProperty(NAMES, listed.stream().filter(backup -> isEarlier(backup, now))
                     .map(StoredBackup::name)
@@ -101,7 +108,12 @@ public final class EarlierBackups {
         return backup.hasData() && !sinceFormation && !own;
     }
 
-    /** Whether this node formed this cluster with today's destination. */
+    /** A cluster that has served for longer is in use, and stopping it would do more harm than its empty start. */
+    boolean isNew(Instant now) {
+        return now.getEpochSecond() - Long.parseLong(notes.getProperty(FORMED_AT, "0")) <= NEW_FOR.toSeconds();
+    }
+
+    /** Whether this node formed this cluster with today's destination, and did not list it too late. */
     boolean isFirstDestination() {
         return isFirstDestination;
     }

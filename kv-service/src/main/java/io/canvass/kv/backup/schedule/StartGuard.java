@@ -35,7 +35,7 @@ final class StartGuard {
         this.node = node;
         this.clock = clock;
         started = clock.instant();
-        awaitsListing = earlier.isFirstDestination() && !earlier.isListed();
+        awaitsListing = earlier.isFirstDestination() && !earlier.isListed() && earlier.isNew(started);
     }
 
     boolean awaitsListing() {

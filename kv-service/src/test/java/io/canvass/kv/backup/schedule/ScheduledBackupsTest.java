@@ -370,8 +370,24 @@ class ScheduledBackupsTest {
         node.tick();
         assertServes(node);
         earlierBackup("20260101T000000Z", 900, "000000000001");
-        tick(node, HOUR);
+        tick(node, EarlierBackups.NEW_FOR);
         assertHeld(node);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PT1H1S", "P30D"})
+    void aDestinationThatAnswersLateStopsNoCluster(Duration down) throws IOException {
+        folder = root.resolve("unmounted/backups");
+        formEmpty(Copies.CLUSTER);
+        ScheduledBackups node = node();
+        now = now.plus(down);
+        node.tick();
+        assertThat(node().whyClientsAreRefused()).as("after a restart").isEmpty();
+        earlierBackup("20260101T000000Z", 900, "000000000001");
+        tick(node, HOUR);
+        assertThat(node.current().toString()).contains("STARTED_EMPTY");
+        assertThat(List.of(node, node())).allSatisfy(one -> assertThat(one.whyClientsAreRefused()).isEmpty());
+        assertThat(emptyStart).isEqualTo(EmptyStartState.NONE);
     }
 
     /** A negative sign is a clock that is set back. */
