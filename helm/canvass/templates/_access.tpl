@@ -69,7 +69,7 @@ spec:
             case $? in 3 | 4) sleep 5 && continue ;; esac
             {{- if not (or (include "canvass.declaresAccess" .) .Values.auth.adminToken.existingSecret) }}
             # Nothing is declared, so auth.kvctlToken needs no admin right.
-            kvctl whoami && ! kvctl role list && exit 0
+            kvctl whoami && ! kvctl role list && echo "Nothing was deleted, because the token is not an admin's." && exit 0
             {{- end }}
             exit 1
           done
@@ -80,7 +80,9 @@ spec:
         - --prune
         {{- end }}
       env:
-        - name: KVCTL_ACCESS_NAME
+        - name: KVCTL_URL
+          value: {{ include "canvass.url" . }}
+        - name: KVCTL_CHART_ACCESS_NAME
           value: helm:{{ .Release.Namespace }}:{{ .Release.Name }}
         {{- include "canvass.toolEnv" $asAdmin | trim | nindent 8 }}
       terminationMessagePolicy: FallbackToLogsOnError

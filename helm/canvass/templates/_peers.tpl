@@ -84,7 +84,7 @@ kv.security.insecure: "true"
 {{- with lookup "apps/v1" "StatefulSet" $.Release.Namespace $name }}
 {{- $state := dict "root" $ "live" . }}
 {{- /* The chart's certificate is a default, so the operator may not know of the change. */}}
-{{- $byDefault := and (include "canvass.peerSecret" $) (eq (include "canvass.livePeers" $state) "off") (gt (int .spec.replicas) 1) }}
+{{- $byDefault := and (include "canvass.peerSecret" $) (eq (include "canvass.livePeers" $state) "off") (gt (max .spec.replicas $.Values.replicas) 1) }}
 {{- if and $byDefault (not (include "canvass.once" (dict "root" $ "key" "onDelete"))) }}true
 {{- else }}{{ include "canvass.mustFitRunningPods" $state }}
 {{- end }}

@@ -105,22 +105,27 @@ management.endpoint.{{ .id }}.access or its default
 {{- end }}
 {{- $origins := list }}
 {{- range $hosts }}
-{{- if not (contains "*" .) }}{{ $origins = append $origins (printf "%s://%s" $scheme .) }}{{ end }}
-{{- end }}
-{{- if (.Values.ingress).enabled }}
-{{- range .Values.ingress.hosts }}
-{{- if not (contains "*" .host) }}{{ $origins = append $origins (printf "%s://%s" (ternary "http" "https" (empty $.Values.ingress.tls)) .host) }}{{ end }}
-{{- end }}
+{{- /* No page has the port 0, so these origins allow the name and no write from another site. */}}
+{{- if not (contains "*" .) }}{{ $origins = append $origins (printf "%s://%s:0" $scheme .) }}{{ end }}
 {{- end }}
 {{- $config := dict }}
 {{- include "canvass.flatten" (dict "from" .Values.config "into" $config "prefix" "") }}
+{{- $own := list }}
 {{- range $name, $value := $config }}
-{{- if and $value (include "canvass.isTrustedOrigins" $name) }}{{ $origins = append $origins $value }}{{ end }}
+{{- if and $value (include "canvass.isTrustedOrigins" $name) }}{{ $own = append $own $value }}{{ end }}
+{{- end }}
+{{- if (.Values.ingress).enabled }}
+{{- range .Values.ingress.hosts }}
+{{- if not (contains "*" .host) }}{{ $origins = append $origins (printf "%s://%s" (ternary "http" "https" (empty $.Values.ingress.tls)) .host) }}
+{{- else if and (not $own) (eq $scheme "http") }}
+{{- fail (printf "ingress.hosts: nodes without authentication would refuse the names under %s. List their URLs in kv.security.trusted-origins in config. Nothing was changed." .host) }}
+{{- end }}
+{{- end }}
 {{- end }}
 {{- range .Values.extraEnv }}
 {{- if include "canvass.isTrustedOrigins" .name }}
 {{- fail (printf "extraEnv: %s would replace the names of the chart's Services, which the nodes would then refuse. Move its value to kv.security.trusted-origins in config. Nothing was changed." .name) }}
 {{- end }}
 {{- end }}
-{{- join "," $origins }}
+{{- join "," (concat $origins $own) }}
 {{- end -}}

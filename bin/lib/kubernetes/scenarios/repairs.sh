@@ -68,11 +68,14 @@ moved_aside() {
     for n in 0 1 2; do k exec "kv-canvass-$n" -- ls /data/node | { grep -c before-restore || true; }; done | paste -sd ' ' -
 }
 
+write_revision() { kvctl put test/revision x --json | jq -e .revision; }
+
 scenario_restore() {
-    local old before
+    local old before used kept
     need_release
     old=$(cluster_id) before=$(moved_aside)
     back_up
+    kept=$(cat "$WORK/acknowledged")
     mv app.snapshot whole.snapshot
     head -c $(($(wc -c <whole.snapshot) - 1)) whole.snapshot >app.snapshot
     refused "The snapshot is invalid" runbook "Restore a snapshot" 2
@@ -89,9 +92,12 @@ scenario_restore() {
     refused "lacks 5 of 5 keys" client check http "$SERVICE" <"$WORK/late"
     start_writer
     stop_writer planned
-    refused "use revisions twice" runbook "Restore a snapshot" 2
-    runbook "Maintenance mode on Kubernetes" 3
-    await_voters 3
+    used=$(write_revision)
+    echo "$kept" >"$WORK/acknowledged"
+    runbook "Restore a snapshot" 2
+    has_voters 3
+    [ "$(write_revision)" -gt "$used" ] || fail "a second restore repeats the revisions of the first"
+    say "A second restore of the snapshot continues above revision $used."
     check_acknowledged
 }
 

@@ -709,7 +709,7 @@ apiVersion: batch/v1
 kind: Job
 metadata:
   # Each revision has its own Job, which reads the Secrets again.
-  name: kv-canvass-access-2359e79f
+  name: kv-canvass-access-7cc704ec
   namespace: stores
   labels:
     app.kubernetes.io/name: canvass
@@ -763,7 +763,9 @@ spec:
             - --url=https://kv-canvass.stores.svc.cluster.local:8080
             - --overlap=1d
           env:
-            - name: KVCTL_ACCESS_NAME
+            - name: KVCTL_URL
+              value: https://kv-canvass.stores.svc.cluster.local:8080
+            - name: KVCTL_CHART_ACCESS_NAME
               value: helm:stores:kv
             - name: KVCTL_CA
               value: /etc/canvass/tls/ca.crt
@@ -984,7 +986,7 @@ spec:
                   case $INSTALLED_SETTINGS in *"kv.peer.tls.mode: \"$mode\""*) peers=own:$mode ;; esac
                 done
               fi
-              if [ -n "${WANTED_PEERS:-}" ] && [ -n "$peers" ] && [ "${INSTALLED_REPLICAS:-}" != 1 ]; then
+              if [ -n "${WANTED_PEERS:-}" ] && [ -n "$peers" ] && [ "${INSTALLED_REPLICAS:-}:${NEW_REPLICAS:-}" != 1:1 ]; then
                 case " ${COMPATIBLE_PEERS:-} " in
                   *" $peers "*) ;;
                   *) refuse "TLS between running nodes cannot go from $peers to $WANTED_PEERS in one rollout. ${PEER_STEPS:-}" ;;
@@ -1118,6 +1120,8 @@ spec:
               value: "own:require"
             - name: COMPATIBLE_PEERS
               value: "own:dial own:require"
+            - name: NEW_REPLICAS
+              value: "5"
             - name: PEER_STEPS
               value: "To turn it on, roll out tls.peerMode=accept, then dial, then require. To turn it off, go back through these modes to tls.peerMode=insecure, which also keeps it off. The certificate can change between the chart's and your own only in the mode accept. To add TLS for clients and keep the chart's certificate between nodes, set tls.peer=false."
             # What is installed when the Job runs. A rollback does not render the chart again.

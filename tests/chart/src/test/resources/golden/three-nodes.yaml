@@ -669,7 +669,7 @@ apiVersion: batch/v1
 kind: Job
 metadata:
   # Each revision has its own Job, which reads the Secrets again.
-  name: kv-canvass-access-f8a45467
+  name: kv-canvass-access-4a6a5271
   namespace: stores
   labels:
     app.kubernetes.io/name: canvass
@@ -722,7 +722,9 @@ spec:
             - --url=http://kv-canvass.stores.svc.cluster.local:8080
             - --overlap=1d
           env:
-            - name: KVCTL_ACCESS_NAME
+            - name: KVCTL_URL
+              value: http://kv-canvass.stores.svc.cluster.local:8080
+            - name: KVCTL_CHART_ACCESS_NAME
               value: helm:stores:kv
             - name: KVCTL_TOKEN_FILE
               value: /etc/canvass/admin/token
@@ -942,7 +944,7 @@ spec:
                   case $INSTALLED_SETTINGS in *"kv.peer.tls.mode: \"$mode\""*) peers=own:$mode ;; esac
                 done
               fi
-              if [ -n "${WANTED_PEERS:-}" ] && [ -n "$peers" ] && [ "${INSTALLED_REPLICAS:-}" != 1 ]; then
+              if [ -n "${WANTED_PEERS:-}" ] && [ -n "$peers" ] && [ "${INSTALLED_REPLICAS:-}:${NEW_REPLICAS:-}" != 1:1 ]; then
                 case " ${COMPATIBLE_PEERS:-} " in
                   *" $peers "*) ;;
                   *) refuse "TLS between running nodes cannot go from $peers to $WANTED_PEERS in one rollout. ${PEER_STEPS:-}" ;;
@@ -1050,6 +1052,8 @@ spec:
               value: "chart:require"
             - name: COMPATIBLE_PEERS
               value: "chart:dial chart:require"
+            - name: NEW_REPLICAS
+              value: "3"
             - name: PEER_STEPS
               value: "To turn it on, roll out tls.peerMode=accept, then dial, then require. To turn it off, go back through these modes to tls.peerMode=insecure, which also keeps it off. The certificate can change between the chart's and your own only in the mode accept. To add TLS for clients and keep the chart's certificate between nodes, set tls.peer=false."
             # What is installed when the Job runs. A rollback does not render the chart again.

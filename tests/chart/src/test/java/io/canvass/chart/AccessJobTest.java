@@ -64,7 +64,7 @@ class AccessJobTest {
         for (String set : List.of("everything", "three-nodes")) {
             Manifests manifests = Manifests.of(set);
             assertThat(manifests.environmentOf(manifests.job("-access-"), Map.of()))
-                    .containsEntry("KVCTL_ACCESS_NAME", "helm:stores:kv");
+                    .containsEntry("KVCTL_CHART_ACCESS_NAME", "helm:stores:kv");
         }
         assertThat(Chart.manifests("single-node")).doesNotContain("access apply");
     }

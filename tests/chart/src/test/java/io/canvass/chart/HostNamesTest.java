@@ -23,8 +23,8 @@ class HostNamesTest {
     @Test
     void itKnowsTheNamesOfTheServicesItsPodAndTheIngress() {
         assertThat(origins(Map.of("ingress.enabled", "true", "ingress.hosts[0].host", "kv.example.net"))).contains(
-                "http://kv-canvass.stores", "http://kv-canvass.stores.svc", "http://kv-canvass-local.stores.svc",
-                "http://kv-canvass.stores.svc.cluster.local", "http://${kv.node.id}.kv-canvass-headless.stores",
+                "http://kv-canvass.stores:0", "http://kv-canvass.stores.svc:0", "http://kv-canvass-local.stores.svc:0",
+                "http://kv-canvass.stores.svc.cluster.local:0", "http://${kv.node.id}.kv-canvass-headless.stores:0",
                 "http://kv.example.net");
         assertThat(Manifests.of("three-nodes").settingsFile()).doesNotContainKey(SETTING);
     }
@@ -33,8 +33,14 @@ class HostNamesTest {
     @ValueSource(strings = {"config.kv.security.trusted-origins", "config.kv.security.trustedOrigins"})
     void theOperatorsOriginsAreAdded(String value) {
         Map<String, String> own = Map.of(value, "https://app.example");
-        assertThat(origins(own)).contains("http://kv-canvass.stores", "https://app.example");
+        assertThat(origins(own)).contains("http://kv-canvass.stores:0", "https://app.example");
         assertThat(Manifests.of("single-node", own).settingsFile()).doesNotContainKey("kv.security.trustedOrigins");
+    }
+
+    @Test
+    void aWildcardOfTheIngressNeedsItsNames() {
+        assertThatThrownBy(() -> origins(Map.of("ingress.enabled", "true", "ingress.hosts[0].host", "*.example.net")))
+                .hasMessageContaining("List their URLs in " + SETTING);
     }
 
     @Test

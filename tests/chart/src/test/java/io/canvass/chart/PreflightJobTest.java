@@ -189,7 +189,8 @@ class PreflightJobTest {
         assertThat(run(Manifests.of("tls-by-secret"), released).status()).isZero();
         assertThat(run(Manifests.of("three-nodes"), released).output()).contains("from own:require to chart:require");
         released.put("replicas", "1");
-        assertThat(run(Manifests.of("three-nodes"), released).status()).isZero();
+        assertThat(run(Manifests.of("three-nodes", Map.of("replicas", "1")), released).status()).isZero();
+        assertThat(run(Manifests.of("three-nodes"), released).status()).as("new pods could not join").isOne();
     }
 
     @Test

@@ -153,6 +153,8 @@ class UpgradeTest {
         Manifests alone = Manifests.of("three-nodes", Map.of("replicas", "1", "tls.peerMode", "insecure"));
         assertThat(upgrade(alone, State.DOWN, "three-nodes", Map.of("replicas", "1")).settingsFile())
                 .containsEntry("kv.peer.tls.mode", "require");
+        assertThatThrownBy(() -> upgrade(alone, State.DOWN, "three-nodes", Map.of()))
+                .as("new pods could not join the first").hasMessageContaining("from off to chart:require");
     }
 
     /** A node in the mode dial connects with TLS, so it needs peers that have the same CA. */

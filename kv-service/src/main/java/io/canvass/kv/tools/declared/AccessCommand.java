@@ -58,8 +58,9 @@ public final class AccessCommand {
         @Option(
                 names = "--name",
                 paramLabel = "NAME",
-                defaultValue = "${env:KVCTL_ACCESS_NAME:-}",
-                description = "Tells FILE from the cluster's other files. Default: KVCTL_ACCESS_NAME, or its Git"
+                // Only for the chart's Job, which applies one file, and whose image may be the released one.
+                defaultValue = "${env:KVCTL_CHART_ACCESS_NAME:-}",
+                description = "Tells FILE from the cluster's other files. Default: its Git"
                         + " repository and its path there, or else this host and its path.")
         private String name = "";
 
