@@ -367,14 +367,14 @@ paths:
       operationId: importKeys
       parameters:
         - {$ref: '#/components/parameters/Idempotency-Key'}
-        - {name: skip-leased, in: query, description: "Leave out the keys that had a lease, which would otherwise never expire", schema: {type: boolean, default: false}}
+        - {name: skip-leased, in: query, description: "Leave out the keys that had a lease, and ShedLock's locks", schema: {type: boolean, default: true}}
       requestBody:
         required: true
         content:
           application/x-ndjson: {schema: {type: string, format: binary}}
       responses:
         "200":
-          description: The number of written keys in `imported`, and of keys that had a lease in `leased`
+          description: The number of written keys in `imported`, and of leased keys and ShedLock's locks in `leased`
           content:
             application/json: {schema: {type: object}}
         default: {$ref: '#/components/responses/Problem'}
@@ -1539,6 +1539,18 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Alarms'}
+        default: {$ref: '#/components/responses/Problem'}
+  /v1/alarms/confirm-empty:
+    post:
+      tags: [operations]
+      summary: Confirm that the cluster is meant to start empty
+      description: Ends the alarm `STARTED_EMPTY` permanently on all nodes, which then serve clients. Safe to repeat.
+      operationId: confirmEmptyStart
+      responses:
+        "200":
+          description: The field `confirmed`, which is true
+          content:
+            application/json: {schema: {type: object}}
         default: {$ref: '#/components/responses/Problem'}
   /:
     options:

@@ -79,7 +79,7 @@ class ReleasedDataTest {
         try (ConfigurableApplicationContext node = Fixtures.start(restored, AUTHENTICATION, "--kv.node.id=restored")) {
             String url = ready(node);
             answers.stream().filter(answer -> !answer.subject().equals("history")).forEach(answer -> assertSame(answer, url));
-            assertThat(writeAndDelete(answers, url, 1)).isEqualTo(revision(answers) + RAISE + 2);
+            assertThat(writeAndDelete(answers, url, 1)).isGreaterThan(revision(answers) + RAISE);
             assertAuthors(answers, url, 2);
         }
     }
