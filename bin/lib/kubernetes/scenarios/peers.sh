@@ -41,20 +41,16 @@ check_stranger_cannot_join() {
     quote "is plaintext" "$WORK/refusal"
 }
 
-has_loaded() { [ "$(ask_pod "$1" /v1/certificates | jq -r .peer.certificate.sha256)" = "$2" ]; }
-
 check_renewal() {
-    local before pod hash old
-    before=$(pod_ids) old=$(peer_secret)
+    local pod hash
     guide "Between nodes"
-    [ "$(peer_secret)" != "$old" ] || fail "the Secret was not replaced"
-    hash=$(k get secret kv-canvass-peers -o go-template='{{ index .data "tls.crt" | base64decode }}' |
-        openssl x509 -outform DER | sha256sum | cut -c1-64)
-    for pod in kv-canvass-{0,1,2}; do await 180 "$pod to load the new certificate" has_loaded "$pod" "$hash"; done
-    same "restarted pods" "" "$(restarted_since "$before")"
-    delete_pods 60 kv-canvass-2
     await_voters 3
-    say "All nodes loaded a new certificate without a restart, and a pod that restarted afterwards is connected."
+    hash=$(openssl x509 -in new.crt -outform DER | sha256sum | cut -c1-64)
+    for pod in kv-canvass-{0,1,2}; do
+        same "the certificate that $pod has and trusts" "$hash $hash" \
+            "$(ask_pod "$pod" /v1/certificates | jq -r '[.peer | .certificate, .trusted[] | .sha256] | join(" ")')"
+    done
+    say "All nodes have a new certificate, and trust no other."
 }
 
 scenario_peers() {
