@@ -1,8 +1,8 @@
 package io.canvass.kv.store;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 import io.canvass.kv.store.model.ClockRaise;
 import io.canvass.kv.store.model.StoreException;
@@ -17,7 +17,7 @@ final class SystemState {
 
     private static final int BYTES_WITH_AUTH = BYTES + Long.BYTES;
     private static final int BYTES_WITH_RESULTS = BYTES_WITH_AUTH + ResultCounters.BYTES;
-    private static final Set<Integer> SIZES = Set.of(BYTES, BYTES_WITH_AUTH, BYTES_WITH_RESULTS);
+    private static final List<Integer> SIZES = List.of(BYTES, BYTES_WITH_AUTH, BYTES_WITH_RESULTS);
     private static final int RAISE_BYTES = 2 * Long.BYTES;
 
     /** The log time: the highest entry timestamp so far, in milliseconds since 1970. */

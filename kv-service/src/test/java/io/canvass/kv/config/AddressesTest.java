@@ -32,7 +32,7 @@ class AddressesTest {
             server.address=127.0.0.2 server.port=9080        | http://127.0.0.2:9080
             server.address=::1                               | http://[::1]:8080
             server.address=0.0.0.0 kv.security.insecure=true | http://127.0.0.1:8080
-            kv.cluster.voters=kv-1@0.0.0.0:9080              | http://0.0.0.0:8080
+            kv.cluster.voters=kv-1@0.0.0.0:9080 kv.peer.insecure=true | http://0.0.0.0:8080
             """)
     void aSingleNodeReportsAUrlThatWorksOnItsMachine(String settings, String url) {
         runner.withPropertyValues(settings.split(" ", -1))

@@ -43,7 +43,8 @@ class ChartSettingsTest {
         Set<String> variables = new TreeSet<>();
         settings.forEach(name -> variables.add(variable(name)));
         assertThat(rendered.file().keySet())
-                .allMatch(name -> settings.contains(name) || name.startsWith("spring.ssl.bundle.pem.canvass."));
+                .allMatch(name -> settings.contains(name)
+                        || name.matches("spring.ssl.bundle.pem.canvass(-peers)?[.].+"));
         assertThat(rendered.environment("kv-canvass-0").keySet())
                 .allMatch(name -> NO_SETTINGS.contains(name) || variables.contains(name));
     }
