@@ -32,7 +32,7 @@ class UpgradeTest {
             Manifests.decode(Chart.text(Chart.resources().resolve("released/29cfd461.yaml")));
     private static final Map<String, String> PLAIN_PEERS = Map.of("tls.peerMode", "insecure");
 
-    private enum State {
+    enum State {
         RUNNING(3, "a"),
         STALLED(2, "b"),
         DOWN(0, "a");

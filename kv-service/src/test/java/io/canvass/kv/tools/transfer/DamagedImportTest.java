@@ -33,6 +33,11 @@ class DamagedImportTest extends SecuredNode {
                 OpenFile.flipBit("kvctl-import", position);
                 return -1;
             }
+
+            @Override
+            public int read(byte[] into, int offset, int length) throws IOException {
+                return read();
+            }
         };
         InputStream original = System.in;
         System.setIn(new SequenceInputStream(new ByteArrayInputStream(LINES), end));
