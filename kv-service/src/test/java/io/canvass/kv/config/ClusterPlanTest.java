@@ -167,7 +167,7 @@ class ClusterPlanTest {
                 "KV_CLUSTER_VOTERS", "kv-0@kv-0:9080=http://localhost:8081,kv-1@kv-1:9080=http://localhost:8082",
                 "KV_SERVICE_HOST", "10.96.0.17");
         new ApplicationContextRunner()
-                .withPropertyValues(LOOPBACK)
+                .withPropertyValues(LOOPBACK, "kv.peer.insecure=true")
                 .withUserConfiguration(ConfigConfiguration.class)
                 .withInitializer(context -> context.getEnvironment()
                         .getPropertySources()
@@ -182,7 +182,7 @@ class ClusterPlanTest {
     private static ClusterPlan plan(String... settings) {
         AtomicReference<ClusterPlan> plan = new AtomicReference<>();
         new ApplicationContextRunner()
-                .withPropertyValues(LOOPBACK)
+                .withPropertyValues(LOOPBACK, "kv.peer.insecure=true")
                 .withUserConfiguration(ConfigConfiguration.class)
                 .withPropertyValues(settings)
                 .run(context -> plan.set(context.getBean(ClusterPlan.class)));
