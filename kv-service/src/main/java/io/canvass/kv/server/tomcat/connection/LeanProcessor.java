@@ -282,8 +282,9 @@ public final class LeanProcessor extends Http11Processor {
      */
     private void guardAgainstAmbiguousEnd() {
         boolean bare = ParsedHeaders.haveBareLineFeed(input.getByteBuffer());
-        if (ParsedHeaders.haveLengthAndChunks(request, input.getByteBuffer())
-                || (bare && !READS.contains(request.getMethod()))) {
+        // A malformed request has no method.
+        boolean reads = request.getMethod() != null && READS.contains(request.getMethod());
+        if (ParsedHeaders.haveLengthAndChunks(request, input.getByteBuffer()) || (bare && !reads)) {
             response.setStatus(400);
             setErrorState(ErrorState.CLOSE_CLEAN, null);
         } else if (bare) {
