@@ -151,7 +151,11 @@ class ScheduledBackupIT {
             FileSystemUtils.deleteRecursively(node.settings().dataDir());
         }
         cluster.nodes().forEach(LocalNode::start);
-        JsonNode empty = awaitOverview(cluster.nodes().getFirst(), overview -> overview.at("/backup/last").isObject()
+        LocalNode first = cluster.nodes().getFirst();
+        // The node never gets ready.
+        await("its API").atMost(LocalNode.START_LIMIT)
+                .until(() -> first.http().get(first.url() + "/v1/cluster/status").status() == 200);
+        JsonNode empty = awaitOverview(first, overview -> overview.at("/backup/last").isObject()
                 && overview.path("alarms").toString().contains("STARTED_EMPTY"));
         assertThat(empty.at("/backup/last/revision").asLong()).isZero();
         assertThat(empty.path("alarms").toString()).contains("sudo canvass restore");
