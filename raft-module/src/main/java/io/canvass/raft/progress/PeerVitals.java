@@ -171,7 +171,7 @@ public final class PeerVitals {
         return answering;
     }
 
-    /** Returns 0 for a peer that sends no probes itself, because earlier releases do not answer any. */
+    /** Returns 0 for a peer that is silent altogether, because the election timer judges that. */
     synchronized long unansweredNanos(ReplicaKey to, long now) {
         long small = find(to)
                 .filter(peer -> peer.askedNanos != NEVER && isRecent(peer.heardNanos, now))

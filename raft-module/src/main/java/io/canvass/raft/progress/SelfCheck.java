@@ -8,6 +8,7 @@ import java.util.function.Function;
 
 import io.canvass.raft.core.CoreStatus;
 import io.canvass.raft.core.RoleName;
+import io.canvass.raft.progress.internal.SpeedReport;
 
 /**
  * Turns a replica's measurements into its {@link Vitals}. A stall counts from the time at which another voter got further,
@@ -54,11 +55,6 @@ public final class SelfCheck {
     private long waitedNanos;
     private boolean behind;
 
-    /** For a replica that takes no detours. */
-    public SelfCheck(Timing timing, long starts, PeerVitals peers) {
-        this(timing, starts, peers, () -> false);
-    }
-
     /** @param replaceable see {@link HandoverPolicy#isReplaceable} */
     public SelfCheck(Timing timing, long starts, PeerVitals peers, BooleanSupplier replaceable) {
         this.timing = timing;
@@ -69,11 +65,6 @@ public final class SelfCheck {
         this.batches = new Samples(timing.windowNanos());
         this.cpu = new Samples(timing.windowNanos());
         this.appliedByOthers = new Samples(timing.behindNanos());
-    }
-
-    /** Checks a replica that has never paused. */
-    public Vitals check(CoreStatus core, Measurements measured, Voters voters, int priority, long now) {
-        return check(core, measured, voters, priority, now, now);
     }
 
     /**
@@ -92,8 +83,8 @@ public final class SelfCheck {
         long unanswered = unansweredNanos(core, measured, now);
         Optional<Impairment> impairment = impairment(core, log, state, unanswered, voters, now).or(() -> ofApplication(measured));
         return new Vitals(starts, core.hardState().epoch(), priority, log, state, peers.roundTrips(now), unanswered,
-                cpuPermille(measured, realNanos), impairment, Optional.empty(),
-                core.voter() ? Optional.of(peers.observerRoundTrips(now)) : Optional.empty());
+                cpuPermille(measured, realNanos), impairment, Optional.empty(), peers.observerRoundTrips(now),
+                SpeedReport.NONE);
     }
 
     /** How long any voter's calls to the leader, or this leader's entries, had been stuck at the last check. */

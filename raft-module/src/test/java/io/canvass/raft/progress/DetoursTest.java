@@ -90,9 +90,9 @@ class DetoursTest {
         Configuration configuration = new Configuration(
                 members.stream().map(id -> new Configuration.Member(key(id), id + ":1")).toList(), List.of());
         Map<String, Vitals> reports = new HashMap<>(Map.of(
-                "a", LinksTest.report(Map.of("c", 1, "d", 9), Optional.empty()),
-                "c", LinksTest.report(Map.of("a", 1, "b", 1), Optional.empty()),
-                "d", LinksTest.report(Map.of("a", 9, "b", 9), Optional.empty())));
+                "a", LinksTest.report(Map.of("c", 1, "d", 9), Map.of()),
+                "c", LinksTest.report(Map.of("a", 1, "b", 1), Map.of()),
+                "d", LinksTest.report(Map.of("a", 9, "b", 9), Map.of())));
         reports.keySet().retainAll(members);
         peers.track(members.stream().skip(1).map(DetoursTest::key).toList());
         for (int i = 0; i < times; i++) {

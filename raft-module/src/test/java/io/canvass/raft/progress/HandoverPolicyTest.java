@@ -46,10 +46,10 @@ class HandoverPolicyTest {
         "overload,                               85,  280,  90, 600, NONE",
         "overload that is steady,               200,  220,  80, 600, NONE",
         "overload beyond half a timeout,        700,  900, 300, 600, NONE",
-        "a busy leader with a slow link,         40,   45,   2, 600, TRANSFER",
-        "a busy leader with an unsteady link,    85,  280,   2, 600, TRANSFER",
+        "a busy leader with a slow link,         40,   45,   2, 600, TRANSFER_OR_RESIGN",
+        "a busy leader with an unsteady link,    85,  280,   2, 600, TRANSFER_OR_RESIGN",
         "overload and a very slow link,        3000, 3300,  90, 600, RESIGN",
-        "a slow thread that gets little CPU,     85,  280,  90, 100, TRANSFER",
+        "a slow thread that gets little CPU,     85,  280,  90, 100, TRANSFER_OR_RESIGN",
     })
     void theLeadersOwnWorkDoesNotPassForASlowLink(
             String situation, long floorMillis, long medianMillis, long turnMillis, long leaderCpu, String means) {
@@ -72,7 +72,7 @@ class HandoverPolicyTest {
 
     @ParameterizedTest
     @CsvSource({
-        " 300,    1, 60000, TRANSFER",
+        " 300,    1, 60000, TRANSFER_OR_RESIGN",
         " 600,    1,  1500, RESIGN",
         "1500,  400,  1500, RESIGN",
         "5000,    1,  1500, RESIGN",
@@ -167,6 +167,7 @@ class HandoverPolicyTest {
 
     private static Vitals vitals(Map<String, Latency> roundTrips, long cpuPermille) {
         Vitals.Stage stage = new Vitals.Stage(1, 0, QUICK);
-        return new Vitals(1, 1, 0, stage, stage, roundTrips, 0, cpuPermille, Optional.empty(), Optional.empty());
+        return new Vitals(1, 1, 0, stage, stage, roundTrips, 0, cpuPermille, Optional.empty(), Optional.empty(),
+                Map.of(), SpeedReport.NONE);
     }
 }

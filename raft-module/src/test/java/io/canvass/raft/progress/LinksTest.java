@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 
 import io.canvass.raft.progress.internal.Links;
+import io.canvass.raft.progress.internal.SpeedReport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,11 +20,10 @@ class LinksTest {
 
     private final Map<String, Vitals> reports = new HashMap<>();
 
-    /** @param observers empty for a member that probes none */
-    static Vitals report(Map<String, Integer> voters, Optional<Map<String, Integer>> observers) {
+    static Vitals report(Map<String, Integer> voters, Map<String, Integer> observers) {
         Vitals.Stage stage = new Vitals.Stage(1, 0, Latency.UNKNOWN);
         return new Vitals(1, 1, 0, stage, stage, trips(voters), 0, 0, Optional.empty(), Optional.empty(),
-                observers.map(LinksTest::trips));
+                trips(observers), SpeedReport.NONE);
     }
 
     private static Map<String, Latency> trips(Map<String, Integer> millis) {
@@ -48,9 +48,9 @@ class LinksTest {
     })
     void aLinkWorksIfALeaderCanBeElectedOverIt(
             String situation, int ab, int ac, int bc, long brokenAtLeader, long brokenAtC, boolean replaceable) {
-        reports.put("a", report(Map.of("b", ab, "c", ac), Optional.empty()));
-        reports.put("b", report(Map.of("a", ab, "c", bc), Optional.empty()));
-        reports.put("c", report(Map.of("a", ac, "b", bc), Optional.empty()));
+        reports.put("a", report(Map.of("b", ab, "c", ac), Map.of()));
+        reports.put("b", report(Map.of("a", ab, "c", bc), Map.of()));
+        reports.put("c", report(Map.of("a", ac, "b", bc), Map.of()));
 
         assertThat(table().brokenAt("a")).as(situation).isEqualTo(brokenAtLeader);
         assertThat(table().brokenAt("c")).as(situation).isEqualTo(brokenAtC);
@@ -59,8 +59,8 @@ class LinksTest {
 
     @Test
     void aMemberWithoutAReportHasNoWorkingLinkAndBreaksNone() {
-        reports.put("a", report(Map.of("b", 1), Optional.of(Map.of())));
-        reports.put("b", report(Map.of("a", 1), Optional.of(Map.of())));
+        reports.put("a", report(Map.of("b", 1), Map.of()));
+        reports.put("b", report(Map.of("a", 1), Map.of()));
 
         assertThat(table().brokenAt("c")).isZero();
         assertThat(table().hasDirectMajority("c")).isFalse();
@@ -69,25 +69,24 @@ class LinksTest {
     }
 
     @Test
-    void anObserverSpeaksForAVoterOfAnEarlierRelease() {
-        reports.put("a", report(Map.of("b", 1, "c", 1), Optional.of(Map.of())));
-        reports.put("b", report(Map.of("a", 1, "c", 1), Optional.empty()));
-        assertThat(table().isReached("o")).as("b cannot tell").isTrue();
-        reports.put("c", report(Map.of("a", 1, "b", 1), Optional.of(Map.of("o", 1500))));
-        reports.put("o", report(Map.of("b", 1, "c", 1500), Optional.empty()));
+    void anObserversLinkIsBrokenOnlyIfAWitnessReachesBothEnds() {
+        reports.put("a", report(Map.of("b", 1, "c", 1), Map.of()));
+        reports.put("b", report(Map.of("a", 1, "c", 1), Map.of("o", 1)));
+        reports.put("c", report(Map.of("a", 1, "b", 1), Map.of("o", 1500)));
+        reports.put("o", report(Map.of("b", 1, "c", 1500), Map.of()));
 
         assertThat(table().isBroken("b", "o")).isFalse();
         assertThat(table().isBroken("c", "o")).as("an observer may be far away").isFalse();
         assertThat(table().isBroken("a", "o")).isTrue();
-        assertThat(table().witnesses("a", "o")).as("b would raise no alarm").containsExactly("c");
+        assertThat(table().witnesses("a", "o")).containsExactly("b", "c");
         assertThat(table().relaysBetween("a", "o")).containsExactly("b", "c");
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void anObserverIsNoPartOfAMajorityAndBreaksNoLinkBeforeItKnowsTheMembers(boolean knowsMembers) {
-        reports.put("a", report(Map.of(), Optional.of(Map.of("o", 1))));
-        reports.put("o", report(knowsMembers ? Map.of("a", 1) : Map.of(), Optional.empty()));
+        reports.put("a", report(Map.of(), Map.of("o", 1)));
+        reports.put("o", report(knowsMembers ? Map.of("a", 1) : Map.of(), Map.of()));
 
         assertThat(table().works("a", "o")).isEqualTo(knowsMembers);
         assertThat(table().isBroken("a", "o")).isFalse();

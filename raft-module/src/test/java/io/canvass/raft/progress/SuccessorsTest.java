@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+import io.canvass.raft.progress.internal.SpeedReport;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -44,7 +45,8 @@ class SuccessorsTest {
                 .forEach(other -> roundTrips.put(other, millis(1)));
         Vitals.Stage log = new Vitals.Stage(1, 0, millis(1));
         Vitals.Stage state = new Vitals.Stage(1, 0, millis(1 + VOTERS.indexOf(id)));
-        return new Vitals(1, 1, priority, log, state, roundTrips, 0, 500, Optional.empty(), Optional.empty());
+        return new Vitals(1, 1, priority, log, state, roundTrips, 0, 500, Optional.empty(), Optional.empty(),
+                Map.of(), SpeedReport.NONE);
     }
 
     private static Latency millis(int count) {

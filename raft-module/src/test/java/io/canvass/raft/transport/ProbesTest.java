@@ -27,7 +27,8 @@ class ProbesTest {
     private static final int JUMBO_FRAME_BYTES = 9216;
     private static final ReplicaKey PEER = TestNode.key("n2");
     private static final Vitals VITALS = new Vitals(1, 2, 3, new Vitals.Stage(4, 5, new Latency(6, 7)), new Vitals.Stage(8, 9, new Latency(10, 11)),
-            Map.of("n3", new Latency(12, 13)), 14, Vitals.UNKNOWN_CPU, Optional.of(Impairment.CUT_OFF), Optional.of(HandoverReason.SLOW));
+            Map.of("n3", new Latency(12, 13)), 14, Vitals.UNKNOWN_CPU, Optional.of(Impairment.CUT_OFF), Optional.of(HandoverReason.SLOW),
+            Map.of(), SpeedReport.NONE);
 
     @Test
     void probeArrivesWholeAndBeforeTheNextRequest() {
@@ -40,22 +41,23 @@ class ProbesTest {
     }
 
     @Test
-    void theReportOnSpeedArrivesAndAnEarlierReleaseHasNone() {
+    void theReportOnSpeedArrivesEvenIfItIsEmpty() {
         Vitals vitals = VITALS.with(new SpeedReport(1, 2, new SpeedReport.Trial("n1", 3)));
         Probe probe = ProbeCodec.encode(0, vitals).getProbe();
 
         assertThat(ProbeCodec.decode(probe)).isEqualTo(vitals);
-        assertThat(ProbeCodec.decode(probe.toBuilder().clearSpeed().build()).speed()).isEqualTo(SpeedReport.ABSENT);
+        assertThat(ProbeCodec.encode(0, VITALS).getProbe().hasSpeed()).isTrue();
     }
 
     @Test
-    void observersStayOutOfTheRoundTripsThatEarlierReleasesCount() {
+    void observersStayOutOfTheRoundTripsToTheVoters() {
         for (Map<String, Latency> observers : List.of(Map.<String, Latency>of(), Map.of("n4", new Latency(1, 2)))) {
             Vitals vitals = new Vitals(1, 2, 3, VITALS.log(), VITALS.state(), VITALS.roundTrips(), 0, 0,
-                    Optional.empty(), Optional.empty(), Optional.of(observers));
+                    Optional.empty(), Optional.empty(), observers, SpeedReport.NONE);
             Probe probe = ProbeCodec.encode(0, vitals).getProbe();
 
             assertThat(probe.getRoundTripsMap()).containsOnlyKeys("n3");
+            assertThat(probe.hasObservers()).isTrue();
             assertThat(ProbeCodec.decode(probe)).isEqualTo(vitals);
         }
     }

@@ -15,7 +15,7 @@ import io.canvass.raft.progress.Vitals;
  * Who reaches whom directly, as one replica knows it at one check. Members are named by their node IDs.
  *
  * <p>A link that {@link #works} can be relied on, and one that {@link #isBroken} cannot. A link is neither if an end
- * has not reported, so a member that is down, paused or of a release without reports breaks none.
+ * has not reported, so a member that is down or paused breaks none.
  *
  * @param reports the recent ones, including this replica's own
  * @param leader empty if none is known
@@ -45,16 +45,14 @@ public record Links(Map<String, Vitals> reports, Set<String> voters, int majorit
         return new Links(others, voters, majority, leader, timeoutNanos);
     }
 
-    /** Every member probes the voters. Only voters probe the observers, and those of earlier releases do not. */
-    public boolean probes(String from, String to) {
-        Vitals report = reports.get(from);
-        return voters.contains(to) || (report != null && report.observerRoundTrips().isPresent());
+    /** Whether these two probe each other. Observers do not. */
+    public boolean probes(String one, String other) {
+        return voters.contains(one) || voters.contains(other);
     }
 
-    /** Whether any member gets answers from this one, or might if it sent probes. */
+    /** Whether any member gets answers from this one. */
     public boolean isReached(String member) {
-        return reports.keySet().stream()
-                .anyMatch(from -> reaches(from, member) || (voters.contains(from) && !probes(from, member)));
+        return reports.keySet().stream().anyMatch(from -> reaches(from, member));
     }
 
     /** Whether both directions are answered, at any speed. */
@@ -80,8 +78,7 @@ public record Links(Map<String, Vitals> reports, Set<String> voters, int majorit
         if (atLeader && connects(one, other) && roundTripNanos(one, other) - nearestNanos(leader) < timeoutNanos) {
             return false;
         }
-        return joinsVoters(one, other)
-                || ((voters.contains(one) || voters.contains(other)) && !witnesses(one, other).isEmpty());
+        return joinsVoters(one, other) || (probes(one, other) && !witnesses(one, other).isEmpty());
     }
 
     /** The number of broken links between this member and the voters. */
@@ -96,10 +93,7 @@ public record Links(Map<String, Vitals> reports, Set<String> voters, int majorit
 
     /** The voters whose own links to both ends work, by name. Without any, an end is at fault, and not the link. */
     public List<String> witnesses(String one, String other) {
-        return voters.stream()
-                .filter(voter -> probes(voter, one) && probes(voter, other) && works(one, voter) && works(voter, other))
-                .sorted()
-                .toList();
+        return voters.stream().filter(voter -> works(one, voter) && works(voter, other)).sorted().toList();
     }
 
     /** The members through which the first can dial the second, with the shortest round trip first. */
@@ -109,11 +103,6 @@ public record Links(Map<String, Vitals> reports, Set<String> voters, int majorit
                 .sorted(Comparator.<String>comparingLong(relay -> answerNanos(from, relay) + answerNanos(relay, to))
                         .thenComparing(Comparator.naturalOrder()))
                 .toList();
-    }
-
-    /** The voters that answer this member's probes within the election timeout. */
-    public Set<String> reachedInTime(String member) {
-        return Set.copyOf(voters.stream().filter(voter -> answerNanos(member, voter) < timeoutNanos).toList());
     }
 
     private boolean joinsVoters(String one, String other) {
@@ -136,17 +125,14 @@ public record Links(Map<String, Vitals> reports, Set<String> voters, int majorit
         return Math.max(answerNanos(one, other), answerNanos(other, one));
     }
 
-    /** The shortest recent round trip, which load rarely raises. An observer speaks for a voter that sends it none. */
+    /** The shortest recent round trip, which load rarely raises. */
     private long answerNanos(String from, String to) {
         Vitals report = reports.get(from);
         if (report == null) {
             return NO_ANSWER;
         }
         // The two replicas may disagree on whether the member votes.
-        Latency trips = report.roundTrips().getOrDefault(to, report.observerRoundTrips().orElse(Map.of()).get(to));
-        if (trips != null) {
-            return trips.floorNanos();
-        }
-        return voters.contains(from) && !probes(from, to) ? answerNanos(to, from) : NO_ANSWER;
+        Latency trips = report.roundTrips().getOrDefault(to, report.observerRoundTrips().get(to));
+        return trips == null ? NO_ANSWER : trips.floorNanos();
     }
 }
