@@ -1,10 +1,22 @@
 package io.canvass.kv.service;
 
 import java.time.Duration;
+import java.util.Optional;
+import java.util.regex.Pattern;
 
-/** Writes durations for people. */
+import org.springframework.boot.convert.DurationStyle;
+
+/** Reads and writes durations for people. */
 public final class DurationText {
+    /** Limits the number of digits, so that the value cannot overflow in any unit. */
+    private static final Pattern FORMAT = Pattern.compile("[0-9]{1,9}(ms|s|m|h|d)");
+
     private DurationText() {}
+
+    /** Empty unless the text is a whole number with its unit. A number without a unit is ambiguous. */
+    public static Optional<Duration> parse(String text) {
+        return FORMAT.matcher(text).matches() ? Optional.of(DurationStyle.SIMPLE.parse(text)) : Optional.empty();
+    }
 
     /** Uses the largest unit that divides the duration evenly. */
     public static String format(Duration duration) {

@@ -13,7 +13,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Request IDs supplied by a client or proxy. */
 class RequestIdHeaderTest extends ApiTest {
-    private static final String ULID = "[0-9A-HJKMNP-TV-Z]{26}";
+    private static final String OWN_ID = "[0-9A-F]{26}";
     private static final String ERRORS = "io.canvass.kv.http.error.ProblemResolver";
 
     @Test
@@ -42,7 +42,7 @@ class RequestIdHeaderTest extends ApiTest {
     @Test
     void aGeneratedIdAppearsOnlyInKvRequestId() {
         Wire.Reply reply = http.put("/v1/kv/app/color", "blue");
-        assertThat(reply.header("Kv-Request-Id").orElse("")).matches(ULID);
+        assertThat(reply.header("Kv-Request-Id").orElse("")).matches(OWN_ID);
         assertThat(reply.header("X-Request-Id")).isEmpty();
     }
 
@@ -83,7 +83,7 @@ class RequestIdHeaderTest extends ApiTest {
     }
 
     private static void assertFresh(Wire.Reply reply) {
-        assertThat(reply.header("Kv-Request-Id").orElse("")).matches(ULID);
+        assertThat(reply.header("Kv-Request-Id").orElse("")).matches(OWN_ID);
         assertThat(reply.header("X-Request-Id")).isEqualTo(reply.header("Kv-Request-Id"));
         assertThat(reply.json().path("requestId").asString()).isEqualTo(reply.header("Kv-Request-Id").orElse(""));
     }

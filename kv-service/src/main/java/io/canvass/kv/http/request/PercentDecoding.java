@@ -4,19 +4,13 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.Optional;
 
 import io.canvass.kv.http.problem.Excerpt;
+import org.springframework.web.util.UriUtils;
 
 /** Strict, single-pass percent-decoding (RFC 3986, section 2.1). */
 public final class PercentDecoding {
-    /** The unreserved characters (RFC 3986, section 2.3) and the slash, which needs no encoding in a query. */
-    private static final String PLAIN =
-            "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~/";
-
-    private static final HexFormat HEX = HexFormat.of().withUpperCase();
-
     private PercentDecoding() {}
 
     /** Like {@link #decode}, for a query, in which {@code +} means a space. */
@@ -55,16 +49,7 @@ public final class PercentDecoding {
 
     /** The inverse of {@link #decodeQuery}. Encodes everything except unreserved characters and slashes. */
     static String encode(String text) {
-        StringBuilder encoded = new StringBuilder(text.length());
-        for (byte b : text.getBytes(StandardCharsets.UTF_8)) {
-            char c = (char) (b & 0xFF);
-            if (PLAIN.indexOf(c) >= 0) {
-                encoded.append(c);
-            } else {
-                encoded.append('%').append(HEX.toHexDigits(b));
-            }
-        }
-        return encoded.toString();
+        return UriUtils.encode(text, StandardCharsets.UTF_8).replace("%2F", "/");
     }
 
     /** Decodes UTF-8. Returns empty for invalid input, including overlong forms and surrogates. */

@@ -2,7 +2,7 @@ package io.canvass.kv.tools.cli;
 
 import java.time.Duration;
 
-import org.springframework.boot.convert.DurationStyle;
+import io.canvass.kv.service.DurationText;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -10,10 +10,7 @@ import picocli.CommandLine.TypeConversionException;
 public final class TimeSpan implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String text) {
-        if (!text.matches("[0-9]{1,9}(ms|s|m|h|d)")) {
-            throw new TypeConversionException("'" + text + "' is not a valid duration. Write a whole number with its unit:"
-                    + " ms, s, m, h or d");
-        }
-        return DurationStyle.SIMPLE.parse(text);
+        return DurationText.parse(text).orElseThrow(() -> new TypeConversionException(
+                "'" + text + "' is not a valid duration. Write a whole number with its unit: ms, s, m, h or d"));
     }
 }

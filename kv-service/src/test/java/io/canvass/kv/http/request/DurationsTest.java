@@ -17,13 +17,13 @@ class DurationsTest {
     @CsvSource({"500ms, 500ms", "0ms, 0s", "1000ms, 1s", "30s, 30s", "90s, 90s", "60s, 1m", "15m, 15m", "24h, 1d",
             "36h, 36h", "7d, 7d", "999999999d, 999999999d"})
     void aDurationIsReadAndWritten(String text, String written) {
-        assertThat(Durations.parse(text).map(DurationText::format)).contains(written);
+        assertThat(DurationText.parse(text).map(DurationText::format)).contains(written);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "30", "s", "-1s", "+1s", "1.5s", "1 s", "1S", "1m30s", "1w", "1234567890s", "٣s", "1s\n"})
     void malformedDurationsAreRejected(String text) {
-        assertThat(Durations.parse(text)).isEmpty();
+        assertThat(DurationText.parse(text)).isEmpty();
     }
 
     @Test
