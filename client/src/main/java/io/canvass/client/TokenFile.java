@@ -21,8 +21,7 @@ final class TokenFile implements TokenSource {
     /** The former token is forgotten when the new one has been in use for so long without a rejection. */
     private static final long PROBATION_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int MAX_BYTES = 16 << 10;
-    /** A token is ASCII, so UTF-16 and UTF-32 only add zero bytes. Any of them may begin with a byte order mark. */
-    private static final Pattern CONTENT = Pattern.compile("[\\xef\\xbb\\xbf\\xfe\\xff]{0,3}\\s*+([!-~]++)\\s*+");
+    private static final Pattern CONTENT = Pattern.compile("\\ufeff?\\s*+([!-~]++)\\s*+");
 
     private final Path file;
     private final LongSupplier clockNanos;
@@ -114,9 +113,11 @@ final class TokenFile implements TokenSource {
         } catch (IOException e) {
             throw invalid("cannot be read (" + e + ")");
         }
-        Matcher content = CONTENT.matcher(new String(bytes, StandardCharsets.ISO_8859_1).replace("\0", ""));
+        // Windows PowerShell writes UTF-16. Its byte order mark begins with FE or FF, which UTF-8 never has.
+        boolean wide = bytes.length > 0 && (bytes[0] & 0xfe) == 0xfe;
+        Matcher content = CONTENT.matcher(new String(bytes, wide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8));
         if (bytes.length > MAX_BYTES || !content.matches()) {
-            throw invalid("must hold one token of visible ASCII characters, and nothing else");
+            throw invalid("must hold one token of visible ASCII characters, and nothing else. Save it as UTF-8");
         }
         return content.group(1);
     }

@@ -2,6 +2,7 @@ package io.canvass.client;
 
 import java.io.IOException;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -114,12 +115,16 @@ class TokenChangeTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
-    void aFileMayHaveAnyUnicodeEncodingAndLineEnd(String charset, @TempDir Path folder) throws IOException {
-        for (String text : List.of("kv_a-1", "\ufeffkv_a-1\r\n", " kv_a-1\n\n")) {
-            Path file = Files.writeString(folder.resolve("token"), text, Charset.forName(charset));
+    @ValueSource(strings = {"UTF-16LE", "UTF-16BE"})
+    void utf16NeedsItsByteOrderMark(Charset charset, @TempDir Path folder) throws IOException {
+        Path file = folder.resolve("token");
+        for (Charset marked : List.of(charset, StandardCharsets.UTF_8)) {
+            Files.writeString(file, "\ufeff kv_a-1\r\n\n", marked);
             assertThat(new TokenFile(file, nanos::get).get()).isEqualTo("kv_a-1");
         }
+        Files.writeString(file, "kv_a-1", charset);
+        assertThatThrownBy(() -> new TokenFile(file, nanos::get))
+                .hasMessageContainingAll(file.toString(), "Save it as UTF-8").hasMessageNotContaining("kv_a");
     }
 
     @Test

@@ -101,6 +101,7 @@ class ConfigMistakesIT {
         "a.yaml|a.yaml|shop.color: %s|'spring.config.activate.on-profile: dev\nsize: 1'|no properties left",
         "a.yaml|a.yaml|shop.color: %s||was not found",
         "{application}.properties|application.properties|shop.color=%s|shop.color=C:\\users|is malformed",
+        "a.properties|a.properties|shop.color=%s|shop.color=grün|Save it as UTF-8",
         "a.properties|a.properties|shop.color=%s|''|no properties left",
         "a/|a/shop/color|%s||no properties left"})
     void instancesKeepAndStartWithTheLastValidValuesUntilTheStoreIsCorrected(
@@ -112,7 +113,7 @@ class ConfigMistakesIT {
             if (mistake == null) {
                 client.delete(prefix + key);
             } else {
-                client.put(prefix + key, mistake);
+                client.put(prefix + key, mistake.getBytes(StandardCharsets.ISO_8859_1));
             }
             awaitHealth(running, "STALE", reason);
             assertThat(shop(running).color()).isEqualTo("green");
@@ -157,7 +158,7 @@ class ConfigMistakesIT {
     void aStartFromTheHistorySkipsValuesOfTheWrongType(String key, String mistake) throws Exception {
         client.put(prefix + "a.yaml", "shop.color: grey");
         client.put(prefix + "a.yaml", "shop.size: 7\n---\nshop.color: green");
-        client.put(prefix + key, mistake);
+        client.put(prefix + key, mistake.getBytes(StandardCharsets.ISO_8859_1));
         client.put(prefix + "a.yaml", "shop: [");
         try (var app = start("a.yaml,canvass:" + prefix + "b/")) {
             assertThat(app.getBean(Shop.class).color()).isEqualTo("green");

@@ -5,7 +5,7 @@ public final class InvalidSettingException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     /** @param message complete sentences, for a problem that is not about a single value */
-    InvalidSettingException(String message) {
+    public InvalidSettingException(String message) {
         super(message);
     }
 

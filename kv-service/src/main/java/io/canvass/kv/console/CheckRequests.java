@@ -77,8 +77,8 @@ final class CheckRequests implements Endpoints {
     }
 
     private static Result check(Format format, byte[] content) {
-        if (format == Format.YAML
-                && FileText.decode(format, content).lines().anyMatch(line -> line.length() > MAX_YAML_LINE_CHARS)) {
+        if (format == Format.YAML && FileText.decode(content).orElse("").lines()
+                .anyMatch(line -> line.length() > MAX_YAML_LINE_CHARS)) {
             return Result.UNCHECKED;
         }
         Optional<Finding> error = SyntaxCheck.error(format, content);

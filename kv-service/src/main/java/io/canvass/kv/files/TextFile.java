@@ -1,15 +1,10 @@
 package io.canvass.kv.files;
 
-import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.io.PushbackInputStream;
-import java.io.Reader;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -18,9 +13,12 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.stream.Collectors;
 
-/** Reads the text files of users, in UTF-8 or in the UTF-16 and UTF-32 that Windows programs write. */
+import org.yaml.snakeyaml.reader.UnicodeReader;
+
+/** Reads the text files of users, in UTF-8 or in UTF-16 with a byte order mark. */
 public final class TextFile {
     public static final int MAX_BYTES = 4 << 20;
+    private static final int LONGEST_MARK_BYTES = 3;
 
     /** One of the ways to read a user's file. */
     public interface Reading<T> {
@@ -29,7 +27,10 @@ public final class TextFile {
 
     private TextFile() {}
 
-    /** Returns the text without a byte order mark or white space around it and its lines, which are separated by {@code \n}. */
+    /**
+     * Returns the text without white space around it and its lines, which are separated by {@code \n}. It has no byte
+     * order mark, also if the file was joined from several.
+     */
     public static String read(Path file) throws IOException {
         return readExact(file).replace("\ufeff", "").lines().map(String::strip).collect(Collectors.joining("\n")).strip();
     }
@@ -55,17 +56,26 @@ public final class TextFile {
         return line;
     }
 
-    /** Decodes a stream of any length, and skips its byte order mark. Invalid bytes cause a {@link CharacterCodingException}. */
-    public static Reader reader(InputStream in) throws IOException {
-        PushbackInputStream bytes = new PushbackInputStream(in, Integer.BYTES);
-        byte[] first = bytes.readNBytes(Integer.BYTES);
-        bytes.unread(first);
-        Reader text = new BufferedReader(new InputStreamReader(bytes, charset(first).newDecoder()));
-        text.mark(1);
-        if (text.read() != '\ufeff') {
-            text.reset();
-        }
-        return text;
+    /**
+     * Decodes a stream of any length, and skips its byte order mark. Invalid bytes cause a
+     * {@link CharacterCodingException}. So does NUL, because UTF-16 without a mark would otherwise pass as UTF-8.
+     */
+    public static UnicodeReader reader(InputStream in) throws IOException {
+        // The library looks for the mark in one read, and a pipe or socket may deliver only a part of it.
+        PushbackInputStream bytes = new PushbackInputStream(in, LONGEST_MARK_BYTES);
+        bytes.unread(in.readNBytes(LONGEST_MARK_BYTES));
+        return new UnicodeReader(bytes) {
+            @Override
+            public int read(char[] target, int offset, int length) throws IOException {
+                int count = super.read(target, offset, length);
+                for (int i = 0; i < count; i++) {
+                    if (target[offset + i] == 0) {
+                        throw new CharacterCodingException();
+                    }
+                }
+                return count;
+            }
+        };
     }
 
     /** Why a file could not be read or written, for a message that names the file. */
@@ -74,21 +84,8 @@ public final class TextFile {
             case NoSuchFileException _ -> "no such file or directory";
             case AccessDeniedException _ -> "permission denied";
             case FileAlreadyExistsException _ -> "it already exists";
-            case CharacterCodingException _ -> "it is not valid UTF-8 or UTF-16";
+            case CharacterCodingException _ -> "it is not valid text. Save it as UTF-8";
             default -> Objects.requireNonNullElse(failure.getMessage(), failure.toString());
         };
-    }
-
-    private static Charset charset(byte[] bytes) {
-        if (bytes.length < 2) {
-            return StandardCharsets.UTF_8;
-        }
-        if (bytes[0] == 0 || bytes[0] == (byte) 0xfe) {
-            return bytes[1] == 0 ? StandardCharsets.UTF_32BE : StandardCharsets.UTF_16BE;
-        }
-        if (bytes[1] == 0 || bytes[0] == (byte) 0xff) {
-            return bytes.length == Integer.BYTES && bytes[2] == 0 && bytes[3] == 0 ? StandardCharsets.UTF_32LE : StandardCharsets.UTF_16LE;
-        }
-        return StandardCharsets.UTF_8;
     }
 }

@@ -1,22 +1,14 @@
 package io.canvass.kv.syntax;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.Charset;
-import java.util.Arrays;
-import java.util.List;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.util.Locale;
+import java.util.Optional;
 
-import static java.nio.charset.StandardCharsets.UTF_16BE;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
-import static java.nio.charset.StandardCharsets.UTF_32BE;
-import static java.nio.charset.StandardCharsets.UTF_32LE;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import io.canvass.kv.files.TextFile;
 
 /** Decodes a file as the Spring Boot starter's {@code Location} does. The stored bytes are never converted. */
 public final class FileText {
-    /** UTF-32 comes first, because its little-endian byte order mark begins with that of UTF-16. */
-    private static final List<Charset> MARKED = List.of(UTF_32LE, UTF_32BE, UTF_8, UTF_16LE, UTF_16BE);
-
     private FileText() {}
 
     public enum Format {
@@ -33,23 +25,12 @@ public final class FileText {
         }
     }
 
-    /** Invalid bytes become U+FFFD. */
-    public static String decode(Format format, byte[] content) {
-        for (Charset charset : MARKED) {
-            ByteBuffer mark = charset.encode("\ufeff");
-            int length = mark.remaining();
-            if (content.length >= length && ByteBuffer.wrap(content, 0, length).equals(mark)) {
-                return new String(content, length, content.length - length, charset);
-            }
+    /** Empty if the content is not valid text. */
+    public static Optional<String> decode(byte[] content) {
+        try {
+            return Optional.of(TextFile.reader(new ByteArrayInputStream(content)).readAllAsString());
+        } catch (IOException _) {
+            return Optional.empty();
         }
-        if (format != Format.OTHER && content.length >= 2 && (content[0] == 0) != (content[1] == 0)) {
-            return new String(content, content[0] == 0 ? UTF_16BE : UTF_16LE);
-        }
-        boolean legacy = format == Format.PROPERTIES && !isUtf8(content);
-        return new String(content, legacy ? Charset.forName("windows-1252") : UTF_8);
-    }
-
-    static boolean isUtf8(byte[] content) {
-        return Arrays.equals(new String(content, UTF_8).getBytes(UTF_8), content);
     }
 }

@@ -83,18 +83,22 @@ public final class SyntaxCheck {
         }
     }
 
-    private SyntaxCheck(Format format, byte[] content) {
-        this.text = format == Format.OTHER ? "" : FileText.decode(format, content);
+    private SyntaxCheck(String text) {
+        this.text = text;
+    }
+
+    /** For a file that has no {@link #error}. */
+    private static SyntaxCheck of(Format format, byte[] content) {
+        return new SyntaxCheck(format == Format.OTHER ? "" : FileText.decode(content).orElseThrow());
     }
 
     /** Why the file does not parse. JSON may have comments and trailing commas. */
     public static Optional<Finding> error(Format format, byte[] content) {
-        SyntaxCheck check = new SyntaxCheck(format, content);
+        Optional<String> text = format == Format.OTHER ? Optional.of("") : FileText.decode(content);
+        SyntaxCheck check = new SyntaxCheck(
+                text.orElseGet(() -> new String(content, StandardCharsets.UTF_8).replace('\ufffd', '\0')));
         return find("", () -> {
-            check.refuseAt(check.text.indexOf('\0'), "a NUL character. Save the file as UTF-8");
-            if (format != Format.PROPERTIES && !FileText.isUtf8(content)) {
-                check.refuseAt(check.text.indexOf('\ufffd'), "invalid UTF-8. Save the file as UTF-8");
-            }
+            check.refuseAt(check.text.indexOf('\0'), "invalid UTF-8 or a NUL character. Save the file as UTF-8");
             switch (format) {
                 case YAML -> check.parseYaml();
                 case JSON -> check.parseJson("unexpected text or end of the file", JsonMapper.shared().reader()
@@ -108,7 +112,7 @@ public final class SyntaxCheck {
 
     /** Why some programs would refuse a file that has no {@link #error}. */
     public static Optional<Finding> warning(Format format, byte[] content) {
-        SyntaxCheck check = new SyntaxCheck(format, content);
+        SyntaxCheck check = of(format, content);
         return switch (format) {
             case YAML, PROPERTIES -> find("Spring Boot cannot import this file: ", () -> check.load(format))
                     .or(() -> format == Format.YAML ? Optional.empty() : find("", check::refuseQuotedCipher));
@@ -121,7 +125,7 @@ public final class SyntaxCheck {
 
     /** What the starter would ignore in a file that has no {@link #error}. The file is valid all the same. */
     public static List<String> ignored(Format format, byte[] content) {
-        SyntaxCheck check = new SyntaxCheck(format, content);
+        SyntaxCheck check = of(format, content);
         List<String> notes = new ArrayList<>();
         if ((format == Format.YAML || format == Format.PROPERTIES) && find("", () -> check.load(format)).isEmpty()) {
             if (check.directives.removeIf("spring.config.import"::equalsIgnoreCase)) {

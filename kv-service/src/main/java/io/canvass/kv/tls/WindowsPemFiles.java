@@ -3,10 +3,12 @@ package io.canvass.kv.tls;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
 
 import io.canvass.kv.files.TextFile;
 import org.jspecify.annotations.Nullable;
@@ -22,21 +24,25 @@ import org.springframework.util.ResourceUtils;
  * resources alone. {@code spring.factories} registers it.
  */
 final class WindowsPemFiles implements ProtocolResolver {
+    /** Tells a PEM file that is not valid text from a binary key store, so that its refusal can name it. */
+    private static final Pattern WIDE_PEM = Pattern.compile("-\0+B\0+E\0+G\0+I\0+N");
+
     @Override
     public @Nullable Resource resolve(String location, ResourceLoader loader) {
         try {
             Path file = location.startsWith(ResourceUtils.FILE_URL_PREFIX) ? ResourceUtils.getFile(location).toPath() : Path.of(location);
-            return Files.isRegularFile(file) && !beginsWithAscii(file) && PemContent.isPresentInText(TextFile.read(file)) ? decoded(file) : null;
+            return Files.isRegularFile(file) && isPem(file) ? decoded(file) : null;
         } catch (IOException | InvalidPathException _) {
-            // It is not text, or Spring Boot reports why it cannot be read.
+            // Spring Boot reports why it cannot be read.
             return null;
         }
     }
 
-    private static boolean beginsWithAscii(Path file) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] first = in.readNBytes(2);
-            return first.length == 2 && first[0] > 0 && first[1] > 0;
+    private static boolean isPem(Path file) throws IOException {
+        try {
+            return PemContent.isPresentInText(TextFile.read(file));
+        } catch (CharacterCodingException _) {
+            return WIDE_PEM.matcher(Files.readString(file, StandardCharsets.ISO_8859_1)).find();
         }
     }
 
@@ -44,7 +50,11 @@ final class WindowsPemFiles implements ProtocolResolver {
         return new FileSystemResource(file) {
             @Override
             public InputStream getInputStream() throws IOException {
-                return new ByteArrayInputStream(TextFile.readExact(file).getBytes(StandardCharsets.UTF_8));
+                try {
+                    return new ByteArrayInputStream(TextFile.readExact(file).getBytes(StandardCharsets.UTF_8));
+                } catch (CharacterCodingException e) {
+                    throw new IOException(file + ": " + TextFile.reason(e));
+                }
             }
         };
     }

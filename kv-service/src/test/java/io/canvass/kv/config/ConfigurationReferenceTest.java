@@ -237,7 +237,8 @@ class ConfigurationReferenceTest {
                 - Files are read in this order of precedence: `--spring.config.additional-location`, then
                   `config/application.yaml` and `application.yaml` in the working directory (`/etc/canvass` on an
                   installed node), then `application.yaml` next to the jar. The node logs which files it read.
-                - Settings, certificates, keys and tokens can be in UTF-8 or UTF-16, with any line ends.
+                - Settings, certificates, keys and tokens can be in UTF-8, or in UTF-16 with a byte order mark.
+                  They can have any line ends.
                 - Unknown names, invalid values and conflicting settings prevent startup. Service variables of
                   Kubernetes and Docker, such as `KV_SERVICE_HOST`, are ignored.
                 - Durations need a unit: `100ms`, `10s`, `5m`, `24h`. Sizes use powers of 1024: `64KB`, `16MB`, `1GB`.

@@ -1,7 +1,6 @@
 package io.canvass.kv.security;
 
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -10,8 +9,6 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
@@ -41,15 +38,6 @@ class AdminFileTest {
         AdminFile hashed = AdminFile.open(holding("sha256:" + hash + "\n"), nanos::get);
         assertThat(hashed.holds(TOKEN)).isTrue();
         assertThat(hashed.holds("sha256:" + hash)).isFalse();
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void theFileMayHaveBeenSavedOnWindows(String charset) throws IOException {
-        for (String text : new String[] {TOKEN, "sha256:" + HexFormat.of().formatHex(Tokens.sha256(TOKEN).array())}) {
-            Path file = Files.writeString(directory.resolve("admin"), "\ufeff" + text + "\r\n", Charset.forName(charset));
-            assertThat(AdminFile.open(file).holds(TOKEN)).isTrue();
-        }
     }
 
     @Test

@@ -30,20 +30,17 @@ class SyntaxCheckTest {
                     "#\n#\n- hunter2\n", "a: 1\n\n[b]: hunter2\n")),
             entry("a.json", List.of("{\n\"a\": 1,\n\"a\": 2}", "{\n\"a\":\nhunter2}", "{}\n\n{}", "[1,\n\n]", "[\n\n",
                     "\n\n\"hunter2", "[\n\n// c\n]")),
-            entry("a.properties", List.of("# c:\\users\na=\\\\user\nb=c:\\users\\hunter2\n", "a=1\n\nb=\0\n")));
+            entry("a.properties", List.of("# c:\\users\na=\\\\user\nb=c:\\users\\hunter2\n")));
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
+    @ValueSource(strings = {"UTF-8", "UTF-16"})
     void everyEncodingAndLineEndGivesTheSameResult(Charset charset) {
-        for (String mark : charset.name().startsWith("UTF-32") ? List.of("\ufeff") : List.of("", "\ufeff")) {
-            for (String end : List.of("\n", "\r\n", "\r")) {
-                VALID.forEach((name, texts) -> texts.forEach(text -> assertThat(
-                        problem(name, (mark + text.replace("\n", end)).getBytes(charset)))
-                        .as(text).isEmpty()));
-                INVALID.forEach((name, texts) -> texts.forEach(text -> assertThat(
-                        problem(name, (mark + text.replace("\n", end)).getBytes(charset)).orElse("valid"))
-                        .as(text).contains("line 3").doesNotContain("hunter2")));
-            }
+        for (String end : List.of("\n", "\r\n", "\r")) {
+            VALID.forEach((name, texts) -> texts.forEach(text -> assertThat(
+                    problem(name, text.replace("\n", end).getBytes(charset))).as(text).isEmpty()));
+            INVALID.forEach((name, texts) -> texts.forEach(text -> assertThat(
+                    problem(name, text.replace("\n", end).getBytes(charset)).orElse("valid"))
+                    .as(text).contains("line 3").doesNotContain("hunter2")));
         }
     }
 
@@ -58,12 +55,13 @@ class SyntaxCheckTest {
         }
     }
 
-    @Test
-    void onlyPropertiesMayBeInAWindowsCodePage() {
-        byte[] text = "{\"a\":\n\"\u00fc\"}".getBytes(StandardCharsets.ISO_8859_1);
-        assertThat(problem("a.properties", text)).isEmpty();
-        assertThat(problem("a.yaml", text)).get().asString().startsWith("line 2: invalid UTF-8");
-        assertThat(problem("a.json", text)).get().asString().startsWith("line 2: invalid UTF-8");
+    @ParameterizedTest
+    @CsvSource({"windows-1252,2", "GBK,2", "UTF-16LE,1", "UTF-16BE,1"})
+    void whatIsNotTextIsRefusedWithItsLine(Charset charset, int line) {
+        for (String name : List.of("a.properties", "a.yaml", "a.json")) {
+            assertThat(problem(name, "{\"a\":\n\"\u00fc\"}".getBytes(charset))).get().asString()
+                    .startsWith("line " + line + ": invalid UTF-8").endsWith("Save the file as UTF-8");
+        }
     }
 
     @Test

@@ -6,6 +6,7 @@ import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
@@ -45,6 +46,17 @@ class CheckSettingsCommandTest {
                 .as("%s", err).isEqualTo(ExitStatus.DONE);
         assertThat(out.toString()).contains("The settings are valid.");
         assertThat(folder).isDirectoryNotContaining(file -> !file.endsWith("node.yaml"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"yaml,UTF-8,true", "yaml,UTF-16,true", "yaml,UTF-16LE,false", "yaml,windows-1252,false",
+        "properties,UTF-8,true", "properties,UTF-16,true", "properties,UTF-16LE,false", "properties,GBK,false"})
+    void aFileOfSettingsIsReadOrRefusedByName(String extension, Charset charset, boolean isText) throws IOException {
+        Path file = Files.writeString(folder.resolve("node." + extension), "kv.peer.port: grün\r\n", charset);
+        assertThat(Kvctl.run(new PrintWriter(out, true), new PrintWriter(err, true),
+                "check-settings", "--", "--spring.config.additional-location=" + file.toUri())).isNotZero();
+        assertThat(err.toString())
+                .contains(file.toString(), isText ? "kv.peer.port is \"grün\"" : "Save it as UTF-8");
     }
 
     @Test
@@ -143,9 +155,8 @@ class CheckSettingsCommandTest {
                 """;
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void pemFilesMayHaveBeenSavedOnWindows(String charset) throws IOException {
+    @Test
+    void pemFilesMayHaveBeenSavedOnWindows() throws IOException {
         String tls = goodBundle() + """
                 spring.ssl.bundle.pem.good.reload-on-update: true
                 kv.peer.tls.bundle: good
@@ -153,10 +164,15 @@ class CheckSettingsCommandTest {
                 """;
         for (String name : new String[] {"node.crt", "node.key", "ca.crt"}) {
             Path file = folder.resolve("kv-1/tls").resolve(name);
-            Files.writeString(file, "\ufeff" + Files.readString(file).replace("\n", "\r\n"), Charset.forName(charset));
+            Files.writeString(file, "\ufeff" + Files.readString(file).replace("\n", "\r\n"), StandardCharsets.UTF_16LE);
         }
 
         assertThat(check(tls, "--node-certificate=" + folder.resolve("kv-1/tls/node.crt"), "--node-ids=kv-1")).as("%s", err).isZero();
+
+        Path key = folder.resolve("kv-1/tls/node.key");
+        Files.writeString(key, Files.readString(key, StandardCharsets.UTF_16), StandardCharsets.UTF_16LE);
+        assertThat(check(tls)).isEqualTo(ExitStatus.REFUSED);
+        assertThat(err.toString()).contains(key.toString(), "Save it as UTF-8");
     }
 
     @Test

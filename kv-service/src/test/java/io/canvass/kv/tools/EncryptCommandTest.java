@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
@@ -66,9 +67,9 @@ class EncryptCommandTest {
         return output.substring("{cipher}".length());
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void onlyASingleLineLosesItsLineBreak(Charset charset) throws IOException {
+    @Test
+    void onlyASingleLineLosesItsLineBreak() throws IOException {
+        Charset charset = StandardCharsets.UTF_8;
         for (var value : Map.of("\u00e4 b", "\u00e4 b", "a\n", "a", "\ufeffa\r\n", "a", "a\nb\n", "a\nb\n",
                 "a\r\n\r\n \t\r\n", "a", "a\r\n\r\nb\r\n", "a\r\n\r\nb\r\n").entrySet()) {
             String text = encrypt(

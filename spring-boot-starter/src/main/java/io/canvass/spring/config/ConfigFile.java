@@ -27,6 +27,10 @@ final class ConfigFile {
 
     /** @throws InvalidConfigException if the file is malformed or too large */
     static List<Map<String, Object>> parse(Location file, String text) {
+        if (text.startsWith(Location.NOT_TEXT) || (file.format() == Location.Format.YAML && text.contains("\uFFFD"))) {
+            long line = text.split("[\0\uFFFD]", 2)[0].concat(".").lines().count();
+            throw new InvalidConfigException(file, "is not valid UTF-8, in line " + line + ". Save it as UTF-8");
+        }
         if (text.length() > MAX_CHARS) {
             throw new InvalidConfigException(file, "has more than " + MAX_CHARS + " characters");
         }
@@ -70,11 +74,6 @@ final class ConfigFile {
     }
 
     private static List<PropertySource<?>> yaml(Location file, String text) throws IOException {
-        int undecodable = text.indexOf('\uFFFD');
-        if (undecodable >= 0) {
-            throw new InvalidConfigException(
-                    file, "is not valid UTF-8, in line " + text.substring(0, undecodable + 1).lines().count() + ". Save it as UTF-8");
-        }
         Optional<InvalidConfigException> unquotedName = YamlLimits.check(file, text);
         try {
             return new YamlPropertySourceLoader().load(file.toString(), resource(file, text));

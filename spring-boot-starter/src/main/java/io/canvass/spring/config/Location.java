@@ -1,8 +1,7 @@
 package io.canvass.spring.config;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
@@ -14,6 +13,8 @@ import io.canvass.client.CanvassClient;
 import io.canvass.client.Entry;
 import io.canvass.client.KeyRange;
 import io.canvass.client.ReadOption;
+import org.springframework.util.FileCopyUtils;
+import org.yaml.snakeyaml.reader.UnicodeReader;
 
 /**
  * The keys of one property source.
@@ -22,12 +23,9 @@ import io.canvass.client.ReadOption;
  */
 record Location(String key, Format format) {
     static final String SCHEME = "canvass:";
+    /** Precedes the text of a file that cannot be decoded. No valid text begins with a low surrogate. */
+    static final String NOT_TEXT = "\uDC00";
 
-    /** UTF-32 comes first, because its little-endian byte order mark begins with that of UTF-16. */
-    private static final List<Charset> MARKED = List.of(
-            Charset.forName("UTF-32LE"), Charset.forName("UTF-32BE"),
-            StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE);
-    private static final String BYTE_ORDER_MARK = "\uFEFF";
     /** These keys are known by their values, because each application may have another prefix for them. */
     private static final Pattern SHEDLOCK_EXPIRY = Pattern.compile("\\+?\\d+-\\d\\d-\\d\\dT[\\d:.]+Z");
     private static final Pattern SERVICE_INSTANCE =
@@ -72,22 +70,17 @@ record Location(String key, Format format) {
         return entries.stream().collect(Collectors.toMap(Entry::key, Entry::revision, Math::max));
     }
 
+    /**
+     * Reads UTF-8, and UTF-16 with a byte order mark. It never fails, because that would end a watch: a single key may
+     * be binary, and {@link ConfigFile} refuses a file that is {@link #NOT_TEXT}.
+     */
     String decode(byte[] value) {
-        for (Charset charset : MARKED) {
-            ByteBuffer mark = charset.encode(BYTE_ORDER_MARK);
-            int length = mark.remaining();
-            if (value.length >= length && ByteBuffer.wrap(value, 0, length).equals(mark)) {
-                return new String(value, length, value.length - length, charset);
-            }
-        }
-        if (format != Format.KEYS && value.length >= 2 && (value[0] == 0) != (value[1] == 0)) {
-            return new String(value, value[0] == 0 ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_16LE);
-        }
         try {
-            return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(value)).toString();
-        } catch (CharacterCodingException e) {
-            // Properties files were long saved as ISO 8859-1, whose printable characters this encoding includes.
-            return new String(value, format == Format.PROPERTIES ? Charset.forName("windows-1252") : StandardCharsets.UTF_8);
+            String text = FileCopyUtils.copyToString(new UnicodeReader(new ByteArrayInputStream(value)));
+            // UTF-16 without a mark would pass as UTF-8 with NUL characters.
+            return format == Format.KEYS || text.indexOf('\0') < 0 ? text : NOT_TEXT + text;
+        } catch (IOException e) {
+            return (format == Format.KEYS ? "" : NOT_TEXT) + new String(value, StandardCharsets.UTF_8);
         }
     }
 

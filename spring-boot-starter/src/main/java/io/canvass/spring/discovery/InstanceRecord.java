@@ -1,7 +1,7 @@
 package io.canvass.spring.discovery;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.StringReader;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.serviceregistry.Registration;
+import org.yaml.snakeyaml.reader.UnicodeReader;
 
 /** An instance of a service. Its key is {@code PREFIX/SERVICE/ID}, and its value is a properties file in UTF-8. */
 record InstanceRecord(String service, String id, URI uri, Map<String, String> metadata) implements Registration {
@@ -63,12 +64,12 @@ record InstanceRecord(String service, String id, URI uri, Map<String, String> me
     }
 
     /** @throws IllegalArgumentException if the value is malformed */
-    static Properties fields(String value) {
+    static Properties fields(byte[] value) {
         Properties fields = new Properties();
         try {
-            fields.load(new StringReader(value.startsWith("\ufeff") ? value.substring(1) : value));
+            fields.load(new UnicodeReader(new ByteArrayInputStream(value)));
         } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            throw new IllegalArgumentException(e);
         }
         return fields;
     }

@@ -58,11 +58,11 @@ final class Instances {
 
     private static Optional<InstanceRecord> ifUp(String service, String id, Entry entry) {
         try {
-            Properties fields = InstanceRecord.fields(entry.text());
+            Properties fields = InstanceRecord.fields(entry.value());
             return InstanceRecord.isUp(fields) ? Optional.of(InstanceRecord.of(service, id, fields)) : Optional.empty();
         } catch (IllegalArgumentException e) {
             LOG.warn("Ignoring the key " + entry.key().replaceAll("\\p{Cc}", "?")
-                    + " under canvass.discovery.prefix: its value needs the lines host=... and port=...");
+                    + " under canvass.discovery.prefix: its value needs the lines host=... and port=..., in UTF-8");
             return Optional.empty();
         }
     }

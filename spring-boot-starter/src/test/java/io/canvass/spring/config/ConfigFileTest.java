@@ -38,7 +38,7 @@ class ConfigFileTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"UTF-8,''", "UTF-8,mark", "UTF-16LE,mark", "UTF-16BE,mark", "UTF-16LE,''", "UTF-16BE,''", "UTF-32LE,mark"})
+    @CsvSource({"UTF-8,''", "UTF-8,mark", "UTF-16LE,mark", "UTF-16BE,mark"})
     void encodingsAndLineEndsDoNotMatter(String charset, String mark) {
         Map.of(Format.YAML, YAML, Format.PROPERTIES, PROPERTIES).forEach((format, text) -> {
             for (String end : List.of("\n", "\r\n", "\r")) {
@@ -48,11 +48,23 @@ class ConfigFileTest {
         });
     }
 
+    @ParameterizedTest
+    @CsvSource({"windows-1252,2", "GBK,2", "UTF-16LE,1", "UTF-16BE,1", "X-UTF-32LE-BOM,1"})
+    void noEncodingIsGuessedAndOnlyASingleKeyMayBeBinary(Charset charset, int line) {
+        byte[] bytes = (line == 1 ? "size: 1" : "size: 1\ncolor: grün").getBytes(charset);
+        for (Format format : List.of(Format.YAML, Format.PROPERTIES)) {
+            assertThatThrownBy(() -> parse(format, bytes)).isInstanceOf(InvalidConfigException.class)
+                    .hasMessageContainingAll("canvass:app", "in line " + line, "Save it as UTF-8");
+        }
+        Location prefix = new Location("app/", Format.KEYS);
+        assertThat(Content.parse(prefix, Map.of("app/a", prefix.decode(bytes))).documents()).hasSize(1);
+    }
+
+    /** A fallback copy holds decoded text, so it does not matter how its file was encoded. */
     @Test
-    void onlyAPropertiesFileMayHaveALegacyEncoding() {
-        byte[] bytes = "size: 1\ncolor: grün €".getBytes(Charset.forName("windows-1252"));
-        assertThat(parse(Format.PROPERTIES, bytes)).containsEntry("color", "grün €");
-        assertThatThrownBy(() -> parse(Format.YAML, bytes)).hasMessageContaining("not valid UTF-8, in line 2");
+    void theTextOfAFallbackCopyIsNotDecodedAgain() {
+        assertThat(ConfigFile.parse(new Location("app", Format.PROPERTIES), "a=\uFFFD\0ü").get(0).get("a"))
+                .hasToString("\uFFFD\0ü");
     }
 
     @Test

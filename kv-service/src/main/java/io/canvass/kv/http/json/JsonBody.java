@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 
 import io.canvass.kv.http.problem.Excerpt;
@@ -37,29 +36,23 @@ public final class JsonBody {
      */
     public static JsonBody read(HttpServletRequest request, List<String> known) throws IOException {
         Map<String, String> members = new LinkedHashMap<>();
-        parse(request, known, JsonReader::ofAnyUnicode, (name, json) -> members.put(name, json.text()));
+        read(request, known, (name, json) -> members.put(name, json.text()));
         return new JsonBody(members);
     }
 
     /**
-     * Like {@link #read(HttpServletRequest, List)}, for members of any type. The body must be UTF-8.
+     * Like {@link #read(HttpServletRequest, List)}, for members of any type.
      *
      * @param member called with each member's name; it must read the value
      */
     public static void read(HttpServletRequest request, List<String> known, BiConsumer<String, JsonReader> member)
-            throws IOException {
-        parse(request, known, body -> new JsonReader("The body", new ByteArrayInputStream(body), MAX_BYTES), member);
-    }
-
-    private static void parse(
-            HttpServletRequest request, List<String> known, Function<byte[], JsonReader> open, BiConsumer<String, JsonReader> member)
             throws IOException {
         byte[] body = RequestBody.bounded(request, MAX_BYTES).readAllBytes();
         if (body.length == 0) {
             return;
         }
         RequestHeaders.requireContentType(request, MediaType.APPLICATION_JSON);
-        try (JsonReader json = open.apply(body)) {
+        try (JsonReader json = new JsonReader("The body", new ByteArrayInputStream(body), MAX_BYTES)) {
             json.begin();
             json.object(known, name -> member.accept(name, json));
             json.end();

@@ -1,9 +1,9 @@
 package io.canvass.kv.http.json;
 
+import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.CodingErrorAction;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
+import io.canvass.kv.files.TextFile;
 import io.canvass.kv.http.problem.Excerpt;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
@@ -21,6 +22,7 @@ import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.UploadChecks;
 import io.canvass.kv.service.CommandLimits;
 import io.canvass.raft.core.Bytes;
+import org.yaml.snakeyaml.reader.UnicodeReader;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -35,12 +37,8 @@ import tools.jackson.core.json.JsonFactory;
  * {@link ProblemException} with 400 {@code invalid-request}. Not thread-safe.
  */
 public final class JsonReader implements AutoCloseable {
-    /** Has no limit on the length of numbers, because the bodies that it reads are small. */
-    private static final JsonFactory SMALL_BODIES = JsonFactory.builder()
-            .streamReadConstraints(StreamReadConstraints.builder().maxNumberLength(Integer.MAX_VALUE).build())
-            .build();
-
     private final String what;
+    private final UnicodeReader input;
     private final JsonParser json;
     private final List<String> place = new ArrayList<>();
 
@@ -53,28 +51,16 @@ public final class JsonReader implements AutoCloseable {
         JsonFactory factory = JsonFactory.builder()
                 .streamReadConstraints(StreamReadConstraints.builder()
                         .maxStringLength(maxTextChars)
+                        .maxNumberLength(JsonBody.MAX_BYTES)
                         .build())
                 .build();
-        // Jackson's own decoder lets some malformed UTF-8 pass.
-        this.json = factory.createParser(
-                ObjectReadContext.empty(),
-                new BomSkippingReader(new InputStreamReader(in, StandardCharsets.UTF_8.newDecoder()
-                        .onMalformedInput(CodingErrorAction.REPORT)
-                        .onUnmappableCharacter(CodingErrorAction.REPORT))));
-    }
-
-    private JsonReader(JsonParser json) {
-        this.what = "The body";
-        this.json = json;
-    }
-
-    /** Reads a small body in UTF-8, UTF-16 or UTF-32. */
-    static JsonReader ofAnyUnicode(byte[] body) {
         try {
-            return new JsonReader(SMALL_BODIES.createParser(ObjectReadContext.empty(), body));
-        } catch (JacksonException e) {
-            throw QueryParameters.invalid("The body is not JSON: " + Excerpt.ofMessage(e.getOriginalMessage()) + ".");
+            // Jackson's own decoder lets some malformed UTF-8 pass.
+            this.input = TextFile.reader(in);
+        } catch (IOException _) {
+            throw QueryParameters.invalid(what + " could not be read.");
         }
+        this.json = factory.createParser(ObjectReadContext.empty(), input);
     }
 
     @Override
@@ -96,6 +82,10 @@ public final class JsonReader implements AutoCloseable {
 
     /** Like {@link #end}, for one line of NDJSON. */
     public void endOfLine() {
+        // The body was split at single bytes, so only the first line of UTF-16 could be read.
+        if (!Charset.forName(input.getEncoding()).equals(StandardCharsets.UTF_8)) {
+            throw notUtf8();
+        }
         if (next() != null) {
             throw QueryParameters.invalid(what + " must be one JSON object, with nothing after it. " + UploadChecks.KEEP_LINES);
         }
@@ -223,6 +213,10 @@ public final class JsonReader implements AutoCloseable {
         return guarded(json::nextToken);
     }
 
+    private ProblemException notUtf8() {
+        return QueryParameters.invalid(what + " is not UTF-8, or has a NUL character. Save it as UTF-8.");
+    }
+
     private <T> T guarded(Supplier<T> step) {
         try {
             return step.get();
@@ -234,7 +228,7 @@ public final class JsonReader implements AutoCloseable {
                     .asException();
         } catch (JacksonException e) {
             if (e.getCause() instanceof CharacterCodingException || e.getLocation() == null) {
-                throw QueryParameters.invalid(what + " is not UTF-8.");
+                throw notUtf8();
             }
             throw QueryParameters.invalid(what + " is not JSON at line " + e.getLocation().getLineNr() + ", column "
                     + e.getLocation().getColumnNr() + ": " + Excerpt.ofMessage(e.getOriginalMessage()) + ".");

@@ -3,10 +3,9 @@ package io.canvass.kv.tools.folder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 
 import io.canvass.kv.syntax.FileText;
-import io.canvass.kv.syntax.FileText.Format;
-import io.canvass.kv.tools.cli.Arguments;
 import io.canvass.kv.tools.cli.Printable;
 
 /** Shows the lines that differ between two versions of a file. It shows no others, because they may hold secrets. */
@@ -17,14 +16,14 @@ final class LineDiff {
     private LineDiff() {}
 
     /** The lines to print, without characters that a terminal would act on. */
-    static List<String> of(String key, byte[] before, byte[] after) {
-        String old = FileText.decode(Format.of(key), before);
-        String next = FileText.decode(Format.of(key), after);
-        if ((old + next).chars().anyMatch(c -> c == 0 || c == Arguments.REPLACEMENT)) {
+    static List<String> of(byte[] before, byte[] after) {
+        Optional<String> old = FileText.decode(before);
+        Optional<String> next = FileText.decode(after);
+        if (old.isEmpty() || next.isEmpty()) {
             return List.of("(binary, " + after.length + " bytes)");
         }
-        List<String> from = old.lines().toList();
-        List<String> to = next.lines().toList();
+        List<String> from = old.get().lines().toList();
+        List<String> to = next.get().lines().toList();
         if (from.equals(to)) {
             return before.length == 0 ? List.of() : List.of("(only the encoding or the line ends differ)");
         }

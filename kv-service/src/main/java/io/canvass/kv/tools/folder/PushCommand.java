@@ -208,7 +208,7 @@ public final class PushCommand implements Callable<Integer> {
         // The value of a key that never was in the folder may be a secret.
         List<String> lines = change.action() == Action.DELETE || !detail.equalsIgnoreCase("full")
                 ? List.of()
-                : LineDiff.of(change.key().toUtf8(), change.before().array(), change.after().array());
+                : LineDiff.of(change.before().array(), change.after().array());
         PrintWriter out = Output.of(spec);
         if (cluster.json()) {
             ObjectNode line = ApiJson.object().put("action", change.action().word());

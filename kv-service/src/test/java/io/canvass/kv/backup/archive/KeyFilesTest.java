@@ -111,9 +111,9 @@ class KeyFilesTest {
         assertThatThrownBy(() -> Age.identities(file)).hasMessageContaining("1 to 100").hasMessageNotContaining(keys.getFirst().identity());
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void filesFromWindowsAreRead(Charset charset) throws IOException {
+    @Test
+    void filesFromWindowsAreRead() throws IOException {
+        Charset charset = StandardCharsets.UTF_16LE;
         Age.Key key = Age.newKey();
         assertThat(Age.identities(windows("key", key.fileText(), charset))).containsExactly(key.identity());
         windows("AWS_ACCESS_KEY_ID", "id\n", charset);

@@ -289,6 +289,14 @@ class BatchTest extends ApiTest {
     }
 
     @Test
+    void noLineOfUtf16IsApplied() {
+        byte[] body = "\uFEFF{\"put\":{\"key\":\"b\",\"value\":\"2\"}}\n".repeat(2).getBytes(StandardCharsets.UTF_16LE);
+        Wire.Reply reply = http.call("POST", "/v1/batch", body, "Content-Type: application/x-ndjson");
+        assertThat(reply.text()).contains("Save it as UTF-8");
+        assertThat(store.contents()).isEmpty();
+    }
+
+    @Test
     void parserMessagesAreNotTruncated() {
         String detail = imported("x{\"key\":\"a\",\"value\":\"1\"}\n").json().path("detail").asString();
         assertThat(detail).contains("is not JSON at line 1, column").doesNotContain("…");

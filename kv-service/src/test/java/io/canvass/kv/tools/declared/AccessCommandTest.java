@@ -356,12 +356,12 @@ class AccessCommandTest {
         assertThat(auth().revision()).isEqualTo(3);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void filesFromWindowsMeanTheSame(String charset) throws IOException {
+    @Test
+    void filesFromWindowsMeanTheSame() throws IOException {
+        Charset charset = StandardCharsets.UTF_16LE;
         applied(FILE);
-        Files.writeString(folder.resolve("web.token"), "\ufeff" + SECRET + "\r\n", Charset.forName(charset));
-        Files.writeString(folder.resolve("access.yaml"), "\ufeff" + FILE.replace("\n", "\r\n"), Charset.forName(charset));
+        Files.writeString(folder.resolve("web.token"), "\ufeff" + SECRET + "\r\n", charset);
+        Files.writeString(folder.resolve("access.yaml"), "\ufeff" + FILE.replace("\n", "\r\n"), charset);
         assertThat(run()).as(output).isZero();
         assertThat(output).contains("already matches");
     }

@@ -64,7 +64,9 @@ class PushCommandTest extends FolderCommands {
         for (Map.Entry<String, byte[]> file : contents.entrySet()) {
             write(file.getKey(), file.getValue());
         }
-        assertThat(push(DONE, "--diff=full")).contains("+1: a: \u00fc", "+1: a=\u00fc", "(binary, 5 bytes)");
+        assertThat(push(REFUSED)).contains("old.properties", "Save the file as UTF-8");
+        assertThat(push(DONE, "--diff=full", "--unchecked=old.properties"))
+                .contains("+1: a: \u00fc", "(binary, 5 bytes)");
 
         folder = top.resolve("copy");
         pull(DONE);

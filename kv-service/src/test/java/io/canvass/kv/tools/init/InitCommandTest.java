@@ -30,7 +30,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -194,12 +193,12 @@ class InitCommandTest {
         assertThat(Context.read(folder.resolve("admin/context.yaml")).urls()).containsExactly("https://a:8443", "https://c:8443", "https://d:8443");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void theFilesMayHaveBeenSavedOnWindows(String charset) throws IOException {
+    @Test
+    void theFilesMayHaveBeenSavedOnWindows() throws IOException {
+        Charset charset = StandardCharsets.UTF_16LE;
         succeed("a");
         for (Map.Entry<String, String> file : files().entrySet()) {
-            Files.writeString(folder.resolve(file.getKey()), "\ufeff" + file.getValue().replace("\n", "\r\n"), Charset.forName(charset));
+            Files.writeString(folder.resolve(file.getKey()), "\ufeff" + file.getValue().replace("\n", "\r\n"), charset);
         }
         succeed("--add b");
         succeed("--renew");

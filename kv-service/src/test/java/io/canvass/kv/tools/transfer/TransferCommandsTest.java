@@ -2,6 +2,7 @@ package io.canvass.kv.tools.transfer;
 
 import java.io.IOException;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,7 +17,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -78,11 +78,10 @@ class TransferCommandsTest extends SecuredNode {
         assertThat(folder).isDirectoryNotContaining("glob:**.partial");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
-    void consulsExportIsReadInEveryEncoding(String charset) throws IOException {
-        for (String text : List.of(CONSUL, "\ufeff" + CONSUL.replace("\n", "\r\n"))) {
-            Path file = Files.writeString(folder.resolve("consul"), text, Charset.forName(charset));
+    @Test
+    void consulsExportIsReadInUtf8AndUtf16() throws IOException {
+        for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16)) {
+            Path file = Files.writeString(folder.resolve("consul"), CONSUL.replace("\n", "\r\n"), charset);
             assertThat(run("import", file)).contains("Imported 2 keys", "Skipped 1 key", "flags of 1 key");
             assertThat(run("get", "dir/grün")).isEqualTo("a\r\nb\n");
             assertThat(run("del", "--prefix", "dir/")).isEqualTo("deleted 2\n");
