@@ -38,7 +38,7 @@ final class FakeKubernetes implements AutoCloseable {
         this.onDelete = onDelete;
         pod = POD.formatted("first", podRevision, 5, "False");
         Map<String, String> files = Map.of("url", "http://127.0.0.1:" + server.getAddress().getPort(), "token", "secret",
-                "namespace", "stores", "job", "kv-preflight", "template", TEMPLATE.formatted("new"));
+                "namespace", "stores", "job", "kv-preflight", "seconds", "120", "template", TEMPLATE.formatted("new"));
         for (Map.Entry<String, String> file : files.entrySet()) {
             Files.writeString(folder.resolve(file.getKey()), file.getValue());
         }

@@ -82,10 +82,11 @@ class PodRolloutTest {
             members.add("{\"id\":\"%s\",\"url\":\"%s\",\"connected\":%b,\"lag\":0}"
                     .formatted(id, answering ? url("/" + id) : refusing(), !pod.equals("down")));
             answers.put("/" + id + "/readyz", "{\"status\":\"UP\"}");
-            answers.put("/" + id + "/actuator/info", "{\"pod\":{\"revision\":\"" + parts.getFirst() + "\"}}");
-            answers.put("/" + id + "/v1/version", "{\"version\":\"1.4.0\"}");
-            answers.put("/" + id + "/actuator/health/cluster/raft", "{\"status\":\"UP\",\"details\":{\"nodeId\":\"%s\",\"alarms\":[%s]}}"
-                    .formatted(id, parts.size() > 1 ? '"' + parts.getLast() + '"' : ""));
+            answers.put("/" + id + "/v1/version",
+                    "{\"version\":\"1.4.0\",\"podRevision\":\"%s\"}".formatted(parts.getFirst()));
+            String alarm = parts.size() > 1 ? "{\"node\":\"%s\",\"code\":\"%s\"}".formatted(id, parts.getLast()) : "";
+            answers.put("/" + id + "/v1/cluster/status",
+                    "{\"node\":\"%1$s\",\"members\":[{\"id\":\"%1$s\"}],\"alarms\":[%2$s]}".formatted(id, alarm));
         }
         answers.put("/v1/cluster", "{\"source\":{\"id\":\"kv-0\",\"leads\":true},\"leader\":{\"id\":\"kv-0\"},\"members\":" + members + "}");
     }
@@ -133,10 +134,8 @@ class PodRolloutTest {
     }
 
     @Test
-    void aPodReportsItsRevisionWithoutTheActuator() {
+    void aPodThatHasTheRevisionDoesNotRestart() {
         cluster("old new old");
-        answers.keySet().removeIf(path -> path.endsWith("/actuator/info"));
-        answers.put("/kv-1/v1/version", "{\"podRevision\":\"new\"}");
         assertThat(preflight()).isEqualTo(ExitStatus.DONE);
         assertThat(out.toString()).contains("restarts   kv-2, kv-0");
     }
@@ -186,10 +185,38 @@ class PodRolloutTest {
     @Test
     void aClusterOfAnotherMajorVersionIsUpgraded() {
         cluster("old old old");
-        protocol(11);
+        protocol(Commands.FLOOR);
         answers.replaceAll((_, answer) -> answer.replace("1.4.0", "0.1.0-SNAPSHOT"));
         assertThat(preflight()).as("%s", out).isEqualTo(ExitStatus.DONE);
         assertThat(out.toString()).contains("OK        protocol").doesNotContain("WARNING   version");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, 0", "9, 1", "13, 2"})
+    void podsBelowTheFloorAreNotReplacedOneByOne(int version, String partition, @TempDir Path folder)
+            throws IOException {
+        cluster("old down old");
+        protocol(version);
+        try (FakeKubernetes kubernetes = new FakeKubernetes(folder, "old", 0, () -> {})) {
+            options.putAll(Map.of("--repair", folder.toString(), "--partition", partition));
+            assertThat(preflight()).as("%s", out).isEqualTo(ExitStatus.REFUSED);
+            assertThat(kubernetes.changes()).isEmpty();
+            assertThat(out.toString()).contains("FAILED    protocol", "once.onDelete", "delete all pods at once");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, old old old", "9, old down old", "13, old old:CORRUPT old"})
+    void podsBelowTheFloorMayBeReplacedTogether(int version, String pods, @TempDir Path folder) throws IOException {
+        cluster(pods);
+        protocol(version);
+        answers.keySet().removeIf(path -> path.endsWith("/v1/cluster/status"));
+        try (FakeKubernetes kubernetes = new FakeKubernetes(folder, "old", 0, () -> {})) {
+            options.putAll(Map.of("--repair", folder.toString(), "--partition", "3"));
+            assertThat(preflight()).as("%s", out).isEqualTo(ExitStatus.DONE);
+            assertThat(kubernetes.changes()).isEmpty();
+            assertThat(out.toString()).contains("WARNING   protocol", "delete all pods at once");
+        }
     }
 
     @Test

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -37,13 +38,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Uses one fake server for all nodes. */
 @Tag("gate")
 class PreflightTest {
-    private static final String HEALTH = "/actuator/health/cluster/raft";
+    private static final String STATUS = "/v1/cluster/status";
 
     @TempDir
     private Path folder;
@@ -68,7 +70,7 @@ class PreflightTest {
         server.start();
         for (int n = 1; n <= 3; n++) {
             answers.put("/n" + n + "/v1/version", "{\"version\":\"1.3.2\"}");
-            answers.put("/n" + n + HEALTH, health(n, "UP", ""));
+            answers.put("/n" + n + STATUS, status(n, ""));
         }
         answers.put("/n1/v1/cluster", cluster(0, "true"));
         answers.put("/n2/v1/cluster", cluster(0, "true").replace("\"leads\":true", "\"leads\":false"));
@@ -100,10 +102,15 @@ class PreflightTest {
         return "http://127.0.0.1:" + server.getAddress().getPort() + "/n" + node;
     }
 
-    private static String health(int n, String status, String alarm) {
-        return "{\"status\":\"" + status + "\",\"details\":{\"nodeId\":\"n" + n + "\",\"alarms\":[" + alarm + "],\"checks\":{"
-                + "\"hasLeader\":\"ok\",\"votingMember\":\"The node decides nothing\",\"caughtUp\":\""
-                + (status.equals("UP") ? "ok" : "Not yet") + "\"}}}";
+    /** What a node says of itself. */
+    private static String status(int n, String notReady, String... alarms) {
+        List<String> list = Stream.of(alarms)
+                .map(code -> "{\"node\":\"n%d\",\"code\":\"%s\",\"detail\":\"Why.\"}".formatted(n, code))
+                .toList();
+        return """
+                {"clusterId":"00000000-0000-0007-0000-000000000007","node":"n%1$d",
+                 "members":[{"id":"n%1$d"%2$s}],"alarms":%3$s}
+                """.formatted(n, notReady.isEmpty() ? "" : ",\"notReady\":\"" + notReady + "\"", list);
     }
 
     private String cluster(long lagOfThird, String connected) {
@@ -142,16 +149,15 @@ class PreflightTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             "role"    | "role"     | 0 | WARNING   n3         alarm: MIGRATING: Soon.
-            "role"    | "notReady" | 1 | FAILED    n3         its health is OUT_OF_SERVICE: Why.
-            "role"    | "noLeader" | 1 | FAILED    n3         its health is OUT_OF_SERVICE: Why.
+            "role"    | "notReady" | 1 | FAILED    n3         not in service: Why.
+            "role"    | "noLeader" | 1 | FAILED    n3         not in service: Why.
             "id":"n3" | "id":"n4"  | 1 | it is not a member
             MIGRATING | CORRUPT    | 1 | FAILED    n3         alarm: CORRUPT: Soon.
             n3        | n2         | 1 | leads to n2, not n3
             0007      | 0008       | 1 | does not describe this cluster
             """)
-    void aMemberWhoseActuatorIsElsewhereIsCheckedThroughTheApi(String from, String to, int status, String words) {
-        answers.remove("/n3" + HEALTH);
-        answers.put("/n3/v1/cluster/status", """
+    void aMemberIsJudgedByWhatItSaysOfItself(String from, String to, int status, String words) {
+        answers.put("/n3" + STATUS, """
                 {"clusterId":"00000000-0000-0007-0000-000000000007","node":"n3",
                  "members":[{"id":"n1","notReady":"Other."},{"id":"n3","role":"Why."}],
                  "alarms":[{"node":"n1","code":"STUCK"},{"node":"n3","code":"MIGRATING","detail":"Soon."}]}
@@ -188,11 +194,11 @@ class PreflightTest {
 
     @Test
     void anUnreachableMemberOrAnAlarmFails() {
-        answers.remove("/n3" + HEALTH);
-        answers.put("/n2" + HEALTH, health(2, "UP", "\"the disk hangs\",\"DISK_LOW\""));
+        answers.remove("/n3" + STATUS);
+        answers.put("/n2" + STATUS, status(2, "", "DISK_SLOW", "DISK_LOW"));
         assertThat(preflight()).isEqualTo(ExitStatus.REFUSED);
         assertThat(out.toString()).contains(
-                "FAILED    n3         missing", "FAILED    n2         alarms: the disk hangs; DISK_LOW");
+                "FAILED    n3         missing", "FAILED    n2         alarms: DISK_SLOW: Why. DISK_LOW: Why.");
     }
 
     /** Sets the highest protocol version of n1, n2 and so on. The other members report none. */
@@ -208,8 +214,8 @@ class PreflightTest {
 
     @ParameterizedTest
     @CsvSource({
-        "0.1.0-SNAPSHOT, 4, 1.0.0", "0.1.0-SNAPSHOT, 11, 1.0.0-rc.1", "1.0.0, 13, 1.7.0", "2.0.0, 13, 1.0.0",
-        "unknown, 13, 1.0.0"
+        "0.1.0-SNAPSHOT, 14, 1.0.0", "0.1.0-SNAPSHOT, 14, 1.0.0-rc.1", "1.0.0, 15, 1.7.0", "2.0.0, 15, 1.0.0",
+        "unknown, 14, 1.0.0"
     })
     void releaseNumbersDoNotDecideAnUpgrade(String running, int protocol, String target) {
         answers.replaceAll((_, answer) -> answer.replace("1.3.2", running));
@@ -225,17 +231,39 @@ class PreflightTest {
         protocols(newest, newest, newest);
         assertThat(preflight()).isEqualTo(ExitStatus.DONE);
         assertThat(out.toString()).contains("OK        rollback").doesNotContain("final");
-        protocols(newest, 11, newest);
+        protocols(newest, 14, newest);
         assertThat(preflight()).isEqualTo(ExitStatus.DONE);
         assertThat(out.toString())
-                .contains("WARNING   rollback   the upgrade becomes final", "set kv.raft.protocol-version=11 on one");
+                .contains("WARNING   rollback   the upgrade becomes final", "set kv.raft.protocol-version=14 on one");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4, 9, 13})
+    void aMemberBelowTheFloorFailsWithBothWaysOut(int version) {
+        protocols(14, version, 14);
+        answers.remove("/n2" + STATUS);
+        assertThat(preflight()).isEqualTo(ExitStatus.REFUSED);
+        assertThat(out.toString().lines().filter(line -> line.startsWith("FAILED"))).singleElement().asString()
+                .contains("protocol   n2 uses version " + version + ", but this release supports 14 to")
+                .contains("first remove that setting", "save a snapshot", "stop all nodes, and start all")
+                .contains("upgrade.md#from-a-build-before-83dda8c7");
+        assertThat(out.toString()).doesNotContain("rollback");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 0, 1, true", "1, 14, 13, true", "3, 0, 0, true", "1, 0, 14, false", "3, 0, 14, false"})
+    void aCapThatTheMemberListDoesNotShowIsFound(int node, int listed, int own, boolean refused) {
+        protocols(node == 1 ? listed : 14, 14, node == 3 ? listed : 14);
+        answers.put("/n" + node + "/actuator/info", "{\"protocol\":{\"min\":0,\"max\":" + own + "}}");
+        assertThat(preflight()).as("%s", out).isEqualTo(refused ? ExitStatus.REFUSED : ExitStatus.DONE);
+        assertThat(out.toString().contains("n" + node + " uses version " + own)).isEqualTo(refused);
     }
 
     @Test
-    void aMemberBelowTheOldestSupportedProtocolFails() {
-        protocols(4, 3, 4);
-        assertThat(preflight()).isEqualTo(ExitStatus.REFUSED);
-        assertThat(out.toString()).contains("FAILED    protocol   n2 uses version 3, but this release supports 4 to");
+    void theRecordedVersionOfAMemberThatMissedTheUpgradeIsNoObstacle() {
+        protocols(15, 15, 9);
+        assertThat(preflight()).as("%s", out).isEqualTo(ExitStatus.DONE);
+        assertThat(out.toString()).contains("OK        protocol   the cluster uses version 14;");
     }
 
     @Test
@@ -260,41 +288,40 @@ class PreflightTest {
 
     @Test
     void aMigrationCausesOnlyAWarning() {
-        answers.put("/n2" + HEALTH, health(2, "UP", "\"MIGRATING: in progress\""));
+        answers.put("/n2" + STATUS, status(2, "", "MIGRATING"));
         assertThat(preflight()).isEqualTo(ExitStatus.DONE);
         assertThat(out.toString()).contains("WARNING   n2         alarm: MIGRATING");
     }
 
     @Test
     void aCertificateBlocksTheRolloutOnlyAfterItsExpiry() {
-        answers.put("/n2" + HEALTH, health(2, "UP", "\"CERTIFICATE_EXPIRING: tomorrow\""));
+        answers.put("/n2" + STATUS, status(2, "", "CERTIFICATE_EXPIRING"));
         assertThat(preflight()).isEqualTo(ExitStatus.DONE);
         assertThat(out.toString()).contains("WARNING   n2         alarm: CERTIFICATE_EXPIRING");
-        answers.put("/n2" + HEALTH, health(2, "UP", "\"CERTIFICATE_EXPIRED: yesterday\""));
+        answers.put("/n2" + STATUS, status(2, "", "CERTIFICATE_EXPIRED"));
         assertThat(preflight()).isEqualTo(ExitStatus.REFUSED);
     }
 
     @Test
     void failingBackupsDoNotBlockTheRolloutThatFixesThem() {
-        answers.put("/n2" + HEALTH, health(2, "UP", "\"BACKUP_FAILED: no such bucket\""));
+        answers.put("/n2" + STATUS, status(2, "", "BACKUP_FAILED"));
         assertThat(preflight()).isEqualTo(ExitStatus.DONE);
         assertThat(out.toString()).contains("WARNING   n2         alarm: BACKUP_FAILED");
     }
 
     @Test
     void aMemberOutOfServiceFailsWithAReason() {
-        answers.put("/n3" + HEALTH, health(3, "OUT_OF_SERVICE", ""));
+        answers.put("/n3" + STATUS, status(3, "Not yet."));
         assertThat(preflight()).isEqualTo(ExitStatus.REFUSED);
-        assertThat(out.toString()).contains("FAILED    n3         its health is OUT_OF_SERVICE: The node decides nothing; Not yet");
-        answers.put("/n1/v1/cluster", cluster(0, "true").replace(
-                "\"id\":\"n3\",\"role\":\"FOLLOWER\",\"voter\":true", "\"id\":\"n3\",\"role\":\"FOLLOWER\",\"voter\":false"));
-        preflight();
-        assertThat(out.toString()).as("an observer").contains("FAILED    n3         its health is OUT_OF_SERVICE: Not yet");
+        assertThat(out.toString()).contains("FAILED    n3         not in service: Not yet.");
+        answers.put("/n3" + STATUS, "{\"detail\":\"The node starts.\"}");
+        assertThat(preflight()).isEqualTo(ExitStatus.REFUSED);
+        assertThat(out.toString()).contains("does not describe this cluster: The node starts.");
     }
 
     @Test
     void aUrlThatLeadsToAnotherNodeFails() {
-        answers.put("/n3" + HEALTH, health(2, "UP", ""));
+        answers.put("/n3" + STATUS, status(2, ""));
         assertThat(preflight()).isEqualTo(ExitStatus.REFUSED);
         assertThat(out.toString()).contains("FAILED    n3         its URL " + url(3) + " leads to n2, not n3")
                 .doesNotContain("n3         runs");
@@ -332,12 +359,12 @@ class PreflightTest {
 
     @Test
     void theLastScheduledBackupCounts() throws IOException {
-        String status = "/n1/v1/cluster/status";
-        answers.put(status, "{\"backup\":{\"destination\":\"s3://backups\"}}");
+        String rest = "," + status(1, "").substring(1);
+        answers.put("/n1" + STATUS, "{\"backup\":{\"destination\":\"s3://backups\"}" + rest);
         assertThat(snapshot(folder, "24")).startsWith("WARNING").contains("no good backup in s3://backups");
         String name = "canvass-20260102T030405Z-r2-000000000007-n1.snapshot.age";
-        answers.put(status, "{\"backup\":{\"destination\":\"s3://backups\",\"last\":{\"name\":\"" + name
-                + "\",\"time\":\"2026-01-02T03:04:05Z\"}}}");
+        answers.put("/n1" + STATUS, "{\"backup\":{\"destination\":\"s3://backups\",\"last\":{\"name\":\"" + name
+                + "\",\"time\":\"2026-01-02T03:04:05Z\"}}" + rest);
         Path encrypted = Files.write(folder.resolve(name), Encrypted.of(new byte[1], Age.newKey()));
         for (Path source : List.of(Path.of("s3://backups"), folder, encrypted)) {
             assertThat(snapshot(source, "87600")).startsWith("OK        snapshot   made 2026-01-02T03:04:05Z");
@@ -347,7 +374,7 @@ class PreflightTest {
                 .contains("different cluster");
         assertThat(snapshot(Files.copy(encrypted, folder.resolve("my.age")), "87600")).contains("age is unknown");
 
-        answers.put("/n2" + HEALTH, health(2, "UP", "\"STARTED_EMPTY: an earlier backup has data\""));
+        answers.put("/n2" + STATUS, status(2, "", "STARTED_EMPTY"));
         assertThat(preflight("--max-snapshot-age", "87600")).isEqualTo(ExitStatus.DONE);
         assertThat(out.toString())
                 .contains("the scheduled backup " + name, "WARNING   n2         alarm: STARTED_EMPTY");
@@ -356,7 +383,7 @@ class PreflightTest {
     @ParameterizedTest
     @CsvSource({"3,2,0,true", "5,3,0,true", "5,3,1,false", "2,2,0,false"})
     void aBrokenLinkRefusesOnlyARolloutThatNeedsIt(int voters, int needed, int tolerance, boolean refused) {
-        answers.put("/n1" + HEALTH, health(1, "UP", "\"LINK_BROKEN: the link between n2 and n3 is broken\""));
+        answers.put("/n1" + STATUS, status(1, "", "LINK_BROKEN"));
         answers.put("/n1/v1/cluster", """
                 {"failureTolerance":%d,"quorum":{"voters":%d,"reachable":%d,"needed":%d},
                 """.formatted(tolerance, voters, voters, needed) + cluster(0, "true").substring(1));
@@ -439,9 +466,9 @@ class PreflightTest {
      */
     @Test
     void deletingAMembersPodFailsEvenIfTheReplicaCountMatches() {
-        answers.replaceAll((_, answer) -> answer.replaceAll("(\"id\"|\"nodeId\"):\"n1\"", "$1:\"n-2\"")
-                .replaceAll("(\"id\"|\"nodeId\"):\"n2\"", "$1:\"n-3\"")
-                .replaceAll("(\"id\"|\"nodeId\"):\"n3\"", "$1:\"n-14\""));
+        answers.replaceAll((_, answer) -> answer.replaceAll("(\"id\"|\"node\"):\"n1\"", "$1:\"n-2\"")
+                .replaceAll("(\"id\"|\"node\"):\"n2\"", "$1:\"n-3\"")
+                .replaceAll("(\"id\"|\"node\"):\"n3\"", "$1:\"n-14\""));
         assertThat(preflight()).as("nodes outside Kubernetes: " + out).isEqualTo(ExitStatus.DONE);
         assertThat(preflight("--pods", "other")).as("others' pods").isEqualTo(ExitStatus.DONE);
         assertThat(preflight("--pods", "n")).isEqualTo(ExitStatus.REFUSED);
