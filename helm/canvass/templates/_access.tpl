@@ -35,7 +35,6 @@
 {{- $tokens = append $tokens (set (omit $token "existingSecret" "key") "tokenFile" (printf "/etc/canvass/access/token-%d" $i)) }}
 {{- end }}
 {{- $file := set (pick .Values.access "roles" "certificates") "tokens" $tokens }}
-{{- /* Only if there are some, because earlier releases reject the name. */}}
 {{- if .Values.access.identities }}
 {{- $_ := set $file "identities" .Values.access.identities }}
 {{- end }}

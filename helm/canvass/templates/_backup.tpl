@@ -23,7 +23,7 @@
 {{- else }}
 {{- $_ := set $env "S3_CREDENTIALSFILE" "/etc/canvass/s3" }}
 {{- end }}
-{{- /* Only those that are set, because the image of an earlier release would reject them. */}}
+{{- /* Only those that are set, because a change of the settings restarts every pod. */}}
 {{- range $name, $value := dict "PROXY" $s3.proxy "SERVERSIDEENCRYPTION" $s3.serverSideEncryption "KMSKEYID" $s3.kmsKeyId }}
 {{- if $value }}
 {{- $_ := set $env (print "S3_" $name) $value }}

@@ -61,11 +61,9 @@ kv.security.insecure: "true"
 {{- get $byMode (last (splitList ":" .)) }}
 {{- end -}}
 
-{{/* The value of canvass.peers in a StatefulSet. Takes the root context and the StatefulSet. */}}
+{{/* The value of canvass.peers in a StatefulSet, which it takes as live. */}}
 {{- define "canvass.livePeers" -}}
-{{- $root := .root }}
-{{- $data := default dict (lookup "v1" "ConfigMap" $root.Release.Namespace .live.metadata.name).data }}
-{{- $settings := dig "spec" "template" "metadata" "annotations" "canvass.io/application.yaml" (get $data "application.yaml") .live | fromYaml }}
+{{- $settings := dig "spec" "template" "metadata" "annotations" "canvass.io/application.yaml" "" .live | fromYaml }}
 {{- with get $settings "kv.peer.tls.mode" }}{{ ternary "chart" "own" (eq (get $settings "kv.peer.tls.bundle") "canvass-peers") }}:{{ . }}
 {{- else }}off
 {{- end }}

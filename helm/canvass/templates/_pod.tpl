@@ -55,7 +55,7 @@ spec:
 - name: JAVA_TOOL_OPTIONS
   value: -XX:MaxRAMPercentage={{ . }}
 {{- end }}
-# Shown in /actuator/info, so that the preflight knows which pods a change restarts.
+# Shown in /v1/version and /actuator/info, so that the preflight knows which pods a change restarts.
 - name: MANAGEMENT_INFO_ENV_ENABLED
   value: "true"
 - name: INFO_POD_REVISION

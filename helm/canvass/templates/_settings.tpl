@@ -27,7 +27,7 @@ server.ssl.client-auth: {{ .Values.tls.clientAuth | quote }}
 {{- end }}
 {{- end }}
 {{- include "canvass.peerSettings" . }}
-{{- /* Only if it is off, because images of earlier releases reject the name. */}}
+{{- /* Only if it is off, because a change of the settings restarts every pod. */}}
 {{- if not (include "canvass.console" .) }}
 kv.console.enabled: "false"
 {{- end }}

@@ -145,22 +145,6 @@ data:
   replicas: "5"
   peers: "own:require"
   port: "8080"
-  application.yaml: |
-    # Not read by this chart's pods. Their settings are in the annotation canvass.io/application.yaml.
-    server.address: "0.0.0.0"
-    spring.ssl.bundle.pem.canvass.keystore.certificate: "file:/etc/canvass/tls/tls.crt"
-    spring.ssl.bundle.pem.canvass.keystore.private-key: "file:/etc/canvass/tls/tls.key"
-    spring.ssl.bundle.pem.canvass.truststore.certificate: "file:/etc/canvass/tls/ca.crt"
-    spring.ssl.bundle.pem.canvass.reload-on-update: "true"
-    server.ssl.bundle: "canvass"
-    server.ssl.client-auth: "none"
-    kv.peer.tls.bundle: "canvass"
-    kv.peer.tls.mode: "require"
-    kv.peer.tls.identity: "dns:{id}.kv-canvass-headless.stores.svc.cluster.local"
-    kv.security.authentication: "true"
-    kv.security.admin-token-file: "/etc/canvass/admin/token"
-    "kv.history.max-revisions": "2000000"
-    "kv.raft.election-timeout": "2s"
 ---
 # Source: canvass/templates/backup.yaml
 apiVersion: v1
@@ -588,7 +572,7 @@ spec:
               value: /etc/canvass/admin/token
             - name: SPRING_CONFIG_ADDITIONALLOCATION
               value: file:/etc/canvass/config/
-            # Shown in /actuator/info, so that the preflight knows which pods a change restarts.
+            # Shown in /v1/version and /actuator/info, so that the preflight knows which pods a change restarts.
             - name: MANAGEMENT_INFO_ENV_ENABLED
               value: "true"
             - name: INFO_POD_REVISION
@@ -1017,8 +1001,7 @@ spec:
                 export KV_BACKUP_S3_CREDENTIALSFILE=/etc/canvass/s3/absent
               fi
               
-              # Status 2 means that the image is of an earlier release, which lacks this command.
-              kvctl check-settings || [ $? = 2 ] ||
+              kvctl check-settings ||
                 refuse "Correct config, extraEnv, scheduledBackup, resources.limits.memory or the certificate, as the message above says."
               
               # An installation has no cluster to check.
@@ -1035,7 +1018,7 @@ spec:
               fi
               case $INSTALLED_VOTERS in *=http://*) PLAIN=true ;; esac
               [ -z "${PLAIN:-}" ] || urls=${urls:+$urls,}http://$service
-              export KVCTL_SERVICE_URLS="$urls" KVCTL_CURRENT_REPLICAS="${INSTALLED_REPLICAS:-${RENDERED_REPLICAS:-0}}"
+              export KVCTL_SERVICE_URLS="$urls" KVCTL_CURRENT_REPLICAS="${INSTALLED_REPLICAS:-0}"
               kvctl "$@" ||
                 refuse "See the FAILED lines. To replace a broken pod yourself, upgrade with --set once.onDelete=\`date +%s\`."
             - kvctl
@@ -1094,7 +1077,6 @@ spec:
               value: /etc/canvass/admin/token
             - name: SPRING_CONFIG_ADDITIONALLOCATION
               value: file:/etc/canvass/config/
-            # Options of kvctl are variables, because the image of an earlier release would refuse unknown arguments.
             - name: KVCTL_REVISION
               value: "ea0fcddcf2af222e"
             # This pod lacks the nodes' disks and keys, and the Secrets that the change creates.

@@ -154,17 +154,6 @@ data:
   replicas: "3"
   peers: "chart:require"
   port: "8080"
-  application.yaml: |
-    # Not read by this chart's pods. Their settings are in the annotation canvass.io/application.yaml.
-    server.address: "0.0.0.0"
-    spring.ssl.bundle.pem.canvass-peers.keystore.certificate: "file:/etc/canvass/peers/tls.crt"
-    spring.ssl.bundle.pem.canvass-peers.keystore.private-key: "file:/etc/canvass/peers/tls.key"
-    spring.ssl.bundle.pem.canvass-peers.truststore.certificate: "file:/etc/canvass/peers/ca.crt"
-    spring.ssl.bundle.pem.canvass-peers.reload-on-update: "true"
-    kv.peer.tls.bundle: "canvass-peers"
-    kv.peer.tls.mode: "require"
-    kv.security.authentication: "true"
-    kv.security.admin-token-file: "/etc/canvass/admin/token"
 ---
 # Source: canvass/templates/peer-secret.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -559,7 +548,7 @@ spec:
               value: /etc/canvass/admin/token
             - name: SPRING_CONFIG_ADDITIONALLOCATION
               value: file:/etc/canvass/config/
-            # Shown in /actuator/info, so that the preflight knows which pods a change restarts.
+            # Shown in /v1/version and /actuator/info, so that the preflight knows which pods a change restarts.
             - name: MANAGEMENT_INFO_ENV_ENABLED
               value: "true"
             - name: INFO_POD_REVISION
@@ -975,8 +964,7 @@ spec:
                 export KV_BACKUP_S3_CREDENTIALSFILE=/etc/canvass/s3/absent
               fi
               
-              # Status 2 means that the image is of an earlier release, which lacks this command.
-              kvctl check-settings || [ $? = 2 ] ||
+              kvctl check-settings ||
                 refuse "Correct config, extraEnv, scheduledBackup, resources.limits.memory or the certificate, as the message above says."
               
               # An installation has no cluster to check.
@@ -993,7 +981,7 @@ spec:
               fi
               case $INSTALLED_VOTERS in *=http://*) PLAIN=true ;; esac
               [ -z "${PLAIN:-}" ] || urls=${urls:+$urls,}http://$service
-              export KVCTL_SERVICE_URLS="$urls" KVCTL_CURRENT_REPLICAS="${INSTALLED_REPLICAS:-${RENDERED_REPLICAS:-0}}"
+              export KVCTL_SERVICE_URLS="$urls" KVCTL_CURRENT_REPLICAS="${INSTALLED_REPLICAS:-0}"
               kvctl "$@" ||
                 refuse "See the FAILED lines. To replace a broken pod yourself, upgrade with --set once.onDelete=\`date +%s\`."
             - kvctl
@@ -1026,7 +1014,6 @@ spec:
               value: /etc/canvass/admin/token
             - name: SPRING_CONFIG_ADDITIONALLOCATION
               value: file:/etc/canvass/config/
-            # Options of kvctl are variables, because the image of an earlier release would refuse unknown arguments.
             - name: KVCTL_REVISION
               value: "1a86380cc7f785b7"
             # This pod lacks the nodes' disks and keys, and the Secrets that the change creates.

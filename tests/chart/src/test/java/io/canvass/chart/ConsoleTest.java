@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class ConsoleTest {
     private static final String SET = "three-nodes";
 
-    /** An image of an earlier release would not start with the setting. */
+    /** A new line in the settings would restart every pod. */
     @Test
     void theConsoleIsOnWithoutASetting() {
         assertThat(Chart.manifests(SET)).doesNotContain("kv.console");

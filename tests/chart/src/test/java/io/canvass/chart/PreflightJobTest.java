@@ -121,9 +121,8 @@ class PreflightJobTest {
         assertThat(run(Manifests.of("tls-by-secret"), Map.of())).isEqualTo(new Result(0, "ran check-settings certificate=\n"));
     }
 
-    /** An image of an earlier release has no check-settings, and returns 2. */
     @ParameterizedTest
-    @CsvSource({"0, 0, 0", "1, 0, 1", "2, 0, 0", "137, 0, 1", "0, 1, 1", "0, 2, 1", "0, 3, 1"})
+    @CsvSource({"0, 0, 0", "1, 0, 1", "2, 0, 1", "137, 0, 1", "0, 1, 1", "0, 2, 1", "0, 3, 1"})
     void eitherCheckStopsTheChange(String settings, String cluster, int expected) throws Exception {
         statuses.putAll(Map.of("SETTINGS_STATUS", settings, "CLUSTER_STATUS", cluster));
         Result result = run(Manifests.of("three-nodes"), installed("three-nodes"));
@@ -136,7 +135,7 @@ class PreflightJobTest {
         assertThat(run(Manifests.of("three-nodes"), installed("five-nodes")).output()).contains("--replicas=3", "now=5");
     }
 
-    /** As under Argo CD, the chart is rendered without a cluster. The earliest charts stored no replicas. */
+    /** As under Argo CD, the chart is rendered without a cluster. */
     @ParameterizedTest
     @CsvSource({"5, 5, 1", "3, 5, 1", "5, 3, 1", "'', '', 1", "3, 3, 0", "1, '', 0"})
     void withThePreflightOffAJobChecksOnlyFewerReplicas(String installed, String checked, int expected) throws Exception {

@@ -13,7 +13,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 /** The values for backups that the cluster makes itself. */
 @Tag("full")
 class ScheduledBackupTest {
-    /** The image of an earlier release would reject them. */
+    /** A new line in the settings would restart every pod. */
     @Test
     void withoutADestinationNoSettingIsPassed() {
         assertThat(Chart.manifests("backup")).doesNotContain("name: KV_BACKUP", "kv.backup");

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.fabric8.kubernetes.api.model.ConfigMapKeySelector;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
@@ -27,9 +28,6 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 class UpgradeTest {
     private static final Map<String, String> SETTING = Map.of("config.kv\\.raft\\.election-timeout", "2s");
     private static final Manifests RELEASED = Manifests.decode(Chart.text(Chart.resources().resolve("released/three-nodes.yaml")));
-
-    private static final Manifests EARLIER =
-            Manifests.decode(Chart.text(Chart.resources().resolve("released/29cfd461.yaml")));
     private static final Map<String, String> PLAIN_PEERS = Map.of("tls.peerMode", "insecure");
 
     enum State {
@@ -70,20 +68,42 @@ class UpgradeTest {
     }
 
     @Test
-    void podsOfAnEarlierChartKeepTheirSettingsUntilTheLastIsReplaced() {
-        String mounted = EARLIER.settings().getData().get("application.yaml");
-        Manifests first = upgrade(EARLIER, State.RUNNING, "three-nodes", PLAIN_PEERS);
-        assertThat(first.settings().getMetadata().getName()).isEqualTo(EARLIER.settings().getMetadata().getName());
-        assertThat(first.settings().getData()).containsAllEntriesOf(EARLIER.settings().getData());
-        assertThat(upgrade(first, State.STALLED, "three-nodes", PLAIN_PEERS).settings().getData()).containsEntry("application.yaml", mounted);
-        assertThat(Manifests.of("three-nodes").settings().getData()).as("rendered without a cluster").containsKey("application.yaml");
+    void aPodOfTheReleasedChartCanRestartDuringTheUpgrade() {
+        assertThat(RELEASED.nodePod().getVolumes()).allMatch(volume -> volume.getConfigMap() == null);
+        List<ConfigMapKeySelector> needed = RELEASED.node().getEnv().stream()
+                .flatMap(variable -> Stream.ofNullable(variable.getValueFrom()))
+                .flatMap(source -> Stream.ofNullable(source.getConfigMapKeyRef()))
+                .toList();
+        assertThat(needed).isNotEmpty();
+        for (Manifests upgraded : List.of(
+                upgrade(RELEASED, State.RUNNING, "three-nodes", PLAIN_PEERS),
+                upgrade(RELEASED, State.STALLED, "three-nodes", PLAIN_PEERS),
+                Manifests.of("three-nodes", PLAIN_PEERS))) {
+            for (ConfigMapKeySelector key : needed) {
+                assertThat(upgraded.settings().getMetadata().getName()).isEqualTo(key.getName());
+                assertThat(upgraded.settings().getData().get(key.getKey()))
+                        .isEqualTo(RELEASED.settings().getData().get(key.getKey()));
+            }
+        }
+    }
+
+    /** The preflight accepts members below the protocol floor only if the partition covers no pod. */
+    @Test
+    void anUpgradeOfAllPodsTogetherRestartsNoneAndTellsThePreflight() {
+        Map<String, String> together = Map.of("once.onDelete", "1");
+        for (Manifests upgraded : List.of(
+                upgrade(RELEASED, State.RUNNING, "three-nodes", together), Manifests.of("three-nodes", together))) {
+            assertThat(upgraded.nodes().getSpec().getUpdateStrategy().getType()).isEqualTo("OnDelete");
+            assertThat(upgraded.preflightEnvironment(RELEASED.settings().getData()))
+                    .containsEntry("KVCTL_PARTITION", "3").doesNotContainKey("WANTED_PEERS");
+        }
     }
 
     @Test
     void theImmutableFieldsAreThoseOfTheReleasedChart() {
         Manifests upgraded = upgrade(RELEASED, State.RUNNING, "three-nodes", PLAIN_PEERS);
         assertThat(immutable(upgraded.nodes().getSpec())).isEqualTo(immutable(RELEASED.nodes().getSpec()));
-        assertThat(upgraded.preflightEnvironment(RELEASED.settings().getData())).containsEntry("RENDERED_REPLICAS", "3");
+        assertThat(upgraded.preflightEnvironment(RELEASED.settings().getData())).containsEntry("INSTALLED_REPLICAS", "3");
     }
 
     private static List<Object> immutable(StatefulSetSpec spec) {
