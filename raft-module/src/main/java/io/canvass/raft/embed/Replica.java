@@ -13,13 +13,14 @@ import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.runtime.RaftException;
 import io.canvass.raft.runtime.RaftNode;
+import io.canvass.raft.runtime.StateMachine;
 import io.canvass.raft.transport.GrpcTransport;
 import io.canvass.raft.transport.TransportException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One running replica of a {@link ReplicatedState}. Every replica accepts commands and reads. Thread-safe: calls block, and the
- * commands of concurrent callers share disk syncs.
+ * One running replica of a {@link ReplicatedState} or a {@link StateMachine}. Every replica accepts commands and reads.
+ * Thread-safe: calls block, and the commands of concurrent callers share disk syncs.
  */
 public final class Replica implements AutoCloseable {
     /** The maximum size of a command, in bytes. */
@@ -33,7 +34,7 @@ public final class Replica implements AutoCloseable {
 
     private final ReplicaKey key;
     private final RaftNode<Bytes> node;
-    private final MemoryMachine machine;
+    private final StateMachine<Bytes> machine;
     private final GrpcTransport transport;
     private final Forwarding forwarding;
     private final LeaderChanges changes;
@@ -43,7 +44,7 @@ public final class Replica implements AutoCloseable {
     Replica(
             ReplicaKey key,
             RaftNode<Bytes> node,
-            MemoryMachine machine,
+            StateMachine<Bytes> machine,
             GrpcTransport transport,
             Forwarding forwarding,
             LeaderChanges changes,
@@ -125,13 +126,14 @@ public final class Replica implements AutoCloseable {
 
     /**
      * Runs a query on this replica's state, once the state includes every command that was acknowledged before this
-     * call. No command is applied while the query runs, so keep it short.
+     * call. A {@link ReplicatedState} gets no command while the query runs, so keep it short. A {@link StateMachine}
+     * does, so its query must be thread-safe.
      *
      * @throws RaftException if no leader confirms the read within the request timeout
      */
     public <T extends @Nullable Object> T read(Supplier<T> query) throws InterruptedException {
         withLeader(timeoutNanos -> await(node.readIndex(), timeoutNanos));
-        return machine.read(query);
+        return machine instanceof MemoryMachine memory ? memory.read(query) : query.get();
     }
 
     /** Retries an attempt that had no effect because the leader changed. */

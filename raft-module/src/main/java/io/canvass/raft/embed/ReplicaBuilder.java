@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 import io.canvass.raft.bootstrap.NodeReport;
 import io.canvass.raft.core.Bytes;
@@ -24,6 +25,7 @@ import io.canvass.raft.runtime.RaftListener;
 import io.canvass.raft.runtime.RaftNode;
 import io.canvass.raft.runtime.RaftNodeConfig;
 import io.canvass.raft.runtime.RaftStatus;
+import io.canvass.raft.runtime.StateMachine;
 import io.canvass.raft.storage.Directories;
 import io.canvass.raft.storage.Formation;
 import io.canvass.raft.storage.RaftStore;
@@ -164,14 +166,34 @@ public final class ReplicaBuilder {
      * @throws RuntimeException if the directory or the port cannot be used; the message says why
      */
     public Replica start(ReplicatedState state) throws InterruptedException {
+        return start(() -> new MemoryMachine(state, directory), Files.exists(directory.resolve(MemoryMachine.FILE)));
+    }
+
+    /**
+     * Like {@link #start(ReplicatedState)}, for a state that keeps its own files. The replica closes the machine when
+     * it stops. If the start fails, the caller must close it.
+     *
+     * @param machine returns a result, possibly {@link Bytes#EMPTY}, for each entry. Its files must not be in the
+     *     subdirectories {@code raft} and {@code snapshots}
+     */
+    public Replica start(StateMachine<Bytes> machine) throws InterruptedException {
+        return start(() -> machine, machine.appliedIndex() > 0);
+    }
+
+    /** @param machine called once this process holds the directory */
+    private Replica start(Supplier<StateMachine<Bytes>> machine, boolean hasState) throws InterruptedException {
         PeerAddress own = voters.get(nodeId);
         if (own == null) {
             throw new IllegalArgumentException(nodeId + " is not among the voters " + voters.keySet() + ". Add it with voter(id, address).");
         }
         PeerAddress local = listen.orElse(own);
+        if (hasState && !RocksRaftStore.isFormatted(directory.resolve("raft"))) {
+            throw new IllegalStateException(directory + " has a saved state but no log. Restore its 'raft'"
+                    + " subdirectory, or start with an empty directory and an empty state.");
+        }
         RaftStore store = openStore(local);
         try {
-            return startOn(store, new MemoryMachine(state, directory), local);
+            return startOn(store, machine.get(), local);
         } catch (RuntimeException e) {
             store.close();
             throw e;
@@ -193,10 +215,6 @@ public final class ReplicaBuilder {
         Configuration listed = Configuration.ofVoters(voters.entrySet().stream()
                 .map(voter -> new Configuration.Member(ReplicaKey.ofNode(voter.getKey()), voter.getValue().toString()))
                 .toList());
-        if (Files.exists(directory.resolve(MemoryMachine.FILE))) {
-            throw new IllegalStateException(directory + " contains a saved state but no log. Restore its 'raft'"
-                    + " subdirectory, or use an empty directory.");
-        }
         try {
             boolean isNew = Files.notExists(directory);
             Directories.create(directory);
@@ -214,7 +232,7 @@ public final class ReplicaBuilder {
         return new FirstStart(nodeId, listed, local, security).decide(directoryId, firstStartTimeout);
     }
 
-    private Replica startOn(RaftStore store, MemoryMachine machine, PeerAddress local) {
+    private Replica startOn(RaftStore store, StateMachine<Bytes> machine, PeerAddress local) {
         UUID clusterId = store.identity().clusterId();
         ReplicaKey self = store.identity().replica();
         CompletableFuture<RaftNode<Bytes>> started = new CompletableFuture<>();
@@ -226,7 +244,13 @@ public final class ReplicaBuilder {
         transport.detours(detours);
         RaftNodeConfig config = RaftNodeConfig.of(RaftConfig.of(clusterId, self, electionTimeout.toNanos())).with(log);
         LeaderChanges changes = new LeaderChanges();
-        RaftNode<Bytes> node = RaftNode.start(config, store, transport, machine, RaftListener.ofAll(List.of(listener, changes)));
+        RaftNode<Bytes> node;
+        try {
+            node = RaftNode.start(config, store, transport, machine, RaftListener.ofAll(List.of(listener, changes)));
+        } catch (RuntimeException e) {
+            transport.close();
+            throw e;
+        }
         node.use(handovers);
         started.complete(node);
         return new Replica(self, node, machine, transport, forwarding, changes, electionTimeout, requestTimeout);

@@ -17,7 +17,7 @@ import io.canvass.raft.core.Entry;
  * @param <R> the result of applying one command
  */
 public interface StateMachine<R> extends AutoCloseable {
-    /** The last applied index that is durable. Called once, at startup. */
+    /** The last applied index that is durable. Called at startup. */
     long appliedIndex();
 
     /**
