@@ -22,11 +22,9 @@ x-node: &node
     - /tmp:size=32m,mode=1777
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
-  # `podman build` drops the image's check. This one also works with the images of earlier releases.
+  # `podman build` drops the image's check.
   healthcheck:
-    test: >-
-      unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS;
-      exec java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx16m -cp /app/canvass.jar io.canvass.kv.tools.Probe
+    test: exec /app/bin/tool-java @/app/probe.options
     interval: 30s
     timeout: 20s
     start_period: 60s

@@ -25,7 +25,6 @@ install_node() {
     trap 'rm -rf "$STAGE"; undo' EXIT
     trap 'exit 1' HUP INT TERM
     if [ -n "$new" ]; then create_node; else update_node; fi
-    advise_memory
     if [ "$mode" = --restore ]; then
         shift 2
         # Without its data, the node must not be started. A second attempt also needs the folder's corrected settings.
@@ -98,15 +97,6 @@ memory_setting() {
     [ "$(awk '/^MemTotal:/ {print $2}' /proc/meminfo)" -ge 1500000 ] || return 0
     printf '%s\n' "# The share of this host's memory for the heap and the caches. Lower it if other programs run here." \
         "kv.memory.total: 75%" ---
-}
-
-# An earlier release did not write the setting, and an upgrade changes no settings.
-advise_memory() {
-    [ -n "$(memory_setting)" ] || return 0
-    if ! { as_utf8 /etc/canvass/application.yaml && (use_service_environment && env); } |
-        grep -qiE '^[^#]*memory(.total|:)'; then
-        echo "This node has only a small cache. Add 'kv.memory.total: 75%' to /etc/canvass/application.yaml."
-    fi
 }
 
 # Makes what the service's user needs for the check. Until the release is activated, undo removes it again.

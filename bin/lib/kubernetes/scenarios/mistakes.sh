@@ -75,7 +75,6 @@ scenario_unchecked() {
     guide "Guard the number of replicas"
     await 60 "the policy" is_guarded
     refused "has not passed the preflight" k scale statefulset kv-canvass --replicas=3
-    # The revisions of the earliest charts have no hook for a rollback.
     refused "has not passed the preflight" helm rollback kv -n stores --no-hooks
     guide "Roll back" 2
     refused "has not passed the preflight" upgrade --set replicas=3 --no-hooks

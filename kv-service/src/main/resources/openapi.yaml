@@ -2041,8 +2041,7 @@ components:
         time:
           type: string
           description: >-
-            By the clock of the node that received the write, in UTC. A write in a cluster with an older member has
-            neither author nor time
+            By the clock of the node that received the write, in UTC. Absent if the version was stored without one
           examples: ['2030-01-31T09:30:00.000Z']
     Usage:
       type: object
@@ -2256,6 +2255,7 @@ components:
         epoch: {type: integer, format: int64}
         node: {type: string}
         requestId: {type: string}
+        maxWaitMs: {type: integer, format: int64, description: "The node's limit, if it has refused the parameter wait"}
     Leader:
       type: object
       additionalProperties: true

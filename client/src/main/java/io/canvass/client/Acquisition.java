@@ -1,7 +1,6 @@
 package io.canvass.client;
 
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -10,8 +9,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** The requests that acquire one lock, with one place in the store's queue. No thread is blocked while they wait. */
 // Every callback either completes the result or sends the next request.
@@ -22,12 +19,6 @@ final class Acquisition implements Open {
 
     /** The server's default limit on a wait ({@code kv.lock.max-wait}). */
     private static final Duration MAX_WAIT = Duration.ofMinutes(10);
-
-    /** A node names its limit only in the text of its refusal. */
-    private static final Pattern WAIT_LIMIT = Pattern.compile("parameter 'wait'.* to ([0-9]{1,9})(ms|s|m|h)\\.");
-
-    private static final Map<String, TimeUnit> UNITS =
-            Map.of("ms", TimeUnit.MILLISECONDS, "s", TimeUnit.SECONDS, "m", TimeUnit.MINUTES, "h", TimeUnit.HOURS);
 
     private static final Duration PLACE_CHECK = Duration.ofSeconds(5);
     private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -243,7 +234,6 @@ final class Acquisition implements Open {
 
     private void failed(CanvassLock claimant, CanvassException failure) {
         String type = failure.type();
-        Matcher limit = WAIT_LIMIT.matcher(String.valueOf(failure.getMessage()));
         boolean over = nextWait().isZero();
         if (result.isDone()) {
             if (!type.equals("lock-held")) {
@@ -265,20 +255,12 @@ final class Acquisition implements Open {
             waitBroke(claimant);
         } else if (type.equals(CanvassException.CLUSTER_CHANGED) && !over) {
             attempt();
-        } else if (type.equals("invalid-request") && limit.find() && lowerMaxWait(limit)) {
+        } else if (failure instanceof WaitTooLongException refusal && refusal.limit().compareTo(maxWait) < 0) {
+            maxWait = refusal.limit();
             attempt();
         } else {
             giveUp(claimant, failure);
         }
-    }
-
-    private boolean lowerMaxWait(Matcher limit) {
-        Duration allowed = Duration.ofMillis(UNITS.getOrDefault(limit.group(2), TimeUnit.SECONDS).toMillis(Long.parseLong(limit.group(1))));
-        boolean lower = !allowed.isZero() && allowed.compareTo(maxWait) < 0;
-        if (lower) {
-            maxWait = allowed;
-        }
-        return lower;
     }
 
     private void giveUp(CanvassLock claimant, CanvassException failure) {

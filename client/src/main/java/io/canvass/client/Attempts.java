@@ -47,7 +47,6 @@ final class Attempts {
         private final URI route;
         private final boolean detour;
         private final Arrival arrival;
-        private String path = "";
         private Runnable distrust = () -> {};
         private @Nullable CompletableFuture<Reply> exchange;
 
@@ -64,11 +63,6 @@ final class Attempts {
 
         URI route() {
             return route;
-        }
-
-        /** The path that was sent. */
-        String path() {
-            return path;
         }
 
         private boolean isSent() {
@@ -153,7 +147,6 @@ final class Attempts {
     @SuppressWarnings("FutureReturnValueIgnored")
     void send(Attempt attempt, String secret, BiConsumer<@Nullable Reply, @Nullable Throwable> finished) {
         Optional.ofNullable(suspects.remove(attempt.route)).ifPresent(Runnable::run);
-        attempt.path = request.path();
         if (calls.sockets().takes(attempt.route, request)) {
             CompletableFuture<Reply> response = new CompletableFuture<>();
             // Only a cancellation completes the response on another thread than a worker or the caller.

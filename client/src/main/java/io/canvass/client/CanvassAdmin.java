@@ -24,14 +24,13 @@ public final class CanvassAdmin {
         return Results.await(() -> async.status());
     }
 
-    /** Asks all members for their role, disk, links and alarms. It needs no leader. Nodes of earlier releases answer {@code not-found}. */
+    /** Asks all members for their role, disk, links and alarms. It needs no leader. */
     public ClusterReport report() {
         return Results.await(() -> async.report());
     }
 
     /**
-     * The elections that the reachable members remember, newest first. It needs no leader. Nodes of earlier releases answer
-     * {@code not-found}.
+     * The elections that the reachable members remember, newest first. It needs no leader.
      *
      * @param limit from 1 to 200
      */
@@ -128,7 +127,7 @@ public final class CanvassAdmin {
 
     /**
      * The folders below the prefix that take the most disk space: the largest 1000, or fewer with
-     * {@link ReadOption#limit}. Nodes of earlier releases answer {@code not-found}.
+     * {@link ReadOption#limit}.
      *
      * @param separator the text that ends a folder, usually {@code /}
      * @param depth the levels of folders, from 1 to 10
@@ -151,8 +150,7 @@ public final class CanvassAdmin {
     }
 
     /**
-     * The held locks whose names begin with the prefix, by name. A long list is read in pages, at different times. Nodes of
-     * earlier releases answer {@code not-found}.
+     * The held locks whose names begin with the prefix, by name. A long list is read in pages, at different times.
      */
     public List<NamedLock> locks(String prefix, ReadOption... options) {
         return Results.await(() -> async.locks(prefix, options));

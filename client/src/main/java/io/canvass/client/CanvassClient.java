@@ -169,7 +169,7 @@ public final class CanvassClient implements AutoCloseable {
 
     /**
      * The identity of the cluster that answered last. It changes when the cluster is replaced, restored or recovered. Empty before the
-     * first response, and with nodes of a release that sends none. This method sends no request.
+     * first response that names it. This method sends no request.
      */
     public Optional<String> clusterId() {
         return calls.cluster();

@@ -13,7 +13,7 @@ import java.util.Optional;
 public record ClusterReport(Optional<String> leader, String noLeader, long epoch, int failureTolerance, List<Member> members, List<Alarm> alarms) {
     /**
      * @param lag how many log entries it lacks
-     * @param report empty if the member is unreachable or runs an earlier release
+     * @param report empty if the member is unreachable
      * @param detail why there is no report; empty if there is one
      */
     public record Member(String id, boolean voter, boolean reachable, Optional<Long> lag, Optional<Report> report, String detail) {}

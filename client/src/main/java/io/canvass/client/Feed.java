@@ -13,7 +13,7 @@ interface Feed {
     /**
      * A node has accepted the request.
      *
-     * @param cluster empty with a node of an earlier release
+     * @param cluster empty if the response does not name it
      * @throws CanvassException if the position is not valid in that cluster
      */
     void accepted(Optional<String> cluster) throws IOException;

@@ -66,12 +66,12 @@ public final class ReadOption {
         return new ReadOption(Map.of("keys-only", true));
     }
 
-    /** For a range or a folder: like {@link #keysOnly}, but {@link Entry#size} is the length of the value. Earlier releases refuse it. */
+    /** For a range or a folder: like {@link #keysOnly}, but {@link Entry#size} is the length of the value. */
     public static ReadOption sizes() {
         return new ReadOption(Map.of("sizes", true));
     }
 
-    /** For a range or a folder: begins after this key or folder, in the order of the read. Earlier releases refuse it. */
+    /** For a range or a folder: begins after this key or folder, in the order of the read. */
     public static ReadOption after(String key) {
         return new ReadOption(Map.of("after64", Request.base64(key)));
     }

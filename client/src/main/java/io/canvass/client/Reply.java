@@ -97,12 +97,12 @@ final class Reply {
         }
     }
 
-    /** The cluster's time when it answered a write. Earlier releases do not send it. */
+    /** The cluster's time when it answered a write. */
     Optional<Long> clusterTime() {
         return headers.firstValue("Kv-Time").filter(TIME.asMatchPredicate()).map(Long::valueOf);
     }
 
-    /** The identity of the cluster that answered. Earlier releases and proxies do not send it. */
+    /** The identity of the cluster that answered. Proxies and starting nodes do not send it. */
     Optional<String> cluster() {
         return headers.firstValue(Request.CLUSTER);
     }

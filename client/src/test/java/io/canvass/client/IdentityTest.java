@@ -23,7 +23,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 @Timeout(60)
 class IdentityTest {
     private static final String HEADER = "Kv-Cluster-Id";
-    /** The identity of a node of an earlier release. */
+    /** Stands for a response that names no cluster. */
     private static final String NONE = "";
 
     private volatile String cluster = "a";

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -99,21 +100,33 @@ class LockTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"1m", "1500ms"})
-    void aLongWaitIsSplitIntoStepsThatTheNodeAllows(String limit) {
-        long limitMillis = limit.equals("1m") ? 60_000 : 1500;
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            60000 | "detail":"Too long.","maxWaitMs":60000
+            1500  | "maxWaitMs":1500
+            60000 | "detail":"The query parameter 'wait' is '600000ms'. It must be a whole number, from 0s to 1m."
+            1500  | "detail":"The query parameter 'wait' is '600000ms'. It must be a whole number, from 0s to 1500ms."
+            """)
+    void aLongWaitIsSplitIntoStepsThatTheNodeAllows(long limitMillis, String members) {
         AtomicInteger waits = new AtomicInteger();
         CanvassClient client = client(exchange -> {
             String query = exchange.getRequestURI().getQuery();
             long asked = query == null ? 0 : Long.parseLong(query.replaceAll("\\D", ""));
             if (asked > limitMillis) {
-                refuses(400, "invalid-request", "The query parameter 'wait' is '" + asked + "ms'. It must be a whole number with its"
-                        + " unit: ms, s, m, h or d, such as 500ms or 30s, from 0s to " + limit + ".").answer(exchange);
+                FakeNode.answers(400, "{\"type\":\"/problems/invalid-request\"," + members + "}").answer(exchange);
             } else {
                 (waits.incrementAndGet() < 3 ? refuses(409, "lock-held", "") : GRANTS).answer(exchange);
             }
         });
         assertThat(client.lock("l").acquire(LONG)).isPresent();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {-1, 0, 1000, 600_000, Long.MAX_VALUE})
+    void aWaitThatIsRefusedWithinTheLimitIsNotRepeated(long limitMillis) {
+        CanvassClient client = client(
+                FakeNode.answers(400, "{\"type\":\"/problems/invalid-request\",\"maxWaitMs\":" + limitMillis + "}"));
+        assertThatThrownBy(() -> client.lock("l").acquire(LONG)).isInstanceOfSatisfying(
+                CanvassException.class, failure -> assertThat(failure.type()).isEqualTo("invalid-request"));
     }
 
     @Test

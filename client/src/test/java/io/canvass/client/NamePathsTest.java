@@ -15,17 +15,15 @@ class NamePathsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"a;b", "a[1]|{x}", "a b%", "gr\u00fcn", "a/\u2028"})
-    void anyOtherNameIsPlainOnlyForOlderServers(String name) {
-        assertThat(Names.counterPath(name)).startsWith("/v1/counters64/");
-        assertThat(Names.plainForm(Names.counterPath(name))).contains("/v1/counters/" + Request.escaped(name));
-        assertThat(Names.plainForm(Names.queuePath("locks", name) + "/watch")).contains("/v1/locks/" + Request.escaped(name) + "/watch");
+    @ValueSource(strings = {"a;b", "a[1]|{x}", "a b%", "gr\u00fcn", "a/\u2028", "a/../b", "/a", "a/", "a\\b", "a\n"})
+    void anyOtherNameIsSentAsBase64(String name) {
+        assertThat(Names.counterPath(name)).isEqualTo("/v1/counters64/" + Request.base64(name));
+        assertThat(Names.queuePath("locks", name)).isEqualTo("/v1/locks64/" + Request.base64(name));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"a/../b", "/a", "a/watch"})
-    void aNameNeverFallsBackToThePathOfAnother(String name) {
-        assertThat(Names.plainForm(Names.queuePath("locks", name))).isEmpty();
+    @Test
+    void aLockIsNotTakenForTheStreamOfAnother() {
+        assertThat(Names.queuePath("locks", "a/watch")).startsWith("/v1/locks64/");
     }
 
     @Test

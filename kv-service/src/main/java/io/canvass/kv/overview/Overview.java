@@ -16,7 +16,7 @@ import io.canvass.proto.kv.v1.StatusReport;
 
 /** What the members' status reports say about the cluster as a whole. */
 public record Overview(Survey survey) {
-    /** Empty for a member that is unreachable or runs an earlier release. */
+    /** Empty for a member that is unreachable. */
     public static Optional<StatusReport> report(Survey.Member member) {
         return member.answer().response().hasStatus() ? Optional.of(member.answer().response().getStatus()) : Optional.empty();
     }

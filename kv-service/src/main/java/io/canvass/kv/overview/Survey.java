@@ -34,7 +34,7 @@ public record Survey(String clusterId, String node, long nowMillis, List<Member>
     }
 
     /**
-     * @param response empty if the member is unreachable. Earlier releases send their alarms at most
+     * @param response empty if the member is unreachable
      * @param failure a phrase that says why the member is unreachable; empty if it answered
      * @param askedMillis when the request was sent, on the wall clock of the node that asked
      * @param answeredMillis when the request ended, on the same clock
@@ -42,11 +42,6 @@ public record Survey(String clusterId, String node, long nowMillis, List<Member>
     public record Answer(AlarmsResponse response, String failure, long askedMillis, long answeredMillis) {
         public boolean isReachable() {
             return failure.isEmpty();
-        }
-
-        /** A phrase that says why there is no report. */
-        public String whyNoReport() {
-            return isReachable() ? "its version does not send this report" : failure;
         }
     }
 }

@@ -49,17 +49,18 @@ class OverviewApiTest extends ApiTest {
     }
 
     @Test
-    void anEarlierReleaseSendsNoReportButItsAlarmsAndLagAreShown() {
+    void showsEachMembersReportAlarmsAndLag() {
         JsonNode status = status(
                 reporting(1, report("LEADER", 7, "kv-1").setReachable(2)
                         .setDisk(StatusReport.Disk.newBuilder().setFreeBytes(5).setTotalBytes(9))
                         .setRequests(StatusReport.Requests.newBuilder().setTotal(3).setSumMillis(1e-5))
                         .addLinks(StatusReport.Link.newBuilder().setTo("kv-2").setState("up").setLag(4))),
-                member(2, AlarmsResponse.newBuilder().addAlarms(Alarm.newBuilder().setCode("DISK_LOW").setDetail("it is full"))),
+                member(2, AlarmsResponse.newBuilder().setStatus(report("FOLLOWER", 7, "kv-1"))
+                        .addAlarms(Alarm.newBuilder().setCode("DISK_LOW").setDetail("it is full"))),
                 down(3));
 
         assertThat(status.path("members").values()).map(member -> member.path("state").asString())
-                .containsExactly("reporting", "not-reporting", "unreachable");
+                .containsExactly("reporting", "reporting", "unreachable");
         assertThat(status.at("/members/1/lag").asInt()).isEqualTo(4);
         try (CanvassClient client = client()) {
             ClusterReport report = client.admin().report();

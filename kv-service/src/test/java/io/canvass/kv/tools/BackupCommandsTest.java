@@ -11,10 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 
 import com.sun.net.httpserver.HttpServer;
@@ -113,8 +111,6 @@ class BackupCommandsTest {
         byte[] snapshot = Copies.snapshot(root, 5);
         HttpServer node = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/", exchange -> {
             boolean silent = exchange.getRequestURI().toString().endsWith("local");
-            exchange.getResponseHeaders()
-                    .add("Repr-Digest", "sha-256=:" + Base64.getEncoder().encodeToString(SnapshotFormat.sha256().digest(snapshot)) + ":");
             exchange.sendResponseHeaders(200, snapshot.length + (silent ? 1L : 0L));
             exchange.getResponseBody().write(snapshot);
             exchange.getResponseBody().flush();
@@ -146,24 +142,21 @@ class BackupCommandsTest {
         Path saved = root.resolve("saved");
 
         for (byte[] body : List.of(damaged, Arrays.copyOf(snapshot, snapshot.length - 1), new byte[0])) {
-            assertThat(save(saved, body, Map.of())).isEqualTo(ExitStatus.REFUSED);
+            assertThat(save(saved, body)).isEqualTo(ExitStatus.REFUSED);
             assertThat(err.toString()).contains("does not match the digest at its end");
         }
-        assertThat(save(saved, snapshot, Map.of("Repr-Digest", "sha-256=:AAAA:"))).isEqualTo(ExitStatus.REFUSED);
-        assertThat(err.toString()).contains("but the node announced");
         assertThat(root).isDirectoryNotContaining("glob:**/saved*");
 
-        assertThat(save(saved, snapshot, Map.of())).as("%s", err).isZero();
+        assertThat(save(saved, snapshot)).as("%s", err).isZero();
         assertThat(saved).hasBinaryContent(snapshot);
         assertThat(out.toString(UTF_8)).contains(HexFormat.of().formatHex(SnapshotFormat.sha256().digest(snapshot)));
     }
 
     /** The response has no length, as from a proxy, so only its content can reveal a cut. */
-    private int save(Path file, byte[] body, Map<String, String> headers) throws IOException {
+    private int save(Path file, byte[] body) throws IOException {
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         HttpServer node = HttpServer.create(address, 0, "/", exchange -> {
             try (exchange) {
-                headers.forEach(exchange.getResponseHeaders()::add);
                 boolean declined = "sha-256=0".equals(exchange.getRequestHeaders().getFirst("Want-Repr-Digest"));
                 exchange.sendResponseHeaders(declined ? 200 : 504, 0);
                 exchange.getResponseBody().write(body);

@@ -93,6 +93,7 @@ class LongPollTest extends ApiTest {
         Wire.Reply reply = http.get("/v1/kv/x?" + query, "If-None-Match: \"0\"");
         assertProblem(reply, 400, "invalid-request");
         assertThat(reply.json().path("detail").asString()).contains("to 10m");
+        assertThat(reply.json().path("maxWaitMs").asLong(0)).isEqualTo(600_000);
     }
 
     @Test

@@ -103,7 +103,8 @@ class UpgradeTest {
     void theImmutableFieldsAreThoseOfTheReleasedChart() {
         Manifests upgraded = upgrade(RELEASED, State.RUNNING, "three-nodes", PLAIN_PEERS);
         assertThat(immutable(upgraded.nodes().getSpec())).isEqualTo(immutable(RELEASED.nodes().getSpec()));
-        assertThat(upgraded.preflightEnvironment(RELEASED.settings().getData())).containsEntry("INSTALLED_REPLICAS", "3");
+        assertThat(upgraded.preflightEnvironment(RELEASED.settings().getData()))
+                .containsEntry("INSTALLED_REPLICAS", "3");
     }
 
     private static List<Object> immutable(StatefulSetSpec spec) {

@@ -56,8 +56,8 @@ final class OverviewJson {
             json.writeNumberProperty("ageMs", Math.max(0, overview.survey().nowMillis() - answer.answeredMillis()));
             report(json, report);
         }, () -> {
-            json.writeStringProperty("state", answer.isReachable() ? "not-reporting" : "unreachable");
-            json.writeStringProperty("detail", ReportFields.sentence(answer.whyNoReport()));
+            json.writeStringProperty("state", "unreachable");
+            json.writeStringProperty("detail", ReportFields.sentence(answer.failure()));
         });
         json.writeEndObject();
     }

@@ -23,7 +23,7 @@ final class TimelineJson {
             if (!member.answer().response().hasElections()) {
                 json.writeStartObject();
                 json.writeStringProperty("node", member.id());
-                json.writeStringProperty("detail", ReportFields.sentence(member.answer().whyNoReport()));
+                json.writeStringProperty("detail", ReportFields.sentence(member.answer().failure()));
                 json.writeEndObject();
             }
         }

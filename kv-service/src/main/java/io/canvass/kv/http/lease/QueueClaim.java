@@ -11,10 +11,10 @@ import java.util.OptionalLong;
 
 import io.canvass.kv.http.json.JsonBody;
 import io.canvass.kv.http.problem.ProblemException;
-import io.canvass.kv.http.request.Durations;
 import io.canvass.kv.http.request.ETagCondition;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RawPath;
+import io.canvass.kv.http.request.WaitParameter;
 import io.canvass.kv.service.locks.QueueRequest;
 import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.raft.core.Bytes;
@@ -33,7 +33,7 @@ final class QueueClaim {
         Bytes name = name(kind, request);
         QueryParameters query = QueryParameters.parse(request.getQueryString(), List.of(WAIT));
         Duration waitTime = query.text(WAIT)
-                .map(text -> Durations.parse("The query parameter 'wait'", text, Duration.ZERO, maxWait))
+                .map(text -> WaitParameter.parse(text, maxWait))
                 .orElse(Duration.ZERO);
         requireUnconditional(kind, request);
         JsonBody body = JsonBody.read(request, List.of(kind.claimant(), TTL, LEASE));

@@ -12,12 +12,12 @@ import java.util.regex.Pattern;
 
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.problem.ProblemException;
-import io.canvass.kv.http.request.Durations;
 import io.canvass.kv.http.request.EntityTags;
 import io.canvass.kv.http.request.Parking;
 import io.canvass.kv.http.request.PendingReply;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RequestHeaders;
+import io.canvass.kv.http.request.WaitParameter;
 import io.canvass.kv.service.streams.KeyPoll;
 import io.canvass.kv.service.streams.Watches;
 import io.canvass.kv.store.model.StoredValue;
@@ -77,8 +77,7 @@ public final class LongPoll {
         Optional<String> text = query.text(PARAMETER);
         boolean conditional = request.getHeader(NONE_MATCH) != null;
         if (text.isPresent()) {
-            Duration wait = Durations.parse(
-                    "The query parameter 'wait'", text.get(), Duration.ZERO, maxWait);
+            Duration wait = WaitParameter.parse(text.get(), maxWait);
             if (!conditional) {
                 throw QueryParameters.invalid("The query parameter 'wait' requires the header If-None-Match. Send the key's"
                         + " last ETag, or \"0\" to wait for the key to be created.");

@@ -18,7 +18,7 @@ public final class Session implements AutoCloseable {
     /** The most items that the API returns on a page. */
     public static final int PAGE_ITEMS = 1_000;
 
-    /** 409 is an earlier attempt in flight, and 501 a new cluster that has not yet recorded its members' versions. */
+    /** 409 is an earlier attempt in flight, and 501 a cluster that has not yet recorded its members' versions. */
     private static final Set<Integer> TEMPORARY = Set.of(409, 429, 501, 502, 503, 504);
 
     private final List<URI> urls;

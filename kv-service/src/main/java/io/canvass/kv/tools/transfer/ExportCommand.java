@@ -138,7 +138,7 @@ public final class ExportCommand implements Runnable {
         return output.equals(Output.STANDARD) && Output.isTerminal(Output.of(spec));
     }
 
-    /** Returns 0 if the count fails, as it may in a large store of an earlier release. */
+    /** Returns 0 if the count fails, because the export works without it. */
     private long countKeys(Session session) {
         try {
             return session.call(node -> node.getAnyStatus(range.path() + "&count-only=true")).path("count").asLong(0);

@@ -177,7 +177,10 @@ class LocksTest extends ApiTest {
         assertThat(put("/v1/locks/" + "n".repeat(1024), owner("o".repeat(1024))).status()).isEqualTo(201);
         assertProblem(put("/v1/locks/" + "n".repeat(1025), owner("o")), 400, "invalid-key");
         assertProblem(put("/v1/locks/n", owner("o".repeat(1025))), 400, "invalid-request");
-        assertProblem(put("/v1/locks/n?wait=11m", owner("o")), 400, "invalid-request");
+        Wire.Reply tooLong = put("/v1/locks/n?wait=11m", owner("o"));
+        assertProblem(tooLong, 400, "invalid-request");
+        assertThat(tooLong.json().path("maxWaitMs").asLong(0)).isEqualTo(600_000);
+        assertThat(tooLong.text()).as("the released client reads the text").contains("'wait'", "from 0s to 10m.");
         assertProblem(http.put("/v1/locks/n", owner("o"), "Content-Type: application/json", "If-Match: \"1\""), 400,
                 "invalid-request");
     }

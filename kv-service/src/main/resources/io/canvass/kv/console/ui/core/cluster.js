@@ -36,7 +36,7 @@ import { State } from './state.js';
  * @property {boolean} voter
  * @property {string} address
  * @property {string | null} url
- * @property {'reporting' | 'not-reporting' | 'unreachable'} state
+ * @property {'reporting' | 'unreachable'} state
  * @property {string} [detail]
  * @property {number} [lag]
  * @property {string} [role]

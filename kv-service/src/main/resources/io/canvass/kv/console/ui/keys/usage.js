@@ -47,7 +47,7 @@ export class Usage {
             limit: MAX_FOLDERS,
             consistency: unconfirmed.value ? 'local' : undefined,
         };
-        /** @type {{folders: Folder[]}} The listing is useful without the numbers, which an earlier release lacks. */
+        /** @type {{folders: Folder[]}} The listing is useful without the numbers. */
         const { folders } = await requestJson('v1/usage', { query, signal: this.#scope.signal }).catch(() => ({ folders: [] }));
         this.#folders = new Map(folders.map((folder) => [fromJson(folder.folder, folder.folder64), folder]));
         this.#scope.draw();
