@@ -81,8 +81,8 @@ public record VoterHealth(Duration electionTimeout, long maxLag) {
             return Optional.of(id + " has not been heard from yet");
         }
         RaftStatus.Peer peer = found.get();
-        if (!status.leads() && peer.connected()) {
-            return Optional.empty();
+        if (!status.leads()) {
+            return silence(peer);
         }
         return silence(peer).or(() -> {
             if (peer.matchIndex() < 0) {

@@ -64,15 +64,16 @@ public record RaftStatus(
             long firstIndex, long lastIndex, long durableIndex, long commitIndex, long appliedIndex, long snapshotIndex) {}
 
     /**
-     * @param reachable the number of reachable voters, including this one. The leader counts voters heard from within
-     *     the election timeout; other replicas count connected voters
+     * @param reachable the number of voters that are connected and were heard from within the election timeout,
+     *     including this one
      * @param failureTolerance how many more voters can fail without losing the majority; negative if it is already lost
      */
     public record Quorum(int voters, int observers, int needed, int reachable, int failureTolerance) {}
 
     /**
      * @param matchIndex the last index that the peer has acknowledged; -1 if unknown or this replica is not the leader
-     * @param contactAgeMillis time in which this replica has listened since the peer's last message; -1 if there was none
+     * @param contactAgeMillis time in which this replica has listened since the peer's last message; -1 if there was
+     *     none. Probes count unless this replica leads
      * @param stableMillis time since the connection state last changed. Without a connection, only listening time counts
      * @param detail why the peer is not connected, or not directly; empty if it is
      * @param seen the replica that last responded at this address; its directory ID is unassigned until a replica

@@ -38,12 +38,14 @@ final class StatusBoard {
     private final Host host;
     private final LeaderNews news;
     private final Map<String, AtomicLong> heard = new ConcurrentHashMap<>();
+    private final Map<String, Long> probed = new ConcurrentHashMap<>();
     private final Map<RoundOutcome, AtomicLong> rounds = new ConcurrentHashMap<>();
     private final Map<String, Loss> losses = new ConcurrentHashMap<>();
     private final AtomicLong refused = new AtomicLong();
     private volatile @Nullable Snapshot snapshot;
     private volatile @Nullable Ended lastPreVote;
     private volatile @Nullable Halt halted;
+    private volatile List<Lapse> lapses = List.of();
     private volatile boolean caughtUp;
     private volatile boolean removed;
     /** Kept across epochs, so that a candidate can still report when it last heard from a leader. */
@@ -84,9 +86,25 @@ final class StatusBoard {
         }
         Leadership leadership = new Leadership(
                 status.leader(), status.hardState().epoch(), status.role() == RoleName.LEADER);
+        Snapshot last = snapshot;
+        if (last != null && leadership.here() && leadership.equals(last.leadership())) {
+            recordLapse(last.core(), status, now);
+        }
         snapshot = new Snapshot(status, core.configurations(), leadership, now);
         if (leadership.here()) {
             news.leads(status);
+        }
+    }
+
+    /** A sole voter needs no contact. */
+    private void recordLapse(CoreStatus before, CoreStatus after, long now) {
+        long sinceNanos = before.leaderContactNanos();
+        long nanos = after.leaderContactNanos() - sinceNanos;
+        if (nanos > config.electionTimeoutNanos() && before.configuration().majority() > 1) {
+            List<Lapse> all = new ArrayList<>(lapses);
+            long begunAtMillis = host.currentTimeMillis() - ageMillis(now, sinceNanos);
+            all.add(new Lapse(after.hardState().epoch(), begunAtMillis, nanos / 1_000_000));
+            lapses = List.copyOf(all.subList(Math.max(0, all.size() - Lapse.MAX_KEPT), all.size()));
         }
     }
 
@@ -130,6 +148,15 @@ final class StatusBoard {
     }
 
     // ---- any thread
+
+    /** Records a peer's probe, or its answer to one. */
+    void probed(ReplicaKey from, long listened) {
+        probed.merge(from.nodeId(), listened, Math::max);
+    }
+
+    List<Lapse> lapses() {
+        return lapses;
+    }
 
     Configuration configuration() {
         return latest().core().configuration();
@@ -225,7 +252,6 @@ final class StatusBoard {
                 continue;
             }
             String id = member.key().nodeId();
-            AtomicLong at = heard.get(id);
             Transport.PeerConnection connection = connections.get(id);
             Optional<Transport.Seen> seen = Optional.ofNullable(connection).flatMap(Transport.PeerConnection::seen);
             peers.add(new RaftStatus.Peer(
@@ -233,7 +259,7 @@ final class StatusBoard {
                     connection == null ? member.address() : connection.address(),
                     core.configuration().isVoter(member.key()),
                     matchIndex(core, id),
-                    at == null ? NEVER : ageMillis(listened, at.get()),
+                    ageMillis(listened, lastHeard(core, id)),
                     connection != null && connection.connected(),
                     connection == null ? 0 : stableMillis(connection, listened),
                     connection == null ? "not dialled yet" : connection.detail(),
@@ -242,6 +268,13 @@ final class StatusBoard {
                     seen.map(Transport.Seen::maxVersion).orElse(0)));
         }
         return peers;
+    }
+
+    /** Followers exchange only probes. A leader leaves those out, because it needs answers to its own messages. */
+    private long lastHeard(CoreStatus core, String nodeId) {
+        AtomicLong message = heard.get(nodeId);
+        long probe = core.role() == RoleName.LEADER ? NEVER : probed.getOrDefault(nodeId, NEVER);
+        return Math.max(probe, message == null ? NEVER : message.get());
     }
 
     private long stableMillis(Transport.PeerConnection connection, long listened) {
@@ -268,14 +301,13 @@ final class StatusBoard {
         return -1;
     }
 
-    /** The leader counts voters heard from within the election timeout. Other replicas count connected voters. */
+    /** An open connection proves nothing, because a peer can be paused or cut off for long before it closes. */
     private RaftStatus.Quorum quorum(CoreStatus core, List<RaftStatus.Peer> peers) {
         int reachable = core.voter() ? 1 : 0;
         for (RaftStatus.Peer peer : peers) {
             boolean heardLately = peer.contactAgeMillis() >= 0
                     && peer.contactAgeMillis() < config.electionTimeoutNanos() / 1_000_000;
-            boolean counts = core.role() == RoleName.LEADER ? heardLately : peer.connected();
-            if (peer.voter() && counts) {
+            if (peer.voter() && peer.connected() && heardLately) {
                 reachable++;
             }
         }
