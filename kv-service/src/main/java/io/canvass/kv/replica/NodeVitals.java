@@ -30,6 +30,11 @@ public final class NodeVitals implements ApplicationVitals {
     }
 
     @Override
+    public long spareBytes() {
+        return space.ownSpareBytes();
+    }
+
+    @Override
     public Duration unansweredFor() {
         return sending.unansweredFor();
     }

@@ -66,6 +66,11 @@ public final class SpaceGuard {
         return own.shortage();
     }
 
+    /** The free space above the reserve on this node's fullest disk; unlimited until it has been measured. */
+    long ownSpareBytes() {
+        return own.disks().stream().mapToLong(disk -> disk.low() ? 0 : disk.spareBytes()).min().orElse(Long.MAX_VALUE);
+    }
+
     /**
      * @param shortage the leader's view of the voters' disks; empty if they have space or this node is not the leader
      */

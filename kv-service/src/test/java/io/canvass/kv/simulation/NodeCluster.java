@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.IntToLongFunction;
 
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.service.Refusal;
@@ -30,6 +31,7 @@ final class NodeCluster implements Application, AutoCloseable {
     static final int NEWEST = Commands.NEWEST_VERSION;
     /** As with the default settings, this is a hundred times the least that a replica keeps. */
     static final int MANY_HELD_ENTRIES = 10_000;
+    static final long DISK_BYTES = 100L << 30;
 
     private static final long UNSOUND = Long.MAX_VALUE;
 
@@ -46,6 +48,8 @@ final class NodeCluster implements Application, AutoCloseable {
     final BitSet withoutDetours = new BitSet();
     /** Applies to the nodes that start from now on. So few force a second snapshot now and then. */
     int heldEntries = 10;
+    /** The used disk space of each server. */
+    IntToLongFunction usedBytes = _ -> DISK_BYTES / 2;
     private final Map<String, String> settings = new TreeMap<>();
     private final Map<Integer, NodeProcess> processes = new TreeMap<>();
     private final long[] soundSinceNanos;
@@ -135,6 +139,10 @@ final class NodeCluster implements Application, AutoCloseable {
 
     boolean isReady(int server) {
         return process(server).filter(NodeProcess::isReady).isPresent();
+    }
+
+    long freeBytes(Server server) {
+        return server.isDiskFull() ? 0 : DISK_BYTES - usedBytes.applyAsLong(server.number());
     }
 
     Path snapshot(LogPosition position) {

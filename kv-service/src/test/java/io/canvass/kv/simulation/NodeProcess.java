@@ -41,7 +41,6 @@ import io.grpc.ServerMethodDefinition;
 
 /** A production {@link Node} on one simulated process. This is the simulator's {@link Platform}. */
 final class NodeProcess {
-    private static final long DISK_BYTES = 100L << 30;
     private static final Resources RESOURCES = new Resources(1L << 30, 65_536);
 
     final Server server;
@@ -77,7 +76,7 @@ final class NodeProcess {
                 this::openReplica,
                 PeerSecurity.plain(),
                 address -> channelTo(address.substring(0, address.indexOf(':'))),
-                _ -> new FreeSpace.Capacity(server.isDiskFull() ? 0 : DISK_BYTES / 2, DISK_BYTES),
+                _ -> new FreeSpace.Capacity(cluster.freeBytes(server), NodeCluster.DISK_BYTES),
                 () -> OptionalLong.of((cluster.run.now() - cluster.starvedNanos[server.number()]) / 10));
         node = new Node(
                 platform,

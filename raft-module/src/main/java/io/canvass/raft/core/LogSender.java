@@ -8,7 +8,7 @@ import java.util.List;
  */
 final class LogSender {
     /** No entries are kept for a peer that is silent for so many election timeouts. A detour takes far fewer. */
-    private static final int SILENT_TIMEOUTS = 30;
+    static final int SILENT_TIMEOUTS = 30;
 
     private final ReplicaState state;
     private final ReplicaLog log;
@@ -275,7 +275,7 @@ final class LogSender {
     /** Starts a snapshot transfer. After a failed transfer, this does nothing until the next heartbeat. */
     private void sendSnapshot(Progress peer) {
         if (!peer.probeOutstanding()) {
-            peer.snapshot(state.nextSession(), log.base().index());
+            peer.snapshot(state.nextSession(), log.base().index(), state.now());
             state.emit(new Effect.SendSnapshot(peer.key(), state.epoch(), peer.session()));
         }
     }
@@ -307,7 +307,7 @@ final class LogSender {
         boolean done = response.result() == Message.SnapshotResult.INSTALLED;
         if (done && peer.mode() == Progress.Mode.SNAPSHOT && response.session() == peer.session()) {
             // Probe as usual: the snapshot is installed, but the peer's new log base may not be durable yet.
-            peer.snapshotInstalled(log.lastIndex(), state.nextSession());
+            peer.snapshotInstalled(log.lastIndex(), state.nextSession(), state.now());
             pump(peer);
         }
     }
@@ -318,7 +318,8 @@ final class LogSender {
         long upTo = compact.upTo();
         for (Progress peer : leader.peers()) {
             if (peer.lastHeardNanos() >= then) {
-                upTo = Math.min(upTo, peer.hold(compact, log.base().index(), log.lastIndex()));
+                long held = peer.hold(compact, log.base().index(), log.lastIndex(), config.electionTimeoutNanos());
+                upTo = Math.min(upTo, held);
             }
         }
         return Math.max(upTo, compact.must());

@@ -52,6 +52,9 @@ final class Progress {
     /** The peer is catching up after its snapshot until it has this index. See {@link #hold}. */
     private long followsUpTo;
 
+    private long snapshotBegunNanos;
+    private CatchUp catchUp = new CatchUp(0, 0, 0);
+
     /** Send time of the newest request that the peer answered in this epoch. Initially the time of the election. */
     private long contactNanos;
     /** When the newest such answer arrived, plus the leader's pauses since then. It starts like {@link #contactNanos}. */
@@ -244,31 +247,36 @@ final class Progress {
     }
 
     /** Switches to snapshot mode, because the entries that the peer needs are compacted. */
-    void snapshot(long newSession, long logBase) {
+    void snapshot(long newSession, long logBase, long now) {
         probe(next, newSession);
         mode = Mode.SNAPSHOT;
         snapshotBase = logBase;
+        snapshotBegunNanos = now;
         followsUpTo = 0;
     }
 
     /** Resumes probing, to send the entries written since the snapshot was taken. */
-    void snapshotInstalled(long lastIndex, long newSession) {
+    void snapshotInstalled(long lastIndex, long newSession, long now) {
         probe(lastIndex + 1, newSession);
         followsUpTo = lastIndex;
+        catchUp = new CatchUp(lastIndex - snapshotBase, now - snapshotBegunNanos, now);
     }
 
     /**
      * Returns how far a compaction may go without making this peer need a snapshot, or another one. A peer that still
-     * lacks these entries after its snapshot counts as catching up until it has reached the present end of the log.
+     * lacks these entries after its snapshot counts as catching up until it has reached the present end of the log,
+     * or its {@link CatchUp} has failed.
      */
-    long hold(Input.Compact compact, long baseIndex, long lastIndex) {
+    long hold(Input.Compact compact, long baseIndex, long lastIndex, long timeoutNanos) {
         if (mode == Mode.SNAPSHOT) {
             return snapshotBase;
         }
-        if (match < followsUpTo) {
+        long has = Math.max(match, snapshotBase);
+        if (match < followsUpTo && catchUp.goesOn(lastIndex - has, compact.nowNanos(), timeoutNanos)) {
             followsUpTo = match < compact.upTo() ? lastIndex : followsUpTo;
-            return Math.max(match, snapshotBase);
+            return has;
         }
+        followsUpTo = 0;
         return match >= baseIndex && compact.awaited().contains(key.nodeId()) ? match : Long.MAX_VALUE;
     }
 

@@ -13,6 +13,14 @@ public interface ApplicationVitals {
         return false;
     }
 
+    /**
+     * How many more bytes the log's disk takes before this replica {@link #isUnfit is unfit}; 0 or less if none. A
+     * leader holds no more than this for its peers.
+     */
+    default long spareBytes() {
+        return isUnfit() ? 0 : Long.MAX_VALUE;
+    }
+
     /** How long the application's own calls to the current leader have brought no sign of life. */
     default Duration unansweredFor() {
         return Duration.ZERO;

@@ -85,6 +85,16 @@ final class Compaction {
     }
 
     /**
+     * Also deletes the held entries that exceed the spare disk space. They can then take at most half of what would be
+     * spare without them. The other half covers the writes until the next measurement, and until deleted entries have
+     * freed their space.
+     */
+    Where within(Where where, long spareBytes) {
+        long bySpace = spareBytes <= 0 ? where.upTo() : keeping(spareBytes, Long.MAX_VALUE);
+        return new Where(where.upTo(), Math.clamp(bySpace, where.must(), where.upTo()));
+    }
+
+    /**
      * Returns the last index to delete so that about {@code keptBytes} bytes or {@code keptEntries} entries remain,
      * whichever leaves the shorter log.
      */

@@ -29,6 +29,7 @@ final class LogUpkeep {
     private final ExecutorService compactor;
     private final @Nullable Compaction compaction;
     private Compaction.Where allowed = new Compaction.Where(0, 0);
+    private volatile ApplicationVitals application = ApplicationVitals.NONE;
 
     LogUpkeep(RaftCore core, RaftStore store, Applier<?> applier, Inbox inbox, RaftNodeConfig config, Host host) {
         this.store = store;
@@ -87,9 +88,16 @@ final class LogUpkeep {
 
     /** The compaction that the last flush allows. It stays due while a leader holds its entries for a peer. */
     Optional<Input> dueCompaction(long logBase, Supplier<Set<String>> awaited, long now) {
-        return allowed.upTo() > logBase
-                ? Optional.of(new Input.Compact(now, allowed.upTo(), allowed.must(), awaited.get()))
-                : Optional.empty();
+        if (compaction == null || allowed.upTo() <= logBase) {
+            return Optional.empty();
+        }
+        Compaction.Where where = compaction.within(allowed, application.spareBytes());
+        return Optional.of(new Input.Compact(now, where.upTo(), where.must(), awaited.get()));
+    }
+
+    /** May be called from any thread. */
+    void use(ApplicationVitals other) {
+        application = other;
     }
 
     /** Waits this long for each thread, and returns whether both have ended. */

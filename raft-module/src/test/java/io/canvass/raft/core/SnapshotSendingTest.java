@@ -2,6 +2,7 @@ package io.canvass.raft.core;
 
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -349,6 +350,66 @@ class SnapshotSendingTest {
         commitUpTo(replica, 12);
         replica.compact(11, 3);
         assertThat(replica.core.logBase()).as("n3 had caught up, and is not awaited").isEqualTo(11);
+    }
+
+    /** Clients write 4 entries in each election timeout. */
+    @ParameterizedTest
+    @CsvSource({
+        "0,0,25,false", "0,3,25,false", "0,0,36,true", "0,1,36,true", "0,3,36,true", "0,4,36,true",
+        "60,3,55,false", "60,3,66,true"})
+    void aPeerThatDoesNotGainLosesItsEntriesOnceItHasHadItsTime(
+            int snapshotTimeouts, int entriesPerTimeout, int timeouts, boolean loses) {
+        CoreFixture replica = installedAfter(snapshotTimeouts);
+
+        long has = catchUp(replica, 4, entriesPerTimeout, timeouts);
+
+        assertThat(replica.core.logBase() > has).isEqualTo(loses);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0,0", "0,10", "0,22", "100,10", "100,90"})
+    void aPeerThatIsSlowForAMomentAfterItsSnapshotKeepsItsEntries(int snapshotTimeouts, int slowTimeouts) {
+        CoreFixture replica = installedAfter(snapshotTimeouts);
+
+        long has = catchUp(replica, 4, 1, slowTimeouts);
+        while (replica.end().index() - has > 5) {
+            has = catchUp(replica, has, 5, 1);
+            assertThat(replica.core.logBase()).isLessThanOrEqualTo(has);
+        }
+    }
+
+    private static CoreFixture installedAfter(int timeouts) {
+        CoreFixture replica = sending();
+        commitUpTo(replica, 50);
+        for (int i = 0; i < timeouts; i++) {
+            passTimeout(replica, () -> takes(4, replica.now(), Message.SnapshotResult.TAKEN));
+        }
+        replica.response(N3, takes(4, replica.now(), Message.SnapshotResult.INSTALLED));
+        return replica;
+    }
+
+    /** Returns the last index of n3. */
+    private static long catchUp(CoreFixture replica, long from, int entriesPerTimeout, int timeouts) {
+        long has = from;
+        for (int i = 0; i < timeouts; i++) {
+            long before = has;
+            passTimeout(replica, () -> follows(5, replica.now(), before));
+            commitUpTo(replica, replica.end().index() + 4);
+            has += entriesPerTimeout;
+            replica.response(N3, follows(5, replica.now(), has));
+            replica.compact(replica.end().index() - 1, 3);
+        }
+        return has;
+    }
+
+    private static void passTimeout(CoreFixture replica, Supplier<Message.Response> answerOfN3) {
+        long end = replica.now() + T;
+        while (replica.now() < end) {
+            replica.timeReached(Math.min(end, replica.now() + HEARTBEAT));
+            replica.response(N2, follows(1, replica.now(), replica.end().index()));
+            replica.response(N3, answerOfN3.get());
+        }
+        assertThat(replica.role().name()).isEqualTo(RoleName.LEADER);
     }
 
     private static void commitUpTo(CoreFixture replica, long index) {
