@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 
 import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.config.ConfigConfiguration;
+import io.canvass.kv.config.KvProperties;
 import io.canvass.raft.core.Lane;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.storage.StorageException;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.WebApplicationType;
@@ -45,6 +47,20 @@ class WrongSettingsTest {
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withUserConfiguration(ConfigConfiguration.class)
             .withPropertyValues("server.address=127.0.0.1");
+
+    private static String belowFloor(int version) {
+        return ", but this release supports protocol versions from 14 on: remove the setting. If the cluster still uses"
+                + " version " + version + ", save a snapshot, stop all nodes, and start all on this release.";
+    }
+
+    @ParameterizedTest
+    @CsvSource({"protocol-version=0, 14, false", "protocol-version=14, 14, true", "pre-vote=false, 15, false"})
+    void versionZeroIsTheFloorWithoutPreVote(String setting, int version, boolean preVote) {
+        runner.withPropertyValues("kv.raft." + setting).run(context ->
+                assertThat(context.getBean(KvProperties.class).raft())
+                        .returns(version, KvProperties.Raft::protocolVersion)
+                        .returns(preVote, KvProperties.Raft::preVote));
+    }
 
     static Stream<Arguments> anInvalidSettingStopsStartupWithAnExplanation() {
         return Stream.of(
@@ -74,7 +90,9 @@ class WrongSettingsTest {
                         + ", but it must be from 1KB to 64MB: correct it, or leave it out for the default."),
                 arguments("kv.raft.protocol-version=16", "kv.raft.protocol-version is \"16\""
                         + origin("kv.raft.protocol-version")
-                        + ", but it must be from 0 to 15: correct it, or leave it out for the default."),
+                        + ", but it must be from 14 to 15: correct it, or leave it out for the default."),
+                arguments("kv.raft.protocol-version=1", "kv.raft.protocol-version is \"1\"" + belowFloor(1)),
+                arguments("kv.raft.protocol-version=13", "kv.raft.protocol-version is \"13\"" + belowFloor(13)),
                 arguments("kv.raft.priority=-1", "kv.raft.priority is \"-1\"" + origin("kv.raft.priority")
                         + ", but it must be from 0 to 100: correct it, or leave it out for the default."),
                 arguments("kv.raft.priority=101", "kv.raft.priority is \"101\"" + origin("kv.raft.priority")

@@ -36,7 +36,7 @@ final class BuiltInDefaults implements ApplicationListener<ApplicationEnvironmen
         YamlPropertiesFactoryBean yaml = new YamlPropertiesFactoryBean();
         yaml.setResources(new ClassPathResource("application.yaml", BuiltInDefaults.class.getClassLoader()));
         Properties defaults = Objects.requireNonNull(yaml.getObject());
-        // In earlier releases, such a node listens on all addresses. Loopback would cut off its clients.
+        // Such a node listens on all addresses, as the manual promises.
         defaults.remove("server.address");
         sources.addLast(new PropertiesPropertySource(NAME, defaults));
     }

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The cluster settings, with all defaults resolved.
  *
- * @param clusterId the configured ID, or else an ID derived from the voter list. The derived ID is needed to bootstrap
- *     together with nodes that run earlier releases
+ * @param clusterId the configured ID, or else an ID derived from the voter list. A node announces the derived ID
+ *     until its cluster is formed
  * @param clusterIdIsExplicit whether the ID was configured; if so, a data directory of another cluster is rejected
  * @param bootstrap the initial voters, which may exclude this node; after bootstrap, the log defines the members
  * @param httpUrls the known base URLs of the HTTP API by node ID, including this node

@@ -2,6 +2,7 @@ package io.canvass.kv.config;
 
 import java.time.Duration;
 
+import io.canvass.kv.store.model.Commands;
 import io.canvass.raft.transport.PeerTls;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.util.unit.DataSize;
@@ -23,6 +24,17 @@ final class SettingConstraints {
                     "that is more than half of kv.raft.election-timeout (" + text(electionTimeout) + "), so one late"
                             + " heartbeat could cause an election",
                     "set it to " + text(half) + " or less, or raise the election timeout");
+        }
+    }
+
+    static void requireProtocolServed(int version) {
+        if (version > 0 && version < Commands.FLOOR) {
+            throw new InvalidSettingException(
+                    "kv.raft.protocol-version",
+                    Integer.toString(version),
+                    "this release supports protocol versions from " + Commands.FLOOR + " on",
+                    "remove the setting. If the cluster still uses version " + version + ", save a snapshot, stop all"
+                            + " nodes, and start all on this release");
         }
     }
 

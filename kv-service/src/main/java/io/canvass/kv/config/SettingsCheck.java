@@ -78,7 +78,7 @@ final class SettingsCheck implements ConfigurationPropertiesBindHandlerAdvisor {
                     property.getName().toString(),
                     text,
                     "a duration must be a whole number with its unit: ms, s, m, h or d, such as 500ms or 30s",
-                    "add the unit, for example " + text + "ms. Earlier releases read a bare number as milliseconds");
+                    "add the unit, for example " + text + "ms");
         }
     }
 

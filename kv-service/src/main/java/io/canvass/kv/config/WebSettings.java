@@ -46,7 +46,7 @@ public record WebSettings(Environment environment) {
     }
 
     /**
-     * Says what these settings break. Earlier releases started with them, so none is fatal.
+     * Says what these settings break. None is fatal, so that no upgrade stops at one.
      *
      * @param url the URL that this node advertises
      */

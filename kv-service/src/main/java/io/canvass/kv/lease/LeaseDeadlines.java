@@ -11,7 +11,7 @@ public interface LeaseDeadlines {
 
     /**
      * Returns the remaining milliseconds by lease ID, with 0 for an expired lease. A lease is omitted if there is no
-     * leader, or the leader was just elected or runs an older release. Waits at most a second for the leader.
+     * leader, or the leader was just elected. Waits at most a second for the leader.
      *
      * @param leases at most {@link #MAX_LEASES} lease IDs
      */

@@ -5,14 +5,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.canvass.kv.replica.AgreedVersion;
+import io.canvass.kv.store.model.Commands;
 import io.canvass.raft.core.Configuration.Member;
 import io.canvass.raft.core.MemberChange;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.runtime.RaftStatus;
 
 /**
- * Gives the members that have never reported a protocol version that of the others, so that they hold back no feature.
- * An earlier release records such a member with version 0, and an upgrade leaves its assumed version behind.
+ * Records a protocol version for the members that have reported none to a leader, so that they hold back no feature. An
+ * initial voter gets the version with which it formed the cluster, and any other member that of the others.
  */
 final class AbsentMembers {
     /** An initial voter may still be starting, and may be the one that keeps a rollback possible. */
@@ -20,8 +21,26 @@ final class AbsentMembers {
 
     private AbsentMembers() {}
 
-    /** The changes that raise the versions of absent members. */
-    static List<MemberChange> wanted(RaftStatus status) {
+    /**
+     * The changes that raise the versions of absent members.
+     *
+     * @param initialVersion see {@link NodeInfo#initialVersion}
+     */
+    static List<MemberChange> wanted(RaftStatus status, int initialVersion) {
+        List<Member> unknown = status.configuration().voters().stream().filter(AgreedVersion::isUnknown).toList();
+        if (initialVersion == 0 || unknown.isEmpty()) {
+            return ofOthers(status);
+        }
+        // A voter that has answered may have been capped since it formed the cluster.
+        return unknown.stream()
+                .flatMap(voter -> MembershipController.peer(status, voter).stream()
+                        .map(peer -> hasAnswered(peer, voter) ? peer.maxVersion() : initialVersion)
+                        .map(version -> AgreedVersion.withVersions(voter, 0, Math.max(Commands.FLOOR, version))))
+                .<MemberChange>map(MemberChange.Update::new)
+                .toList();
+    }
+
+    private static List<MemberChange> ofOthers(RaftStatus status) {
         List<Member> members = status.configuration().members();
         List<Member> absent = members.stream().filter(member -> isAbsent(status, member)).toList();
         int ofOthers = members.stream()

@@ -83,7 +83,7 @@ final class BootstrapMessages {
             case NodeReport.Silent(String why) -> why;
             case NodeReport.Empty _ -> "it has not formed its cluster yet";
             case NodeReport.Formatted _ ->
-                "it is forming a cluster that lists an earlier data directory of this node. This node joins once that cluster has"
+                "it is forming a cluster that does not list this data directory. This node joins once that cluster has"
                         + " a leader. If none is elected, empty the data directories of all initial voters";
             case NodeReport.Formed _ -> "it is a member of a cluster";
             case NodeReport.Joining _ -> "it is also waiting to join a cluster";

@@ -1,6 +1,7 @@
 package io.canvass.kv.members;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
+import io.canvass.kv.store.model.Commands;
 import io.canvass.kv.tasks.GuardedScheduler;
 import io.canvass.proto.kv.v1.JoinReply;
 import io.canvass.proto.kv.v1.JoinRequest;
@@ -45,7 +47,9 @@ final class Discovery implements MembersService.Node, AutoCloseable {
     private final ScheduledExecutorService thread = new GuardedScheduler("kv-discovery");
     private final CompletableFuture<BootstrapDecision> decision = new CompletableFuture<>();
     private final Set<String> asked = new HashSet<>();
+    private final Map<String, NodeInfo> answers = new HashMap<>();
     private volatile Map<String, String> waitsFor = Map.of();
+    private volatile int initialVersion;
 
     /**
      * Create this after opening the peer port.
@@ -83,6 +87,11 @@ final class Discovery implements MembersService.Node, AutoCloseable {
         return decision;
     }
 
+    /** See {@link NodeInfo#initialVersion}. Set before the decision completes. */
+    int initialVersion() {
+        return initialVersion;
+    }
+
     /** The reason for waiting for each node, by node ID. */
     Map<String, String> waitsFor() {
         return waitsFor;
@@ -102,7 +111,7 @@ final class Discovery implements MembersService.Node, AutoCloseable {
         onThread(() -> {
             boolean listed = settings.others().stream().anyMatch(member -> isNamed(member, other));
             if (listed) {
-                learn(other.nodeId(), other.report());
+                learn(other);
             } else if (other.state() instanceof NodeInfo.Unformed(Configuration list, var _) && names(list)) {
                 Bootstrap.contradiction(settings, other.nodeId(), other.report())
                         .ifPresent(why -> decided(new BootstrapDecision.Refuse(why)));
@@ -145,21 +154,30 @@ final class Discovery implements MembersService.Node, AutoCloseable {
             String id = other.key().nodeId();
             if (asked.add(id)) {
                 CompletableFuture<?> _ = calls.discover(other.address(), Optional.of(self))
-                        .handle((info, failure) -> failure == null
-                                ? answer(other, info)
-                                : new NodeReport.Silent(MemberCalls.reason(failure)))
-                        .thenAccept(answer -> onThread(() -> {
+                        .whenComplete((info, failure) -> onThread(() -> {
                             asked.remove(id);
-                            learn(id, answer);
+                            if (failure != null) {
+                                learn(id, new NodeReport.Silent(MemberCalls.reason(failure)));
+                            } else if (isNamed(other, info)) {
+                                learn(info);
+                            } else {
+                                learn(id, new NodeReport.Silent(
+                                        "a different node, " + info.nodeId() + ", answers at " + other.address()));
+                            }
                         }));
             }
         }
     }
 
-    private static NodeReport answer(Member asked, NodeInfo info) {
-        return isNamed(asked, info)
-                ? info.report()
-                : new NodeReport.Silent("a different node, " + info.nodeId() + ", answers at " + asked.address());
+    private void learn(NodeInfo other) {
+        int version = other.metadata().maxVersion();
+        if (version < Commands.FLOOR) {
+            learn(other.nodeId(), new NodeReport.Silent("it supports protocol versions up to " + version + ", but this"
+                    + " release needs " + Commands.FLOOR + ". Stop all nodes, and start all on the new release"));
+        } else {
+            answers.put(other.nodeId(), other);
+            learn(other.nodeId(), other.report());
+        }
     }
 
     private void learn(String id, NodeReport what) {
@@ -183,8 +201,23 @@ final class Discovery implements MembersService.Node, AutoCloseable {
     }
 
     private void decided(BootstrapDecision end) {
-        waitsFor = Map.of();
-        decision.complete(end);
+        if (!decision.isDone()) {
+            waitsFor = Map.of();
+            initialVersion = initialVersionAt(end);
+            decision.complete(end);
+        }
+    }
+
+    /**
+     * The first node that forms a cluster has heard from all voters, and tells the later ones. A node of protocol 14
+     * does not tell, but its own version is then the answer.
+     */
+    private int initialVersionAt(BootstrapDecision end) {
+        return answers.values().stream().mapToInt(NodeInfo::initialVersion).filter(told -> told > 0).min()
+                .orElseGet(() -> end instanceof BootstrapDecision.Form
+                        ? answers.values().stream().mapToInt(voter -> voter.metadata().maxVersion())
+                                .reduce(self.metadata().maxVersion(), Math::min)
+                        : 0);
     }
 
     private void say() {

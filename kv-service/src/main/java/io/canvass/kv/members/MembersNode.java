@@ -11,6 +11,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 import io.canvass.kv.config.ClusterPlan;
+import io.canvass.kv.replica.AgreedVersion;
 import io.canvass.kv.replica.Alarms;
 import io.canvass.kv.replica.NodeGate;
 import io.canvass.kv.replica.RaftAccess;
@@ -34,8 +35,8 @@ final class MembersNode implements MembersService.Node, AutoCloseable {
     private static final long TICK_MILLIS = 1000;
     /** Random jitter, so that nodes don't tick together. */
     private static final long JITTER_MILLIS = 200;
-    /** A new cluster accepts transactions and leases only after a tick has recorded the members' versions. */
-    private static final long FIRST_TICK_MILLIS = 200;
+    /** In a new cluster, the newest commands wait until the leader has recorded each voter's version. */
+    private static final long FIRST_TICK_MILLIS = 100;
 
     private static final Logger LOG = LoggerFactory.getLogger(MembersNode.class);
 
@@ -43,6 +44,7 @@ final class MembersNode implements MembersService.Node, AutoCloseable {
     private final Parts parts;
     private final Configuration bootstrap;
     private final Optional<Long> formedAtMillis;
+    private final int initialVersion;
     private final GuardedScheduler thread;
     private final UUID processId;
     private boolean markerFailed;
@@ -75,6 +77,7 @@ final class MembersNode implements MembersService.Node, AutoCloseable {
         this.parts = parts;
         this.bootstrap = bootstrap;
         this.formedAtMillis = parts.notes().formedAtMillis();
+        this.initialVersion = parts.notes().initialVersion();
         parts.membership().begun(this::state);
         parts.notes().outside().ifPresent(this::fence);
     }
@@ -82,6 +85,16 @@ final class MembersNode implements MembersService.Node, AutoCloseable {
     /** Called once. */
     void start() {
         var _ = thread.schedule(this::run, FIRST_TICK_MILLIS, TimeUnit.MILLISECONDS);
+        recordVersionsSoon();
+    }
+
+    private void recordVersionsSoon() {
+        if (parts.raft().configuration().voters().stream().anyMatch(AgreedVersion::isUnknown) && !thread.isShutdown()) {
+            var _ = thread.schedule(() -> {
+                parts.controller().tick();
+                recordVersionsSoon();
+            }, FIRST_TICK_MILLIS, TimeUnit.MILLISECONDS);
+        }
     }
 
     private void schedule() {
@@ -196,7 +209,8 @@ final class MembersNode implements MembersService.Node, AutoCloseable {
                 state(status),
                 parts.self(),
                 formedAtMillis.orElse(0L),
-                Optional.of(processId));
+                Optional.of(processId),
+                initialVersion);
     }
 
     private NodeInfo.State state(RaftStatus status) {

@@ -66,7 +66,7 @@ public final class Membership implements AutoCloseable {
                 new PendingJoins(calls::discover, autoJoin, settings.cluster().replaceAfter(), host::nanoTime);
         MembershipController controller = new MembershipController(
                 replica, joins, new PeerInfoCache(calls::discover, host::nanoTime), plan.address(), self,
-                settings.raft().promotion().maxLag(), host::nanoTime);
+                notes.initialVersion(), settings.raft().promotion().maxLag(), host::nanoTime);
         MembersNode.Parts parts = new MembersNode.Parts(
                 plan, self, replica, gate, status, new RemovedMarker(settings.removedFile()), notes, calls, controller,
                 joins,

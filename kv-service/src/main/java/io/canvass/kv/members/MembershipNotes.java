@@ -19,6 +19,7 @@ import io.canvass.kv.disk.DurableFile;
 final class MembershipNotes {
     private static final String NEXT_DIRECTORY_ID = "next-directory-id";
     private static final String FORMED_AT = "formed-at-millis";
+    private static final String INITIAL_VERSION = "initial-version";
     private static final String REFUSED_BESIDE_MEMBER = "refused-beside-member";
     private static final String ETCD_URL_OF = "etcd-url.";
 
@@ -60,10 +61,20 @@ final class MembershipNotes {
         put(FORMED_AT, Long.toString(atMillis));
     }
 
-    /** When this node formed its cluster on an empty data directory; empty if it joined, or if an earlier release formed it. */
+    /** When this node formed its cluster on an empty data directory; empty if it joined, or did not record that. */
     synchronized Optional<Long> formedAtMillis() {
         String at = read().getOrDefault(FORMED_AT, "");
         return at.matches("[0-9]{1,18}") ? Optional.of(Long.parseLong(at)) : Optional.empty();
+    }
+
+    /** Records {@link NodeInfo#initialVersion}. */
+    void initialVersion(int version) throws IOException {
+        put(INITIAL_VERSION, Integer.toString(version));
+    }
+
+    synchronized int initialVersion() {
+        String version = read().getOrDefault(INITIAL_VERSION, "");
+        return version.matches("[0-9]{1,4}") ? Integer.parseInt(version) : 0;
     }
 
     /** Forgets the reserved directory ID once the directory is formatted, so that no other directory ever gets that ID. */

@@ -71,7 +71,6 @@ final class NodeBootstrapper implements Bootstrapper {
                             + " cluster. Otherwise stop all nodes, and mount the volume of {} or restore a backup",
                             dataDirectory());
                 }
-                noteFormed();
                 yield Formation.founding(plan.nodeId(), form.clusterId(), plan.clusterIdIsExplicit(), form.first());
             }
             case BootstrapDecision.Join join -> {
@@ -91,9 +90,14 @@ final class NodeBootstrapper implements Bootstrapper {
         return plan.clusterIdIsExplicit() ? Optional.of(plan.clusterId()) : Optional.empty();
     }
 
-    private void noteFormed() {
+    private void note(BootstrapDecision decision, int initialVersion) {
         try {
-            notes.formed(System.currentTimeMillis());
+            if (decision instanceof BootstrapDecision.Form) {
+                notes.formed(System.currentTimeMillis());
+            }
+            if (!(decision instanceof BootstrapDecision.Refuse)) {
+                notes.initialVersion(initialVersion);
+            }
         } catch (IOException e) {
             throw new InvalidSettingException(
                     "kv.data-dir", properties.dataDir(), "it cannot be written to (" + e + ")",
@@ -113,7 +117,9 @@ final class NodeBootstrapper implements Bootstrapper {
             service.attach(discovery);
             opened.complete(discovery);
             discovery.start();
-            return await(discovery);
+            BootstrapDecision decision = await(discovery);
+            note(decision, discovery.initialVersion());
+            return decision;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InvalidSettingException(

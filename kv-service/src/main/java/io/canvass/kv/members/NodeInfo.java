@@ -16,7 +16,9 @@ import io.canvass.raft.core.ReplicaKey;
  * @param clusterIdIsExplicit whether an operator configured that ID
  * @param metadata its details for the configuration
  * @param formattedAtMillis when its data directory was formatted, on its own clock; 0 if unknown
- * @param processId a random ID that changes each time the node starts; earlier releases do not send it
+ * @param processId a random ID that changes each time the node starts; empty during discovery
+ * @param initialVersion the highest protocol version that all initial voters supported when they formed the cluster; 0
+ *     if unknown
  */
 record NodeInfo(
         ReplicaKey replica,
@@ -25,9 +27,10 @@ record NodeInfo(
         State state,
         MemberMetadata metadata,
         long formattedAtMillis,
-        Optional<UUID> processId) {
+        Optional<UUID> processId,
+        int initialVersion) {
     NodeInfo(ReplicaKey replica, Optional<UUID> clusterId, boolean clusterIdIsExplicit, State state, MemberMetadata metadata) {
-        this(replica, clusterId, clusterIdIsExplicit, state, metadata, 0, Optional.empty());
+        this(replica, clusterId, clusterIdIsExplicit, state, metadata, 0, Optional.empty(), 0);
     }
 
     sealed interface State {}
@@ -36,8 +39,7 @@ record NodeInfo(
      * An initial voter whose log contains at most the bootstrap entry.
      *
      * @param voters the initial voters; once the directory is formatted, the first configuration in its log
-     * @param nextDirectoryId the ID that its directory will get; unassigned if the directory is already formatted or the node
-     *     runs an earlier release
+     * @param nextDirectoryId the ID that its directory will get; unassigned if the directory is already formatted
      */
     record Unformed(Configuration voters, UUID nextDirectoryId) implements State {}
 

@@ -30,7 +30,7 @@ public final class LeaseLimit {
         return learned.filter(other -> other.leases < own.leases && !other.nodeId.equals(own.nodeId)).orElse(own);
     }
 
-    /** @param smallest the leader's announcement; earlier releases make none, which reads as 0 leases */
+    /** @param smallest the leader's announcement; a budget of 0 means none */
     public void announced(Budget smallest) {
         learned = Optional.of(smallest).filter(budget -> budget.leases > 0);
     }
@@ -40,7 +40,7 @@ public final class LeaseLimit {
      * returns.
      *
      * @param peers the node IDs of all other members
-     * @param reported the budgets of those that answered; 0 from an earlier release
+     * @param reported the budgets of those that answered; 0 means none
      */
     public void collected(Collection<String> peers, Map<String, Integer> reported) {
         Optional<Budget> silent =

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
+import io.canvass.kv.store.model.Commands;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Configuration;
@@ -138,6 +139,11 @@ public interface RaftAccess extends AutoCloseable {
 
     /** This replica's latest configuration, which is in effect even if it is not committed. */
     Configuration configuration();
+
+    /** The protocol version that the state needs. A restored cluster has recorded no other yet. Cheap. */
+    default int versionInUse() {
+        return Commands.FLOOR;
+    }
 
     @Override
     void close();

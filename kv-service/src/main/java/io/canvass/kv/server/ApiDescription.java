@@ -11,7 +11,6 @@ import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.request.Access;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.core.env.Environment;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.stereotype.Component;
@@ -22,11 +21,8 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * Serves {@code openapi.yaml}, as it is and as JSON. The file is handwritten, because handlers parse raw requests and their
  * signatures reveal nothing. Tests compare it with the real endpoints.
- *
- * <p>Earlier releases served it with springdoc, whose setting still turns it off.
  */
 @Component
-@ConditionalOnBooleanProperty(name = "springdoc.api-docs.enabled", matchIfMissing = true)
 final class ApiDescription implements Endpoints {
     static final String JSON_PATH = "/v3/api-docs";
     static final String YAML_PATH = JSON_PATH + ".yaml";

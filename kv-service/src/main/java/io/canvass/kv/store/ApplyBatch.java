@@ -12,7 +12,6 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
-import io.canvass.kv.store.model.Commands;
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.KeyState;
 import io.canvass.kv.store.model.LockName;
@@ -114,14 +113,14 @@ final class ApplyBatch implements AutoCloseable {
         if (format > knownFormat) {
             knownFormat = format;
             hasSystemRows = true;
-            system.withAuth |= format >= KeyLayout.SECURITY_FORMAT;
+            system.withAuth |= format >= Formats.SECURITY;
             writes.put(database.meta(), KeyLayout.FORMAT_KEY, KeyLayout.number(format));
         }
     }
 
-    /** Whether the log has a command of {@link Commands#ETCD_VERSION}. */
+    /** Whether the log has a command of {@link Formats#ETCD}. */
     boolean hasEtcdFormat() {
-        return system.withResults && knownFormat >= KeyLayout.ETCD_FORMAT;
+        return system.withResults && knownFormat >= Formats.ETCD;
     }
 
     long stateHash() {

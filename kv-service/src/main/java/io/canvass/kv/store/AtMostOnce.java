@@ -43,7 +43,7 @@ final class AtMostOnce {
     /** Switches the store to these rules permanently, so that no later entry can evict a result early. */
     void raiseFormat() throws RocksDBException {
         if (!batch.system().withResults) {
-            batch.raiseFormat(KeyLayout.RESULTS_FORMAT);
+            batch.raiseFormat(Formats.RESULTS);
             batch.system().withResults = true;
         }
     }

@@ -125,7 +125,6 @@ final class Auth {
                 && (author.owns(lease.owner()) || (lease.attached() > 0 && new AttachmentRights(batch, state, author).coverAll(id)));
     }
 
-    /** Followers of earlier releases recognize these refusals by their exact details. */
     private static Refused loginEnded(String detail) {
         return forbidden(detail).toBuilder().setLoginEnded(true).build();
     }

@@ -32,7 +32,6 @@ import io.canvass.proto.kv.v1.Refused;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.proto.kv.v1.Written;
 import io.canvass.raft.core.Entry;
-import io.canvass.raft.core.RaftConfig;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -172,10 +171,7 @@ final class CommandBatch implements AutoCloseable {
         // The result of a command with an idempotency key is stored, so it is needed in full.
         keys.show(awaited || command.hasIdempotency() ? Keys.Shown.VALUES : Keys.Shown.VERSIONS);
         try {
-            // A raise by the clock needs only the system rows. So nodes with a capped protocol can be restored.
-            raiseFormat(command.getRaiseRevision().hasSinceMillis()
-                    ? RaftConfig.TRANSACTIONS_VERSION
-                    : Commands.versionOfEffect(command));
+            raiseFormat(Formats.neededBy(command));
             batch.reach(entry.timestampMillis());
             return answered(command, entry);
         } catch (RocksDBException e) {
@@ -188,32 +184,12 @@ final class CommandBatch implements AutoCloseable {
         }
     }
 
-    private void raiseFormat(int version) throws RocksDBException {
-        if (version >= Commands.AT_MOST_ONCE_VERSION) {
+    private void raiseFormat(long format) throws RocksDBException {
+        if (format >= Formats.RESULTS) {
             once.raiseFormat();
-            if (version >= Commands.ETCD_VERSION) {
-                batch.raiseFormat(version >= Commands.ETCD_USERS_VERSION ? KeyLayout.ETCD_USERS_FORMAT : KeyLayout.ETCD_FORMAT);
-            }
-            if (version >= Commands.CHECKPOINTS_VERSION) {
-                batch.raiseFormat(KeyLayout.CHECKPOINTS_FORMAT);
-            }
-            if (version >= Commands.AUTHORS_VERSION) {
-                batch.raiseFormat(KeyLayout.AUTHORS_FORMAT);
-            }
-            if (version >= Commands.IDENTITIES_VERSION) {
-                batch.raiseFormat(KeyLayout.IDENTITIES_FORMAT);
-            }
-            if (version >= Commands.DECLARATIONS_VERSION) {
-                batch.raiseFormat(KeyLayout.DECLARATIONS_FORMAT);
-            }
-        } else if (version >= RaftConfig.LOCK_CLAIMS_VERSION) {
-            batch.raiseFormat(KeyLayout.CLAIMS_FORMAT);
-        } else if (version >= RaftConfig.PRINCIPALS_VERSION) {
-            batch.raiseFormat(KeyLayout.ROTATION_FORMAT);
-        } else if (version >= RaftConfig.SECURITY_VERSION) {
-            batch.raiseFormat(KeyLayout.SECURITY_FORMAT);
-        } else if (version >= RaftConfig.TRANSACTIONS_VERSION) {
-            batch.raiseFormat(KeyLayout.SYSTEM_FORMAT);
+        }
+        if (format > Formats.FIRST) {
+            batch.raiseFormat(format);
         }
     }
 

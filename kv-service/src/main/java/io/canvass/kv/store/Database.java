@@ -158,7 +158,7 @@ final class Database implements AutoCloseable {
     private void initialize() {
         try (WriteBatch batch = new WriteBatch()) {
             // ApplyBatch upgrades the format when a command first needs it.
-            batch.put(meta(), KeyLayout.FORMAT_KEY, KeyLayout.number(KeyLayout.OLDEST_FORMAT));
+            batch.put(meta(), KeyLayout.FORMAT_KEY, KeyLayout.number(Formats.FIRST));
             batch.put(meta(), KeyLayout.STATE_KEY, StoreState.EMPTY.encode());
             write(batch);
             flush();
@@ -229,10 +229,10 @@ final class Database implements AutoCloseable {
             throw cannotOpen(directory, e);
         }
         Optional<Long> format = readFormat(directory);
-        if (format.isPresent() && (format.get() < KeyLayout.OLDEST_FORMAT || format.get() > KeyLayout.FORMAT)) {
+        if (format.isPresent() && (format.get() < Formats.FIRST || format.get() > Formats.NEWEST)) {
             throw new StoreException("The state store in " + directory + " has format " + format.get()
-                    + "; this version of Canvass reads formats " + KeyLayout.OLDEST_FORMAT + " to "
-                    + KeyLayout.FORMAT + ". Nothing was changed. Start the version"
+                    + "; this version of Canvass reads formats " + Formats.FIRST + " to "
+                    + Formats.NEWEST + ". Nothing was changed. Start the version"
                     + " that wrote the store, or a newer one.");
         }
         return format;
@@ -441,7 +441,7 @@ final class Database implements AutoCloseable {
     /** Like {@link #newestSystemState}, for the store's format. */
     long newestFormat() {
         if (newestFormat == 0) {
-            newestFormat = get(meta(), latest, KeyLayout.FORMAT_KEY).map(KeyLayout::number).orElse(KeyLayout.OLDEST_FORMAT);
+            newestFormat = get(meta(), latest, KeyLayout.FORMAT_KEY).map(KeyLayout::number).orElse(Formats.FIRST);
         }
         return newestFormat;
     }

@@ -35,7 +35,7 @@ public final class HttpBundles {
         return settings;
     }
 
-    /** A sentence for each TLS setting that has no effect. Earlier releases started with these, so none is fatal. */
+    /** A sentence for each TLS setting that has no effect. None is fatal, so that no upgrade stops at one. */
     public static List<String> warnings(Environment environment) {
         Binder binder = Binder.get(environment);
         Map<String, Ssl> ports = settings(environment);

@@ -9,6 +9,7 @@ import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 
+import io.canvass.kv.replica.AgreedVersion;
 import io.canvass.kv.replica.Alarms;
 import io.canvass.kv.replica.Statuses;
 import io.canvass.kv.replica.Uuids;
@@ -89,13 +90,15 @@ class LeaderAdminTest {
         assertThat(reply.getRefusal()).isEqualTo(Refusal.NONE);
         assertThat(reply.getIndex()).isEqualTo(42);
         assertThat(raft.changes()).containsExactly(new MemberChange.Add(new Member(
-                new ReplicaKey("kv-5", OTHER_DISK), "kv-5:9080", "http://kv-5:8080", Promotion.MANUAL, (short) 0, (short) 0)));
+                new ReplicaKey("kv-5", OTHER_DISK), "kv-5:9080", "http://kv-5:8080", Promotion.MANUAL,
+                (short) 14, (short) 14)));
     }
 
     @Test
     void anOmittedDirectoryIdMatchesAnyDirectory() {
         ask(AdminRequest.newBuilder().setAdd(AddMember.newBuilder().setId("kv-5").setAddress("kv-5:9080")));
-        assertThat(raft.changes()).containsExactly(new MemberChange.Add(new Member(ReplicaKey.ofNode("kv-5"), "kv-5:9080")));
+        assertThat(raft.changes()).containsExactly(new MemberChange.Add(
+                AgreedVersion.assume(new Member(ReplicaKey.ofNode("kv-5"), "kv-5:9080"), 14)));
     }
 
     @Test
@@ -219,7 +222,7 @@ class LeaderAdminTest {
         Alarm strange = Alarm.newBuilder().setCode("STRANGE_MESSAGES").setDetail("3 messages").build();
         told = List.of(
                 new ClusterAlarms.Member("kv-0", List.of(strange), List.of(), ""),
-                new ClusterAlarms.Member("kv-1", List.of(), List.of(), ClusterAlarms.OLDER_RELEASE));
+                new ClusterAlarms.Member("kv-1", List.of(), List.of(), ""));
         assertThat(ask(request(AdminRequest.KindCase.SAFE_TO_STOP, "kv-2")).getRefusal()).isEqualTo(Refusal.NONE);
     }
 
@@ -410,16 +413,16 @@ class LeaderAdminTest {
     @Test
     void neitherANewMemberNorANewDiskChangesTheAgreedVersion() {
         ChangePlanner planner =
-                new ChangePlanner(Statuses.leader().configuration(Statuses.speaking(12, 12, 11), 5, true).get());
+                new ChangePlanner(Statuses.leader().configuration(Statuses.speaking(16, 16, 15), 5, true).get());
         ReplaceMember newDisk =
                 ReplaceMember.newBuilder().setId("kv-2").setDirectoryId(Uuids.bytes(OTHER_DISK)).build();
 
         assertThat(planner.add(AddMember.newBuilder().setId("kv-8").setAddress("kv-8:9080").build()))
                 .isInstanceOfSatisfying(MemberChange.Add.class,
-                        add -> assertThat(add.member().maxVersion()).isEqualTo((short) 11));
+                        add -> assertThat(add.member().maxVersion()).isEqualTo((short) 15));
         assertThat(planner.replace(newDisk, ChangePlanner.Force.YES))
                 .isInstanceOfSatisfying(MemberChange.Replace.class,
-                        by -> assertThat(by.by().maxVersion()).isEqualTo((short) 11));
+                        by -> assertThat(by.by().maxVersion()).isEqualTo((short) 15));
     }
 
     private AdminReply ask(AdminRequest.Builder request) {

@@ -144,13 +144,6 @@ class MemberAlarmsTest {
         assertThat(other.alarms()).hasSize(1);
     }
 
-    /** Earlier releases do not have the gRPC service that reports alarms. */
-    @Test
-    void aMemberOfAnOlderReleaseIsSilent() throws InterruptedException {
-        peers.serve("kv-2", new AdminService(Host.SYSTEM));
-        assertThat(of(ask(false), "kv-2").silent()).isEqualTo("its version does not report alarms to peers");
-    }
-
     @Test
     void oneRequestClearsAlarmsOnAllMembers() throws InterruptedException {
         Node other = new Node("EVEN");

@@ -83,11 +83,4 @@ class SharedSurveysTest {
 
         assertThat(ofSecond(surveys(Duration.ZERO, Duration.ofMillis(50))).failure()).isEqualTo("it did not answer in time");
     }
-
-    @Test
-    void aMemberWithoutTheServiceIsReachable() throws InterruptedException {
-        peers.serve("kv-2", new AdminService(Host.SYSTEM));
-
-        assertThat(ofSecond(surveys(Duration.ZERO, Duration.ofSeconds(40))).isReachable()).isTrue();
-    }
 }

@@ -101,7 +101,7 @@ class IdentitiesTest {
     void givenATeam() {
         aheadMillis.set(0);
         server.store().reset();
-        server.store().speak(Commands.IDENTITIES_VERSION);
+        server.store().speak(Commands.FLOOR);
         Rights rights = new Rights(server.store());
         admin = rights.token("admin", Rights.grant(Right.ADMIN, ""));
         rights.role("shop", Stream.of(Right.READ, Right.WRITE, Right.LOCK)
@@ -223,15 +223,6 @@ class IdentitiesTest {
         assertReply(identity("team", "'a':'" + "b".repeat(1023) + "'", "shop"), 200);
         assertThat(wire.get("/v1/auth/identities", admin).json().findValuesAsString("name")).containsExactly("team");
         assertThat(wire.get("/v1/auth/certificates", admin).json().path("items")).isEmpty();
-    }
-
-    @Test
-    void olderMembersRefuseDeclaredIdentitiesBeforeAnythingChanges() {
-        server.store().speak(Commands.IDENTITIES_VERSION - 1);
-        long revision = server.store().store().auth().revision();
-        assertReply(wire.json("/v1/auth/apply", json("'roles':[{'name':'r','rights':[{'right':'monitor'}]}],"
-                + "'identities':[{'name':'new'," + entry("'sub':'ann'", "r") + "}]"), admin), 501);
-        assertThat(server.store().store().auth().revision()).isEqualTo(revision);
     }
 
     @Test
@@ -426,7 +417,7 @@ class IdentitiesTest {
 
     @Test
     void theCallersGroupCanLeaveItsFileOnlyAfterItsSuccessorHasCome() {
-        server.store().speak(Commands.DECLARATIONS_VERSION);
+        server.store().speak(Commands.NEWEST_VERSION);
         String name = "Kv-Declaration-Name: people";
         String staff = "{'name':'staff'," + entry("'groups':'staff'", "admin") + "}";
         String ops = "{'name':'ops'," + entry("'groups':'ops'", "admin") + "}";

@@ -36,6 +36,7 @@ import io.canvass.kv.store.PinnedView;
 import io.canvass.kv.store.QuietCheck;
 import io.canvass.kv.store.StoreFailures;
 import io.canvass.kv.store.StoreObserver;
+import io.canvass.kv.store.model.Commands;
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.RangeQuery;
 import io.canvass.kv.store.model.RequiredPermission;
@@ -56,7 +57,6 @@ import io.canvass.proto.kv.v1.Ticket;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Entry;
 import io.canvass.raft.core.EntryKind;
-import io.canvass.raft.core.RaftConfig;
 import org.springframework.util.FileSystemUtils;
 
 /** A real on-disk store without a cluster. Writes are applied at once, and hooks inject failures. */
@@ -69,7 +69,7 @@ public final class LocalStore implements Replication, KvQueries, AutoCloseable {
 
     private boolean offersLeases;
     private boolean leased;
-    private int version = RaftConfig.LOCK_CLAIMS_VERSION;
+    private int version = Commands.NEWEST_VERSION;
     private final List<Command> commands = new ArrayList<>();
     private final List<StoreObserver> observers = new CopyOnWriteArrayList<>();
     private Path directory;
@@ -112,7 +112,7 @@ public final class LocalStore implements Replication, KvQueries, AutoCloseable {
         reads = Optional.empty();
         offersLeases = false;
         leased = false;
-        version = RaftConfig.LOCK_CLAIMS_VERSION;
+        version = Commands.NEWEST_VERSION;
         clockMillis = START_MILLIS;
         staleness = FRESH;
         waiting.clear();
@@ -133,14 +133,14 @@ public final class LocalStore implements Replication, KvQueries, AutoCloseable {
         return this;
     }
 
-    /** Sets the protocol version that all members support. Until then it is 7. */
+    /** Sets the protocol version that all members support. Until then it is the newest. */
     public synchronized void speak(int newest) {
         version = newest;
     }
 
     @Override
-    public synchronized boolean supports(int wanted) {
-        return wanted <= version;
+    public synchronized CompletableFuture<Boolean> supports(int wanted, Duration timeout) {
+        return CompletableFuture.completedFuture(wanted <= version);
     }
 
     public synchronized void seeCluster(ClusterView seen) {

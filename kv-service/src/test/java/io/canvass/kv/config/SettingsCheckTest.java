@@ -180,7 +180,7 @@ class SettingsCheckTest {
         String number = value.replaceAll("[^0-9]", "");
         String sentence = property + " is \"" + number + "\", but a duration must be a whole number with its unit: ms, s, m, h or d,"
                 + " such as 500ms or 30s: add the unit, for example " + number
-                + "ms. Earlier releases read a bare number as milliseconds.";
+                + "ms.";
         runner.withPropertyValues(property + "=" + value).run(context -> assertRefused(context).hasMessage(sentence));
         withVariables(SettingNames.variable(property) + "=" + value)
                 .run(context -> assertRefused(context).hasMessage(sentence));

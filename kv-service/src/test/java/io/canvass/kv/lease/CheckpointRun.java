@@ -15,7 +15,6 @@ import java.util.concurrent.TimeUnit;
 
 import io.canvass.kv.replica.RaftAccess;
 import io.canvass.kv.replica.Statuses;
-import io.canvass.kv.replica.VersionGate;
 import io.canvass.kv.store.KvStore;
 import io.canvass.kv.store.model.Commands;
 import io.canvass.proto.kv.v1.Command;
@@ -90,7 +89,7 @@ final class CheckpointRun implements AutoCloseable {
             started.attach(store);
             times = started;
             return new LeaseExpirer(
-                    access(), VersionGate.ofThisRelease(), started, () -> started.reached().appliedEpoch(),
+                    access(), started, () -> started.reached().appliedEpoch(),
                     () -> new LeaseExpirer.Progress(Duration.ZERO, Duration.ZERO, false),
                     new LeaseExpirer.Timing(Duration.ofMillis(TICK), Duration.ofMillis(TIMEOUT), () -> 1),
                     ExpiryListener.NONE, Runnable::run);
@@ -123,10 +122,9 @@ final class CheckpointRun implements AutoCloseable {
         }
     }
 
-    /** @param oldestVersion the protocol version of one member */
-    CheckpointRun(Path directory, long seed, int oldestVersion) {
+    CheckpointRun(Path directory, long seed) {
         random = new SplittableRandom(seed);
-        members = Statuses.speaking(Commands.CHECKPOINTS_VERSION, Commands.CHECKPOINTS_VERSION, oldestVersion);
+        members = Statuses.speaking(0, 0, 0);
         for (int i = 0; i < 3; i++) {
             nodes.add(new Node(directory.resolve("state-" + i)));
         }

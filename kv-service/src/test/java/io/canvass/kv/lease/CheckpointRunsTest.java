@@ -8,7 +8,6 @@ import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 
 import io.canvass.kv.lease.CheckpointRun.Change;
-import io.canvass.kv.store.model.Commands;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,7 +27,7 @@ class CheckpointRunsTest {
     private Path directory;
 
     private CheckpointRun run(long seed) {
-        return new CheckpointRun(directory.resolve("run-" + seed), seed, Commands.CHECKPOINTS_VERSION);
+        return new CheckpointRun(directory.resolve("run-" + seed), seed);
     }
 
     private static long bound(long ttl) {
@@ -156,20 +155,6 @@ class CheckpointRunsTest {
                 run.change(Change.TRANSFER);
             }
             assertThat(run.exists(lease)).isFalse();
-        }
-    }
-
-    @Test
-    void nothingIsCheckpointedWhileAMemberIsOlder() {
-        try (CheckpointRun run = new CheckpointRun(directory, 1, Commands.CHECKPOINTS_VERSION - 1)) {
-            long lease = run.grant(MINUTE);
-            int granted = run.entries();
-            run.pass(50_000);
-            assertThat(run.entries()).isEqualTo(granted);
-
-            run.change(Change.TRANSFER);
-            run.pass(MINUTE);
-            assertThat(run.exists(lease)).isTrue();
         }
     }
 }

@@ -13,7 +13,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.canvass.kv.replica.FakeRaft;
 import io.canvass.kv.replica.Statuses;
-import io.canvass.kv.replica.VersionGate;
 import io.canvass.kv.store.KvQueries.FeedPosition;
 import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.store.KvStore;
@@ -29,9 +28,6 @@ import io.canvass.proto.kv.v1.LockSpace;
 import io.canvass.proto.kv.v1.Put;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.raft.core.Bytes;
-import io.canvass.raft.core.Configuration;
-import io.canvass.raft.core.Configuration.Member;
-import io.canvass.raft.core.Configuration.Promotion;
 import io.canvass.raft.core.Entry;
 import io.canvass.raft.core.EntryKind;
 import io.canvass.raft.runtime.Applied;
@@ -58,7 +54,7 @@ class LeaseExpirerTest {
     @TempDir
     private Path directory;
 
-    private final FakeRaft raft = new FakeRaft(leader(7, 3).get());
+    private final FakeRaft raft = new FakeRaft(leader(7).get());
     private final List<String> ended = new ArrayList<>();
     private final Queue<CompletableFuture<Applied<Result>>> inFlight = new ArrayDeque<>();
     private final LeaseTimes times = new LeaseTimes(this::now);
@@ -73,15 +69,8 @@ class LeaseExpirerTest {
         return nowNanos;
     }
 
-    private static Statuses leader(long epoch, int version) {
-        Configuration members = Configuration.ofVoters(List.of(
-                member(0, Math.max(3, version)), member(1, Math.max(3, version)), member(2, version)));
-        return Statuses.leader().epoch(epoch).configuration(members, 1, true);
-    }
-
-    private static Member member(int number, int version) {
-        return new Member(
-                Statuses.replica(number), "kv-" + number + ":9080", "", Promotion.AUTO, (short) 0, (short) version);
+    private static Statuses leader(long epoch) {
+        return Statuses.leader().epoch(epoch);
     }
 
     @BeforeEach
@@ -90,7 +79,6 @@ class LeaseExpirerTest {
         times.attach(store);
         expirer = new LeaseExpirer(
                 raft,
-                VersionGate.ofThisRelease(),
                 times,
                 () -> store.state().appliedEpoch(),
                 () -> new LeaseExpirer.Progress(Duration.ZERO, Duration.ZERO, false),
@@ -113,7 +101,7 @@ class LeaseExpirerTest {
     /** Becomes the leader and commits an entry in the new epoch. */
     private void lead(long newEpoch) {
         epoch = newEpoch;
-        raft.status(leader(newEpoch, 3));
+        raft.status(leader(newEpoch));
         store.apply(List.of(new Entry(++index, epoch, EntryKind.LEADER_CHANGE, wallMillis, Bytes.EMPTY)));
         expirer.tick();
     }
@@ -178,11 +166,9 @@ class LeaseExpirerTest {
         assertThat(ended).containsExactly("1 late by 99 ms");
     }
 
-    @ParameterizedTest
-    @CsvSource({"12, 0", "13, 5000"})
-    void anExpiryHasTheLeadersTimeOnceAllMembersSupportIt(int version, long millis) {
+    @Test
+    void anExpiryHasTheLeadersTime() {
         lead(7);
-        raft.status(leader(7, version));
         grant();
         wallMillis = 5000;
         expectProposals(1);
@@ -190,7 +176,7 @@ class LeaseExpirerTest {
         pass(TTL.plus(TICK));
 
         assertThat(Commands.parse(raft.proposed().getFirst()).getAuthorship())
-                .isEqualTo(Authorship.newBuilder().setTimeMillis(millis).build());
+                .isEqualTo(Authorship.newBuilder().setTimeMillis(5000).build());
     }
 
     @Test
@@ -235,20 +221,6 @@ class LeaseExpirerTest {
         pass(TTL.multipliedBy(3));
         assertThat(raft.proposed()).isEmpty();
         assertThat(times.clock().leads()).isFalse();
-    }
-
-    @Test
-    void nothingIsProposedWhileAMemberDoesNotKnowLeases() {
-        lead(7);
-        grant();
-        raft.status(leader(7, 2));
-        pass(TTL.multipliedBy(2));
-        assertThat(raft.proposed()).isEmpty();
-
-        raft.status(leader(7, 3));
-        expectProposals(1);
-        pass(TICK);
-        assertThat(raft.proposed()).as("once all members do").hasSize(1);
     }
 
     @Test
@@ -498,10 +470,9 @@ class LeaseExpirerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"10, 1, 3", "11, 1, 1 1 1", "10, 4000, 10000", "11, 4000, 4000 4000"})
-    void leasesThatExpireTogetherEndInTheirOwnRevisionsOnceAllMembersSupportIt(int version, int keys, String sizes) {
+    @CsvSource({"1, 1 1 1", "4000, 4000 4000"})
+    void leasesThatExpireTogetherEndInTheirOwnRevisions(int keys, String sizes) {
         lead(7);
-        raft.status(leader(7, version));
         for (long lease : List.of(grant(), grant(), grant())) {
             for (int i = 0; i < keys; i++) {
                 apply(Command.newBuilder().setPut(Put.newBuilder().setKey(ByteString.copyFromUtf8(lease + "/" + i)).setLease(lease)).build());

@@ -11,7 +11,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -21,7 +20,6 @@ import com.google.protobuf.ByteString;
 import io.canvass.kv.replica.FakeRaft;
 import io.canvass.kv.replica.LoopbackPeers;
 import io.canvass.kv.replica.Statuses;
-import io.canvass.kv.replica.Uuids;
 import io.canvass.kv.store.KvStore;
 import io.canvass.kv.store.LeaseChange;
 import io.canvass.kv.store.model.ApplyLimits;
@@ -238,61 +236,6 @@ class LeaseRenewerTest {
         ExtendCalls foreign = new ExtendCalls(peers, new UUID(9, 9));
         assertThat(foreign.extend(raft.leadership(), RENEWAL).join().getEpoch()).isZero();
         assertThat(leftMillis(1)).isEqualTo(1000);
-    }
-
-    @Test
-    void aLeaderWithoutTheStreamRenewsInMemoryWithSingleCalls() {
-        peers.serve("kv-2", new LeasesGrpc.LeasesImplBase() {
-            @Override
-            public void extend(ExtendRequest request, StreamObserver<ExtendResponse> responses) {
-                responses.onNext(LeaseRenewer.extend(leader.times, RENEWAL));
-                responses.onCompleted();
-            }
-        });
-        Leadership older = new Leadership(ReplicaKey.ofNode("kv-2"), EPOCH, false);
-        assertThat(calls.extend(older, RENEWAL).join().getEpoch()).as("on the stream").isZero();
-
-        for (int i = 0; i <= ExtendCalls.MAX_OPEN; i++) {
-            assertThat(calls.extend(older, RENEWAL).join().getEpoch()).isEqualTo(EPOCH);
-        }
-        assertThat(leftMillis(1)).isEqualTo(TTL_MILLIS);
-    }
-
-    @Test
-    void aLeaderThatCannotRenewInMemoryIsAskedOnceEachWayInItsEpoch() {
-        AtomicInteger asked = new AtomicInteger();
-        peers.serve("kv-2", new LeasesGrpc.LeasesImplBase() {
-            @Override
-            public void extend(ExtendRequest request, StreamObserver<ExtendResponse> responses) {
-                asked.incrementAndGet();
-                super.extend(request, responses);
-            }
-
-            @Override
-            public StreamObserver<ExtendRequest> extendEach(StreamObserver<ExtendResponse> responses) {
-                asked.incrementAndGet();
-                return super.extendEach(responses);
-            }
-        });
-
-        for (int epoch = 1; epoch <= 2; epoch++) {
-            Leadership oldest = new Leadership(ReplicaKey.ofNode("kv-2"), epoch, false);
-            for (int i = 0; i < 4; i++) {
-                assertThat(calls.extend(oldest, RENEWAL).join().getEpoch()).isZero();
-            }
-            assertThat(asked).hasValue(2 * epoch);
-        }
-    }
-
-    @Test
-    void anOlderFollowerRenewsWithOneCall() {
-        ExtendRequest request = ExtendRequest.newBuilder()
-                .setClusterId(Uuids.bytes(Statuses.CLUSTER))
-                .setCommand(RENEWAL.toByteString())
-                .build();
-
-        assertThat(LeasesGrpc.newBlockingStub(peers.channelTo("kv-0")).extend(request).getEpoch()).isEqualTo(EPOCH);
-        assertThat(leftMillis(1)).isEqualTo(TTL_MILLIS);
     }
 
     @Test

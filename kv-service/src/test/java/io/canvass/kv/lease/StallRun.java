@@ -14,7 +14,6 @@ import java.util.function.UnaryOperator;
 import io.canvass.kv.lease.LeaseExpirer.Progress;
 import io.canvass.kv.replica.FakeRaft;
 import io.canvass.kv.replica.Statuses;
-import io.canvass.kv.replica.VersionGate;
 import io.canvass.kv.store.LeaseChange;
 import io.canvass.kv.store.model.Commands;
 import io.canvass.proto.kv.v1.Command;
@@ -104,7 +103,7 @@ final class StallRun {
         handoverAt = random.nextInt(3) == 0 ? faultUntil : Long.MAX_VALUE;
         LeaseExpirer.Timing timing = new LeaseExpirer.Timing(Duration.ofMillis(TICK), Duration.ofMillis(TIMEOUT), () -> 1);
         expirer = new LeaseExpirer(
-                raft, VersionGate.ofThisRelease(), times, () -> epoch, () -> seen.apply(progress()), timing, ExpiryListener.NONE, Runnable::run);
+                raft, times, () -> epoch, () -> seen.apply(progress()), timing, ExpiryListener.NONE, Runnable::run);
     }
 
     /** Returns the first violation. */

@@ -41,6 +41,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -76,7 +78,7 @@ class DiscoveryTest {
             String address = "127.0.0.1:" + proxy.port();
             // The port has no services, so this error shows that a call has reached it.
             await().atMost(LIMIT).untilAsserted(() -> assertThatThrownBy(calls.discover(address)::join)
-                    .hasMessageContaining("does not support this request"));
+                    .hasMessageContaining("Method not found"));
         }
     }
 
@@ -102,6 +104,38 @@ class DiscoveryTest {
         for (Discovery node : List.of(one, two, three)) {
             assertThat(decision(node)).isInstanceOf(BootstrapDecision.Form.class);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {14, 15, 16})
+    void eachVoterLearnsTheVersionThatAllSupport(int third) throws Exception {
+        String[] all = {"kv-1", "kv-2", "kv-3"};
+        for (Discovery node : List.of(begin("kv-1", all), begin("kv-2", all), begin(third, "kv-3", all))) {
+            assertThat(decision(node)).isInstanceOf(BootstrapDecision.Form.class);
+            assertThat(node.initialVersion()).isEqualTo(Math.min(15, third));
+        }
+    }
+
+    @Test
+    void aVoterThatNeverMetAnotherIsToldTheVersion() throws Exception {
+        Discovery two = begin("kv-2", "kv-1", "kv-2", "kv-3");
+        Configuration first = Configuration.ofVoters(Stream.of("kv-1", "kv-2", "kv-3")
+                .map(id -> new Member(new ReplicaKey(id, new UUID(7, port(id))), address(id)))
+                .toList());
+        two.heard(new NodeInfo(first.voters().getFirst().key(), Optional.of(CLUSTER), false,
+                new NodeInfo.Unformed(first, ReplicaKey.UNASSIGNED), FakeMembers.metadata("kv-1"), 1,
+                Optional.empty(), 14));
+        assertThat(decision(two)).isInstanceOf(BootstrapDecision.Form.class);
+        assertThat(two.initialVersion()).isEqualTo(14);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 7, 13})
+    void noClusterIsFormedWithAVoterBelowTheFloor(int version) {
+        Discovery one = begin("kv-1", "kv-1", "kv-2");
+        begin(version, "kv-2", "kv-1", "kv-2");
+        await().atMost(LIMIT).until(() -> one.waitsFor().getOrDefault("kv-2", "").contains("Stop all nodes"));
+        assertThat(one.decision()).isNotDone();
     }
 
     @Test
@@ -220,6 +254,10 @@ class DiscoveryTest {
     }
 
     private Discovery begin(String nodeId, String... voters) {
+        return begin(15, nodeId, voters);
+    }
+
+    private Discovery begin(int version, String nodeId, String... voters) {
         ClusterPlan plan = plan(nodeId, voters);
         MemberCalls own = new MemberCalls(Host.SYSTEM, PeerSecurity.plain());
         Discovery discovery = new Discovery(
@@ -227,7 +265,8 @@ class DiscoveryTest {
                         nodeId, plan.bootstrap(), Optional.empty(), BootstrapSettings.Reach.THIS_MACHINE, false, 0),
                 new NodeInfo(
                         ReplicaKey.ofNode(nodeId), Optional.of(CLUSTER), false,
-                        new NodeInfo.Unformed(plan.bootstrap(), new UUID(7, port(nodeId))), FakeMembers.metadata(nodeId)),
+                        new NodeInfo.Unformed(plan.bootstrap(), new UUID(7, port(nodeId))),
+                        MemberMetadata.of("", 0, version)),
                 own);
         MembersService service = new MembersService();
         service.attach(discovery);

@@ -33,7 +33,7 @@ class EtcdUrlsTest {
     private final AtomicLong nanos = new AtomicLong();
     private final AtomicInteger asked = new AtomicInteger();
     private final EtcdUrlService kv0 = new EtcdUrlService();
-    private volatile Statuses status = Statuses.follower().peers(connected(0, 0, Commands.ETCD_VERSION), down(2));
+    private volatile Statuses status = Statuses.follower().peers(connected(0, 0, Commands.FLOOR), down(2));
 
     @TempDir
     private Path folder;
@@ -81,16 +81,16 @@ class EtcdUrlsTest {
         kv0Says(Map.of("kv-0", URL_0));
         EtcdUrls urls = start();
         assertThat(urls.current()).isEqualTo(Map.of("kv-0", URL_0, "kv-1", URL_1));
-        aMinuteLater(connected(0, 60_000, Commands.ETCD_VERSION));
+        aMinuteLater(connected(0, 60_000, Commands.FLOOR));
         urls.tick();
         assertThat(asked).hasValue(1);
 
         kv0Says(Map.of("kv-0", "http://moved:1"));
-        aMinuteLater(connected(0, 5, Commands.ETCD_VERSION));
+        aMinuteLater(connected(0, 5, Commands.FLOOR));
         assertThat(urls.current()).containsEntry("kv-0", "http://moved:1");
 
         kv0Says(Map.of("kv-0", EtcdUrls.NONE));
-        aMinuteLater(connected(0, 5, Commands.ETCD_VERSION));
+        aMinuteLater(connected(0, 5, Commands.FLOOR));
         assertThat(urls.current()).containsOnlyKeys("kv-1");
     }
 
@@ -114,16 +114,6 @@ class EtcdUrlsTest {
     void aPeerFillsGapsButDoesNotOverruleWhatThisNodeKnows() {
         kv0Says(Map.of("kv-0", URL_0, "kv-1", "http://outdated:1", "kv-2", URL_2, "kv-9", "http://removed:1"));
         assertThat(start().current()).isEqualTo(Map.of("kv-0", URL_0, "kv-1", URL_1, "kv-2", URL_2));
-    }
-
-    @Test
-    void aMemberThatReturnsWithAnOlderReleaseHasNoUrlAndIsNotAsked() {
-        kv0Says(Map.of("kv-0", URL_0));
-        EtcdUrls urls = start();
-        assertThat(urls.current()).containsKey("kv-0");
-        aMinuteLater(connected(0, 5, Commands.ETCD_VERSION - 1));
-        assertThat(urls.current()).containsOnlyKeys("kv-1");
-        assertThat(asked).hasValue(1);
     }
 
     @Test

@@ -49,7 +49,7 @@ final class FakeMembers {
     }
 
     static MemberMetadata metadata(String nodeId) {
-        return MemberMetadata.of("http://" + nodeId + ":8080", 0, 2);
+        return MemberMetadata.of("http://" + nodeId + ":8080", 0, 15);
     }
 
     static NodeInfo founder(ReplicaKey replica) {
@@ -81,13 +81,13 @@ final class FakeMembers {
 
     static RaftStatus.Peer connected(Member member, ReplicaKey seen, long matchIndex) {
         return new RaftStatus.Peer(
-                member.key(), member.address(), true, matchIndex, 10, true, 60_000, "", seen, 0, 2);
+                member.key(), member.address(), true, matchIndex, 10, true, 60_000, "", seen, 0, 15);
     }
 
     /** A disconnected member. A different replica may have responded at its address. */
     static RaftStatus.Peer gone(Member member, long millis, ReplicaKey seen) {
         return new RaftStatus.Peer(
-                member.key(), member.address(), true, -1, millis, false, millis, "Connection refused", seen, 0, 2);
+                member.key(), member.address(), true, -1, millis, false, millis, "Connection refused", seen, 0, 15);
     }
 
     static MembershipNotes notes(Path file) {
@@ -111,7 +111,7 @@ final class FakeMembers {
                         new RemovedMarker(removedFile),
                         notes,
                         new MemberCalls(Host.SYSTEM, PeerSecurity.plain()),
-                        new MembershipController(raft, joins, peerInfo, address("kv-1"), self, 1000, System::nanoTime),
+                        new MembershipController(raft, joins, peerInfo, address("kv-1"), self, 0, 1000, System::nanoTime),
                         joins,
                         new Joiner(raft, (_, _) -> new CompletableFuture<>(), "kv-1:9080", self, notes, true, false),
                         new RemovalInquiry(raft, nobody::ask, System::nanoTime, InstantSource.system(), true),

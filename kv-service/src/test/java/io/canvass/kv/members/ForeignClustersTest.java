@@ -88,6 +88,6 @@ class ForeignClustersTest {
             ReplicaKey replica, UUID cluster, Configuration configuration, boolean leads, long formattedAtMillis) {
         return new NodeInfo(
                 replica, Optional.of(cluster), false, new NodeInfo.Formed(configuration, 5, true, leads, true),
-                FakeMembers.metadata(replica.nodeId()), formattedAtMillis, Optional.empty());
+                FakeMembers.metadata(replica.nodeId()), formattedAtMillis, Optional.empty(), 0);
     }
 }

@@ -78,7 +78,7 @@ class JoinerTest {
                 .setDirectoryId(Uuids.bytes(replica(1).directoryId()))
                 .setAddress("kv-1:9080")
                 .setUrl("http://kv-1:8080")
-                .setMaxVersion(2)
+                .setMaxVersion(15)
                 .build());
     }
 

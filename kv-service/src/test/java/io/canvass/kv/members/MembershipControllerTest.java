@@ -42,6 +42,7 @@ class MembershipControllerTest {
             new PeerInfoCache(told::ask, now::get),
             FakeMembers.address("kv-1"),
             FakeMembers.metadata("kv-1"),
+            0,
             MAX_LAG,
             now::get);
 
@@ -104,37 +105,6 @@ class MembershipControllerTest {
         peers(connected(zero, replica(0), -1), gone(two, 60_000, ReplicaKey.ofNode("kv-2")));
         ticks(5);
         assertThat(raft.changes()).isEmpty();
-    }
-
-    @Test
-    void onlyDirectoryIdsAreRecordedWhileAMemberRunsAnOlderVersion() {
-        told.says(founder(replica(0)));
-        Member zero = unnamed(replica(0));
-        members(List.of(zero, new Member(replica(1), "kv-1:9080")), List.of());
-        peers(connected(zero, replica(0), -1));
-        raft.refusesNext(Refusal.OLD_VERSION);
-        var _ = raft.changesLater();
-        ticks(2);
-        assertThat(raft.changes())
-                .containsExactly(
-                        new MemberChange.Update(described(replica(0))),
-                        new MemberChange.Update(new Member(replica(0), "kv-0:9080")));
-    }
-
-    @Test
-    void versionsAreRecordedAsSoonAsALateMemberConnects() {
-        Member late = new Member(replica(2), "kv-2:9080");
-        members(List.of(new Member(replica(1), "kv-1:9080"), late), List.of());
-        peers(gone(late, 500, ReplicaKey.ofNode("kv-2")));
-        raft.refusesNext(Refusal.OLD_VERSION);
-        ticks(3);
-        MemberChange update = new MemberChange.Update(described(replica(1)));
-        assertThat(raft.changes()).containsExactly(update);
-
-        peers(connected(late, replica(2), -1));
-        var _ = raft.changesLater();
-        ticks(1);
-        assertThat(raft.changes()).containsExactly(update, update);
     }
 
     @Test
@@ -216,15 +186,15 @@ class MembershipControllerTest {
 
     @Test
     void anObserverThatHasNeverConnectedGetsTheVersionOfTheOthers() {
-        for (Member absent : List.of(unnamed(OBSERVER), AgreedVersion.assume(unnamed(OBSERVER), 1))) {
+        for (Member absent : List.of(unnamed(OBSERVER), AgreedVersion.assume(unnamed(OBSERVER), 14))) {
             members(List.of(described(replica(1))), List.of(absent));
             peers(gone(absent, 0, absent.key()));
-            assertThat(AbsentMembers.wanted(status.get()))
-                    .containsExactly(new MemberChange.Update(AgreedVersion.assume(absent, 2)));
+            assertThat(AbsentMembers.wanted(status.get(), 0))
+                    .containsExactly(new MemberChange.Update(AgreedVersion.assume(absent, 15)));
         }
         var _ = raft.changesLater();
         ticks(1);
-        assertThat(raft.changes()).containsExactly(new MemberChange.Update(AgreedVersion.assume(unnamed(OBSERVER), 2)));
+        assertThat(raft.changes()).containsExactly(new MemberChange.Update(AgreedVersion.assume(unnamed(OBSERVER), 15)));
     }
 
     @Test
@@ -232,32 +202,57 @@ class MembershipControllerTest {
         Member absent = unnamed(replica(2));
         members(List.of(described(replica(1)), absent), List.of());
         peers(gone(absent, AbsentMembers.VOTER_GONE.toMillis() - 1, absent.key()));
-        assertThat(AbsentMembers.wanted(status.get())).isEmpty();
+        assertThat(AbsentMembers.wanted(status.get(), 0)).isEmpty();
         peers(gone(absent, AbsentMembers.VOTER_GONE.toMillis(), absent.key()));
-        assertThat(AbsentMembers.wanted(status.get()))
-                .containsExactly(new MemberChange.Update(AgreedVersion.assume(absent, 2)));
+        assertThat(AbsentMembers.wanted(status.get(), 0))
+                .containsExactly(new MemberChange.Update(AgreedVersion.assume(absent, 15)));
+    }
+
+    @Test
+    void anAbsentInitialVoterAtOnceGetsTheVersionWithWhichItFormedTheCluster() {
+        Member absent = new Member(replica(2), "kv-2:9080");
+        for (int formedWith : List.of(14, 15)) {
+            members(List.of(described(replica(1)), absent), List.of());
+            peers(gone(absent, 0, ReplicaKey.ofNode("kv-2")));
+            Member recorded = AgreedVersion.withVersions(absent, 0, formedWith);
+            assertThat(AbsentMembers.wanted(status.get(), formedWith))
+                    .containsExactly(new MemberChange.Update(recorded));
+
+            members(List.of(described(replica(1)), recorded), List.of());
+            peers(gone(recorded, 60_000, ReplicaKey.ofNode("kv-2")));
+            assertThat(AbsentMembers.wanted(status.get(), formedWith)).as("a cap stays").isEmpty();
+        }
+    }
+
+    @Test
+    void anInitialVoterThatHasAnsweredGetsTheVersionOfItsAnswer() {
+        Member absent = new Member(replica(2), "kv-2:9080");
+        members(List.of(described(replica(1)), absent), List.of());
+        peers(gone(absent, 0, replica(2)));
+        assertThat(AbsentMembers.wanted(status.get(), 16))
+                .containsExactly(new MemberChange.Update(AgreedVersion.withVersions(absent, 0, 15)));
     }
 
     @Test
     void anAbsentMemberKeepsAVersionThatItHasReported() {
-        Member newer = AgreedVersion.withVersions(described(replica(1)), 0, 3);
+        Member newer = AgreedVersion.withVersions(described(replica(1)), 0, 16);
         Member recorded = described(replica(2));
         members(List.of(newer, recorded), List.of());
         peers(gone(recorded, 60_000, ReplicaKey.ofNode("kv-2")));
-        assertThat(AbsentMembers.wanted(status.get())).isEmpty();
+        assertThat(AbsentMembers.wanted(status.get(), 0)).isEmpty();
 
         Member seen = unnamed(replica(2));
         members(List.of(newer, seen), List.of());
         peers(gone(seen, 60_000, replica(2)));
-        assertThat(AbsentMembers.wanted(status.get()))
-                .containsExactly(new MemberChange.Update(AgreedVersion.withVersions(seen, 0, 2)));
+        assertThat(AbsentMembers.wanted(status.get(), 0))
+                .containsExactly(new MemberChange.Update(AgreedVersion.withVersions(seen, 0, 15)));
     }
 
     @Test
     void noMemberIsRecordedBelowTheAgreedVersion() {
         told.says(founder(replica(0)));
-        Member zero = AgreedVersion.withVersions(described(replica(0)), 0, 3);
-        members(List.of(zero, AgreedVersion.withVersions(described(replica(1)), 0, 3)), List.of());
+        Member zero = AgreedVersion.withVersions(described(replica(0)), 0, 16);
+        members(List.of(zero, AgreedVersion.withVersions(described(replica(1)), 0, 16)), List.of());
         peers(connected(zero, replica(0), -1));
         ticks(3);
         peers(gone(zero, 0, replica(0)));
@@ -268,8 +263,8 @@ class MembershipControllerTest {
     @Test
     void aRollbackIsRecordedBeforeTheLastUpgrade() {
         told.says(founder(replica(2)));
-        Member two = AgreedVersion.withVersions(described(replica(2)), 0, 3);
-        members(List.of(AgreedVersion.withVersions(described(replica(1)), 0, 1), two), List.of());
+        Member two = AgreedVersion.withVersions(described(replica(2)), 0, 16);
+        members(List.of(AgreedVersion.withVersions(described(replica(1)), 0, 14), two), List.of());
         peers(connected(two, replica(2), -1));
         var _ = raft.changesLater();
         ticks(2);
@@ -279,8 +274,8 @@ class MembershipControllerTest {
     @Test
     void theLeadersOwnRollbackIsRecordedBeforeTheLastUpgrade() {
         told.says(founder(replica(0)));
-        Member zero = AgreedVersion.withVersions(described(replica(0)), 0, 1);
-        members(List.of(zero, AgreedVersion.withVersions(described(replica(1)), 0, 3)), List.of());
+        Member zero = AgreedVersion.withVersions(described(replica(0)), 0, 14);
+        members(List.of(zero, AgreedVersion.withVersions(described(replica(1)), 0, 16)), List.of());
         peers(connected(zero, replica(0), -1));
         var _ = raft.changesLater();
         ticks(2);

@@ -10,7 +10,6 @@ import io.canvass.kv.replica.Uuids;
 import io.canvass.proto.kv.v1.Joining;
 import io.canvass.proto.kv.v1.Standing;
 import io.canvass.proto.kv.v1.Unformed;
-import io.canvass.raft.bootstrap.NodeReport;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.ReplicaKey;
 import org.junit.jupiter.api.Test;
@@ -34,7 +33,7 @@ class NodeInfoCodecTest {
                         new NodeInfo.Unformed(configuration, new UUID(5, 6)), metadata),
                 new NodeInfo(
                         REPLICA, Optional.of(CLUSTER), true, new NodeInfo.Unformed(configuration, ReplicaKey.UNASSIGNED), metadata,
-                        17, Optional.of(new UUID(8, 9))),
+                        17, Optional.of(new UUID(8, 9)), 15),
                 new NodeInfo(
                         REPLICA, Optional.of(CLUSTER), false,
                         new NodeInfo.Formed(configuration, 17, true, true, false), metadata),
@@ -77,20 +76,5 @@ class NodeInfoCodecTest {
     void onlyAJoiningNodeMayOmitTheClusterId() {
         Standing joining = Standing.newBuilder().setNodeId("kv-9").setJoining(Joining.getDefaultInstance()).build();
         assertThat(NodeInfoCodec.decode(joining).clusterId()).isEmpty();
-    }
-
-    @Test
-    void theListOfAnEarlierReleaseIsUnderstood() {
-        Standing info = Standing.newBuilder()
-                .setNodeId("kv-2")
-                .setClusterId(Uuids.bytes(CLUSTER))
-                .setUnformed(Unformed.newBuilder().addVoters("kv-1@a:1").addVoters("kv-2@b:2"))
-                .build();
-        Configuration list = Configuration.ofVoters(List.of(
-                new Configuration.Member(ReplicaKey.ofNode("kv-1"), "a:1"), new Configuration.Member(ReplicaKey.ofNode("kv-2"), "b:2")));
-        assertThat(NodeInfoCodec.decode(info).report())
-                .isEqualTo(new NodeReport.Empty(list, Optional.empty(), ReplicaKey.UNASSIGNED));
-        Standing formatted = info.toBuilder().setDirectoryId(Uuids.bytes(new UUID(3, 4))).build();
-        assertThat(NodeInfoCodec.decode(formatted).report()).isEqualTo(new NodeReport.Formatted(CLUSTER, list));
     }
 }

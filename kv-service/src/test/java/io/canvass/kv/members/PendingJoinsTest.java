@@ -43,14 +43,13 @@ class PendingJoinsTest {
     void aNewNodeIsAddedOnceItHasAnsweredAtItsAddress() {
         assertThat(joins.join(request(NEW), leader).getAnswer()).isEqualTo(Answer.ACCEPTED);
         joins.verify();
-        assertThat(joins.wanted(leader, false)).isEmpty();
+        assertThat(joins.wanted(leader)).isEmpty();
         assertThat(joins.join(request(NEW), leader).getDetail()).contains("does not answer at kv-3:9080", "Connection refused");
         told.says(joined(NEW));
         joins.verify();
-        assertThat(joins.wanted(leader, false)).containsExactly(new MemberChange.Add(described(NEW)));
-        assertThat(joins.wanted(leader, true)).containsExactly(new MemberChange.Add(new Member(NEW, "kv-3:9080")));
+        assertThat(joins.wanted(leader)).containsExactly(new MemberChange.Add(described(NEW)));
         joins.done(new MemberChange.Add(described(NEW)));
-        assertThat(joins.wanted(leader, false)).isEmpty();
+        assertThat(joins.wanted(leader)).isEmpty();
     }
 
     @Test
@@ -58,8 +57,8 @@ class PendingJoinsTest {
         told.says("kv-2:9080", joined(replica(2)));
         joins.join(request(replica(2)), leader);
         joins.verify();
-        assertThat(joins.wanted(leader, false)).as("it is a member").isEmpty();
-        assertThat(joins.wanted(removed(), false)).as("it was removed").isEmpty();
+        assertThat(joins.wanted(leader)).as("it is a member").isEmpty();
+        assertThat(joins.wanted(removed())).as("it was removed").isEmpty();
     }
 
     @Test
@@ -68,9 +67,9 @@ class PendingJoinsTest {
         joins.join(request(NEW), leader);
         joins.verify();
         now.addAndGet(PendingJoins.PATIENCE.toNanos() - 1);
-        assertThat(joins.wanted(leader, false)).hasSize(1);
+        assertThat(joins.wanted(leader)).hasSize(1);
         now.addAndGet(1);
-        assertThat(joins.wanted(leader, false)).isEmpty();
+        assertThat(joins.wanted(leader)).isEmpty();
     }
 
     @Test
@@ -78,7 +77,7 @@ class PendingJoinsTest {
         told.says(joined(new ReplicaKey("kv-3", new UUID(5, 5))));
         joins.join(request(NEW), leader);
         joins.verify();
-        assertThat(joins.wanted(leader, false)).isEmpty();
+        assertThat(joins.wanted(leader)).isEmpty();
         assertThat(joins.join(request(NEW), leader).getDetail()).contains("a different node, kv-3/");
     }
 
@@ -91,7 +90,7 @@ class PendingJoinsTest {
         assertThat(reply.getBesideMember()).isTrue();
         assertThat(reply.getDetail()).contains("two nodes have the same id");
         assertThat(AlarmTexts.of(joins.alarms())).singleElement().asString().startsWith("SAME_NODE_ID: Node kv-2/").contains(LOST.key().toString());
-        assertThat(joins.wanted(leader, false)).isEmpty();
+        assertThat(joins.wanted(leader)).isEmpty();
         ReplicaKey asLeader = new ReplicaKey("kv-1", new UUID(9, 9));
         assertThat(joins.join(request(asLeader), leader).getDetail()).contains("is the leader: two nodes have the same id");
         now.addAndGet(JoinAlarms.RENEWED_WITHIN.toNanos());
@@ -107,7 +106,7 @@ class PendingJoinsTest {
         joins.verify();
         assertThat(reply.getAnswer()).isEqualTo(Answer.REFUSED);
         assertThat(reply.getDetail()).contains("two nodes have the same id", "kvctl member remove kv-2");
-        assertThat(joins.wanted(restarts, false)).isEmpty();
+        assertThat(joins.wanted(restarts)).isEmpty();
         assertThat(AlarmTexts.of(joins.alarms())).singleElement().asString().startsWith("SAME_NODE_ID: ");
         assertThat(joins.join(again, removed()).getAnswer()).as("an operator removed the member").isEqualTo(Answer.ACCEPTED);
     }
@@ -126,8 +125,8 @@ class PendingJoinsTest {
         assertThat(joins.join(request(NEW_DISK), lost).getAnswer()).isEqualTo(Answer.ACCEPTED);
         joins.verify();
         MemberChange replace = new MemberChange.Replace(LOST.key(), described(NEW_DISK));
-        assertThat(joins.wanted(lost, false)).containsExactly(replace);
-        assertThat(joins.wanted(restarts, false)).isEmpty();
+        assertThat(joins.wanted(lost)).containsExactly(replace);
+        assertThat(joins.wanted(restarts)).isEmpty();
         joins.refused(replace, "no majority");
         assertThat(joins.join(request(NEW_DISK), lost).getDetail()).isEqualTo("postponed: no majority");
         joins.done(replace);
@@ -145,7 +144,7 @@ class PendingJoinsTest {
         assertThat(joins.join(request(NEW_DISK), status).getAnswer()).isEqualTo(Answer.ACCEPTED);
         joins.verify();
         MemberChange replace = new MemberChange.Replace(added.key(), described(NEW_DISK));
-        assertThat(joins.wanted(status, false)).containsExactly(replace);
+        assertThat(joins.wanted(status)).containsExactly(replace);
         joins.done(replace);
 
         assertThat(joins.alarms()).isEmpty();
@@ -157,18 +156,19 @@ class PendingJoinsTest {
         told.says("kv-2:9080", process(1)).says("kv-9:9080", process(2));
         joins.join(copy, leader);
         joins.verify();
-        assertThat(joins.wanted(leader, false)).isEmpty();
+        assertThat(joins.wanted(leader)).isEmpty();
         assertThat(joins.join(copy, leader).getDetail()).contains("runs at kv-2:9080 and at kv-9:9080", "was copied");
         assertThat(AlarmTexts.of(joins.alarms())).singleElement().asString().startsWith("DUPLICATE_NODE: ");
         told.says("kv-9:9080", process(1));
         joins.verify();
-        assertThat(joins.wanted(leader, false)).as("one process with two addresses").hasSize(1);
+        assertThat(joins.wanted(leader)).as("one process with two addresses").hasSize(1);
     }
 
     private static NodeInfo process(long id) {
         NodeInfo info = joined(replica(2));
         return new NodeInfo(
-                info.replica(), info.clusterId(), false, info.state(), info.metadata(), 0, Optional.of(new UUID(id, id)));
+                info.replica(), info.clusterId(), false, info.state(), info.metadata(), 0,
+                Optional.of(new UUID(id, id)), 0);
     }
 
     @Test
@@ -177,10 +177,10 @@ class PendingJoinsTest {
         told.says("kv-9:9080", joined(NEW));
         joins.join(moved, leader);
         joins.verify();
-        assertThat(joins.wanted(leader, false)).as("another node has the old address").isEmpty();
+        assertThat(joins.wanted(leader)).as("another node has the old address").isEmpty();
         told.says("kv-9:9080", joined(replica(2)));
         joins.verify();
-        assertThat(joins.wanted(leader, false)).containsExactly(new MemberChange.Update(LOST.at("kv-9:9080")));
+        assertThat(joins.wanted(leader)).containsExactly(new MemberChange.Update(LOST.at("kv-9:9080")));
     }
 
     @Test
@@ -188,10 +188,10 @@ class PendingJoinsTest {
         told.says(joined(NEW));
         joins.join(request(NEW), leader);
         joins.verify();
-        assertThat(joins.wanted(leader, false)).hasSize(1);
+        assertThat(joins.wanted(leader)).hasSize(1);
         Configuration with = Configuration.ofVoters(List.of(described(replica(0)), described(replica(1)), described(NEW)));
         RaftStatus gone = Statuses.leader().configurations(with, removed().configuration()).get();
-        assertThat(joins.wanted(gone, false)).as("asked a moment before it was removed").isEmpty();
+        assertThat(joins.wanted(gone)).as("asked a moment before it was removed").isEmpty();
         JoinReply reply = joins.join(request(NEW), gone);
         assertThat(reply.getAnswer()).isEqualTo(Answer.REFUSED);
         assertThat(reply.getDetail()).contains("was removed", "an operator must add it");
@@ -204,7 +204,7 @@ class PendingJoinsTest {
         assertThat(joins.join(request(NEW, 1500, 1000), leader).getAnswer()).isEqualTo(Answer.ACCEPTED);
         told.says(joined(NEW));
         joins.verify();
-        assertThat(joins.wanted(leader, false)).containsExactly(new MemberChange.Add(described(NEW)));
+        assertThat(joins.wanted(leader)).containsExactly(new MemberChange.Add(described(NEW)));
         JoinReply old = joins.join(request(NEW, 1500, 999), leader);
         assertThat(old.getAnswer()).isEqualTo(Answer.REFUSED);
         assertThat(old.getDetail()).contains("committed up to 999", "begins at index 1001", "An operator must add it");
@@ -237,14 +237,14 @@ class PendingJoinsTest {
         assertThat(joins.join(foreign, leader).getAnswer()).isEqualTo(Answer.REFUSED);
         PendingJoins off = new PendingJoins(told::ask, false, REPLACE_AFTER, now::get);
         assertThat(off.join(request(NEW), leader).getDetail()).contains("kv.cluster.auto-join is off");
-        assertThat(off.wanted(leader, false)).isEmpty();
+        assertThat(off.wanted(leader)).isEmpty();
     }
 
     @Test
     void aNodeBelowTheAgreedVersionIsRefused() {
-        JoinRequest older = request(NEW).toBuilder().setMaxVersion(1).build();
+        JoinRequest older = request(NEW).toBuilder().setMaxVersion(14).build();
         assertThat(joins.join(older, leader).getAnswer()).isEqualTo(Answer.REFUSED);
-        assertThat(joins.join(older, leader).getDetail()).contains("up to 1, but the cluster has agreed on version 2");
+        assertThat(joins.join(older, leader).getDetail()).contains("up to 14, but the cluster has agreed on version 15");
     }
 
     @Test
@@ -253,7 +253,7 @@ class PendingJoinsTest {
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> joins.join(request(NEW).toBuilder().setAddress("h".repeat(513)).build(), leader))
                 .isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> joins.join(request(NEW).toBuilder().setMinVersion(7).build(), leader))
+        assertThatThrownBy(() -> joins.join(request(NEW).toBuilder().setMinVersion(17).build(), leader))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 

@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
+import io.canvass.kv.store.model.Commands;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Configuration;
@@ -30,6 +31,7 @@ import io.canvass.raft.runtime.VoteAnswer;
 
 /** A replica that returns scripted results in order. When none is left, it reports that it is not the leader. */
 public final class FakeRaft implements RaftAccess {
+    private volatile int versionInUse = Commands.FLOOR;
     private boolean leased;
     private final Queue<CompletableFuture<Applied<Result>>> answers = new ArrayDeque<>();
     private final Queue<CompletableFuture<Long>> readAnswers = new ArrayDeque<>();
@@ -276,5 +278,14 @@ public final class FakeRaft implements RaftAccess {
     @Override
     public void close() {
         // This fake has no resources to close.
+    }
+
+    void versionInUse(int version) {
+        versionInUse = version;
+    }
+
+    @Override
+    public int versionInUse() {
+        return versionInUse;
     }
 }

@@ -10,6 +10,8 @@ import java.util.concurrent.TimeUnit;
 import com.google.protobuf.ByteString;
 import io.canvass.kv.logging.LogLines;
 import io.canvass.kv.server.BusyCarriers;
+import io.canvass.kv.store.model.Commands;
+import io.canvass.kv.store.model.EmptyStartState;
 import io.canvass.kv.tracing.Spans;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Delete;
@@ -45,11 +47,10 @@ class ForwardServiceTest {
     private final LoopbackPeers peers = new LoopbackPeers();
     private final Answers answers = new Answers();
     private final StreamObserver<WriteRequest> requests;
-    private int requiredVersion;
 
     ForwardServiceTest() {
         ForwardService service = new ForwardService(
-                Host.SYSTEM, WINDOW, new VersionGate(command -> requiredVersion), Disks.withRoom(), KeepAlives.NONE, Spans.OFF, leaderDelays);
+                Host.SYSTEM, WINDOW, Disks.withRoom(), KeepAlives.NONE, Spans.OFF, leaderDelays);
         service.attach(raft);
         peers.serve("kv-0", service);
         requests = ForwardGrpc.newStub(peers.channelTo("kv-0")).write(answers);
@@ -62,18 +63,16 @@ class ForwardServiceTest {
 
     @Test
     void aWriteThatAMemberDoesNotSupportIsNotProposed() {
-        requiredVersion = 2;
-        raft.status(Statuses.leader().configuration(Statuses.speaking(2, 2, 1), 5, true));
-        requests.onNext(request(1, LONG_MILLIS));
+        raft.status(Statuses.leader().configuration(Statuses.speaking(15, 15, 14), 5, true));
+        requests.onNext(ofProtocol15());
         assertThat(answers.first().getRefusal()).isEqualTo(Refusal.TOO_NEW);
-        assertThat(answers.first().getDetail()).startsWith("The request needs protocol version 2 on all members");
+        assertThat(answers.first().getDetail()).startsWith("The request needs protocol version 15 on all members");
         assertThat(raft.proposed()).isEmpty();
     }
 
     @Test
     void aWriteIsRetryableWhileMemberVersionsAreUnknown() {
-        requiredVersion = 2;
-        requests.onNext(request(1, LONG_MILLIS));
+        requests.onNext(ofProtocol15());
         assertThat(answers.first().getRefusal()).isEqualTo(Refusal.VERSIONS_UNKNOWN);
         assertThat(raft.proposed()).isEmpty();
     }
@@ -81,7 +80,7 @@ class ForwardServiceTest {
     @Test
     void aWriteIsRetryableWhileResultMemoryIsFull() {
         ForwardService limited = new ForwardService(
-                Host.SYSTEM, WINDOW, new VersionGate(command -> requiredVersion), Disks.withRoom(), KeepAlives.NONE, Spans.OFF, leaderDelays);
+                Host.SYSTEM, WINDOW, Disks.withRoom(), KeepAlives.NONE, Spans.OFF, leaderDelays);
         ResultMemory memory = new ResultMemory(Host.SYSTEM, 1 << 20);
         limited.limitResults(command -> 1 << 20, memory);
         limited.attach(raft);
@@ -141,7 +140,7 @@ class ForwardServiceTest {
     private void assertHoldsUpNoOther(Command reading) {
         CountDownLatch diskAnswers = new CountDownLatch(1);
         ForwardService slow = new ForwardService(
-                Host.SYSTEM, WINDOW, new VersionGate(command -> requiredVersion), Disks.withRoom(), KeepAlives.NONE, Spans.OFF, leaderDelays);
+                Host.SYSTEM, WINDOW, Disks.withRoom(), KeepAlives.NONE, Spans.OFF, leaderDelays);
         slow.limitResults(command -> command.equals(reading) ? sizeWhenRead(diskAnswers) : 0, new ResultMemory(Host.SYSTEM, 1 << 20));
         slow.attach(raft);
         peers.serve("kv-1", slow);
@@ -256,6 +255,11 @@ class ForwardServiceTest {
         requests.onError(new IllegalStateException("the peer breaks off"));
         proposal.complete(applied(1));
         assertThat(proposal).isCompleted();
+    }
+
+    private static WriteRequest ofProtocol15() {
+        Command hold = Commands.emptyStart(EmptyStartState.HELD);
+        return request(1, LONG_MILLIS).toBuilder().setCommand(hold.toByteString()).build();
     }
 
     private static WriteRequest request(long id, int timeoutMillis) {

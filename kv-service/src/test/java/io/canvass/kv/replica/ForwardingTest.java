@@ -6,23 +6,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
 import io.canvass.kv.logging.LogLines;
 import io.canvass.kv.logging.RequestScope;
 import io.canvass.kv.replica.ReplicationException.Reason;
 import io.canvass.kv.store.model.Commands;
+import io.canvass.kv.store.model.EmptyStartState;
 import io.canvass.kv.tracing.Spans;
-import io.canvass.proto.kv.v1.Add;
 import io.canvass.proto.kv.v1.Authority;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Idempotency;
 import io.canvass.proto.kv.v1.LeaseRevoke;
 import io.canvass.proto.kv.v1.Put;
 import io.canvass.proto.kv.v1.Result;
-import io.canvass.raft.core.Bytes;
-import io.canvass.raft.core.RaftConfig;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.runtime.Applied;
 import io.canvass.raft.runtime.Host;
@@ -42,7 +40,6 @@ import static org.awaitility.Awaitility.await;
 class ForwardingTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration RETRY = Duration.ofNanos(LeaderChanges.LONGEST_PAUSE_NANOS);
-    private static final int NEWEST = RaftConfig.LOCK_CLAIMS_VERSION;
     private static final int MAX_IN_FLIGHT = 3;
     private static final int MAX_BYTES = 1 << 20;
 
@@ -53,15 +50,19 @@ class ForwardingTest {
     private final ManualDelays delays = new ManualDelays();
     private final FakeRaft kv0 = new FakeRaft(Statuses.leader().get());
     private final FakeRaft kv1 = new FakeRaft(Statuses.follower().get()).isLedBy(Statuses.replica(0));
-    private final AtomicInteger requiredVersion = new AtomicInteger();
     private final NodeGate gate = new NodeGate();
     private final ForwardService service = serviceOf(kv0);
     private final ForwardClient forwards = forwards(Statuses.CLUSTER);
-    private final ReplicatedStore store = store(forwards);
+    private final WriteAttempt.Context context = context(forwards);
+    private final ReplicatedStore store = store(context, Disks.withRoom());
 
     ForwardingTest() {
         gate.start();
         peers.serve("kv-0", service);
+        // Writes would wait out the overload of a new leader. TaggedWritesTest covers that.
+        context.patience().forwarding(7);
+        context.patience().applied();
+        delays.pass(Duration.ofNanos(LeaderPatience.PATIENCE_NANOS));
     }
 
     @AfterEach
@@ -73,18 +74,20 @@ class ForwardingTest {
     void theLeaderGetsTheCommandAsItWasSerialisedAndItsResultComesBack() {
         kv0.answers(applied(17));
         assertThat(ended(write("a")).resultNow().getRevision()).isEqualTo(17);
-        assertThat(kv0.proposed()).containsExactly(Bytes.wrap(command("a").toByteArray()));
+        assertThat(proposed()).containsExactly(command("a"));
     }
 
     @Test
     void onlyTheLeadersDiskSpaceMatters() {
-        ReplicatedStore full = store(forwards, Disks.full());
+        ReplicatedStore full = store(context, Disks.full());
         kv0.answers(applied(17));
         assertThat(ended(full.write(command("a"), TIMEOUT)).resultNow().getRevision()).isEqualTo(17);
         assertThat(kv1.proposed()).as("it could become the leader at any moment").isEmpty();
 
         peers.serve("kv-2", serviceOf(new FakeRaft(Statuses.leader().get()), Disks.full()));
         kv1.isLedBy(Statuses.replica(2));
+        assertThat(context.patience().waitsForSpace()).isTrue();
+        delays.pass(Duration.ofNanos(LeaderPatience.PATIENCE_NANOS));
         CompletableFuture<Result> refused = ended(write("a"));
         assertThat(reasonOf(refused)).isEqualTo(Reason.QUOTA_EXCEEDED);
     }
@@ -164,48 +167,32 @@ class ForwardingTest {
     }
 
     @Test
-    void aLeaderWithoutMemoryForTheResultIsReportedAsOverloaded() {
-        ResultMemory memory = new ResultMemory(Host.SYSTEM, MAX_BYTES);
-        service.limitResults(command -> MAX_BYTES, memory);
-        try (MemoryBudget.Hold _ = memory.reserveNow(1).orElseThrow()) {
-            CompletableFuture<Result> write = write("a");
-            await().pollInterval(Duration.ofMillis(1)).until(() -> {
-                if (delays.isDueWithin(RETRY)) {
-                    delays.pass(RETRY);
-                }
-                return write.isDone();
-            });
-            assertThat(reasonOf(write)).isEqualTo(Reason.OVERLOADED);
-            assertThat(((ReplicationException) Failures.causeOf(write.exceptionNow())).limit()).isEqualTo("capacity.result_bytes");
-            assertThat(kv0.proposed()).isEmpty();
-        }
-    }
-
-    @Test
-    void aWriteIsRetriedUntilMemberVersionsAreRecorded() {
-        Command add = Command.newBuilder().setAdd(Add.newBuilder().setKey(ByteString.copyFromUtf8("a"))).build();
-        CompletableFuture<Result> write = store.write(add, TIMEOUT);
+    void aWriteIsRetriedUntilTheLeaderHasRecordedMemberVersions() {
+        kv1.status(Statuses.follower().configuration(Statuses.speaking(15, 15, 15), 5, true));
+        CompletableFuture<Result> write = store.write(Commands.emptyStart(EmptyStartState.HELD), TIMEOUT);
         await().until(() -> delays.isDueWithin(RETRY));
         assertThat(kv0.proposed()).isEmpty();
-        kv0.status(Statuses.leader().configuration(Statuses.speaking(NEWEST, NEWEST, NEWEST), 5, true));
+        kv0.status(Statuses.leader().configuration(Statuses.speaking(15, 15, 15), 5, true));
         kv0.answers(applied(4));
         assertThat(endedAfterRetries(write).resultNow().getRevision()).isEqualTo(4);
     }
 
     @Test
     void aCommandThatWouldHaltAnOldLeaderIsNotSentToIt() {
-        requiredVersion.set(NEWEST);
-        kv1.status(Statuses.follower().configuration(Statuses.speaking(RaftConfig.SECURITY_VERSION, NEWEST, NEWEST), 5, true));
+        kv1.status(Statuses.follower().configuration(Statuses.speaking(14, 15, 15), 5, true));
         kv0.answers(applied(4));
-        assertThat(reasonOf(ended(write("a")))).isEqualTo(Reason.UNSUPPORTED);
+        Command hold = Commands.emptyStart(EmptyStartState.HELD);
+        assertThat(reasonOf(ended(store.write(hold, TIMEOUT)))).isEqualTo(Reason.UNSUPPORTED);
         assertThat(kv0.proposed()).isEmpty();
     }
 
     @Test
-    void anUnknownOutcomeAtTheLeaderIsNeverRetried() {
+    void anUnknownOutcomeAtTheLeaderIsNotRetriedWithoutProof() {
         kv0.fails(new RaftException.OutcomeUnknown("The leader lost its office")).answers(applied(4));
-        assertFailed(ended(write("a")), Reason.OUTCOME_UNKNOWN, "The leader lost its office");
+        CompletableFuture<Result> write = write("a");
+        await().until(() -> context.fates().fence(7).isPresent());
         delays.pass(TIMEOUT);
+        assertThat(reasonOf(write)).isEqualTo(Reason.OUTCOME_UNKNOWN);
         assertThat(kv0.proposed()).hasSize(1);
     }
 
@@ -221,10 +208,11 @@ class ForwardingTest {
         CompletableFuture<Result> write = write("a");
         awaitProposals(kv0, 1);
         peers.kill("kv-0");
-        assertThat(reasonOf(ended(write))).isEqualTo(Reason.OUTCOME_UNKNOWN);
+        await().until(() -> context.fates().fence(7).isPresent());
         peers.serve("kv-0", service);
         peers.dialAgain("kv-0");
         delays.pass(TIMEOUT);
+        assertThat(reasonOf(write)).isEqualTo(Reason.OUTCOME_UNKNOWN);
         assertThat(kv0.proposed()).hasSize(1);
         assertThat(never).isNotDone();
     }
@@ -310,7 +298,7 @@ class ForwardingTest {
 
     @Test
     void aWriteOfAnotherClusterIsRefusedAndNotProposed() {
-        ReplicatedStore foreign = store(forwards(new UUID(9, 9)));
+        ReplicatedStore foreign = store(context(forwards(new UUID(9, 9))), Disks.withRoom());
         CompletableFuture<Result> write = foreign.write(command("a"), TIMEOUT);
         assertFailed(ended(write), Reason.NO_QUORUM, "The node belongs to another cluster, " + Statuses.CLUSTER);
         assertThat(kv0.proposed()).isEmpty();
@@ -318,7 +306,11 @@ class ForwardingTest {
 
     @Test
     void aCommandThatTheLeaderDoesNotKnowIsRefusedBecauseItWouldStopEveryReplica() {
-        CompletableFuture<Result> write = store.write(Command.getDefaultInstance(), TIMEOUT);
+        UnknownFieldSet newer = UnknownFieldSet.newBuilder()
+                .addField(999, UnknownFieldSet.Field.newBuilder().addVarint(1).build())
+                .build();
+        Command unknown = command("a").toBuilder().setUnknownFields(newer).build();
+        CompletableFuture<Result> write = store.write(unknown, TIMEOUT);
         assertThat(reasonOf(ended(write))).isEqualTo(Reason.UNSUPPORTED);
         assertThat(kv0.proposed()).isEmpty();
     }
@@ -327,7 +319,7 @@ class ForwardingTest {
     void aStreamOpenedWhileTheLeaderStartsWorksOnceItHasStarted() throws InterruptedException {
         peers.kill("kv-0");
         ForwardService starting = new ForwardService(
-                Host.SYSTEM, MAX_IN_FLIGHT, VersionGate.ofThisRelease(), Disks.withRoom(), KeepAlives.NONE, Spans.OFF, leaderDelays);
+                Host.SYSTEM, MAX_IN_FLIGHT, Disks.withRoom(), KeepAlives.NONE, Spans.OFF, leaderDelays);
         peers.serve("kv-0", starting);
         peers.dialAgain("kv-0");
         CompletableFuture<Result> write = write("a");
@@ -352,13 +344,18 @@ class ForwardingTest {
         return new ForwardClient(peers, clusterId, new ForwardClient.Bounds(MAX_IN_FLIGHT, MAX_BYTES), delays);
     }
 
-    private ReplicatedStore store(ForwardClient client) {
-        return store(client, Disks.withRoom());
+    private WriteAttempt.Context context(ForwardClient client) {
+        return new WriteAttempt.Context("kv-1", kv1, client, gate, delays, KeepAlives.NONE);
     }
 
-    private ReplicatedStore store(ForwardClient client, SpaceGuard space) {
+    /** What the leader has proposed, without the tags. */
+    private List<Command> proposed() {
+        return kv0.proposed().stream().map(bytes -> Commands.parse(bytes).toBuilder().clearTag().build()).toList();
+    }
+
+    private ReplicatedStore store(WriteAttempt.Context of, SpaceGuard space) {
         return new ReplicatedStore(
-                new WriteAttempt.Context("kv-1", kv1, client, gate, delays, new VersionGate(_ -> requiredVersion.get()), KeepAlives.NONE),
+                of,
                 Map.of(),
                 100,
                 new WriteOutcomes(),
@@ -379,7 +376,7 @@ class ForwardingTest {
 
     private ForwardService serviceOf(FakeRaft raft, SpaceGuard space) {
         ForwardService service =
-                new ForwardService(Host.SYSTEM, MAX_IN_FLIGHT, VersionGate.ofThisRelease(), space, KeepAlives.NONE, Spans.OFF, leaderDelays);
+                new ForwardService(Host.SYSTEM, MAX_IN_FLIGHT, space, KeepAlives.NONE, Spans.OFF, leaderDelays);
         service.attach(raft);
         return service;
     }
@@ -420,43 +417,25 @@ class ForwardingTest {
         assertThat(Failures.causeOf(write.exceptionNow())).hasMessage(message);
     }
 
-    /** The leader adds the scope to the idempotency key, for both local and forwarded writes. */
     @Test
-    void theLeaderAsksForTheRulesOfVersion8OnceAllMembersSupportThem() {
-        int version = Commands.AT_MOST_ONCE_VERSION;
-        Command revoke = Command.newBuilder()
-                .setLeaseRevoke(LeaseRevoke.newBuilder().setLease(7))
-                .setAuthority(Authority.newBuilder().setPrincipal("ci"))
+    void theLeaderMarksCommandsBeforeAnyVersionIsRecorded() {
+        Authority ci = Authority.newBuilder().setPrincipal("ci").build();
+        Command revoke = Command.newBuilder().setLeaseRevoke(LeaseRevoke.newBuilder().setLease(7)).build();
+        Command keyed = command("a").toBuilder()
+                .setIdempotency(Idempotency.newBuilder().setKey(ByteString.copyFromUtf8("k")))
                 .build();
-        Command keyed = command("a").toBuilder().setIdempotency(Idempotency.newBuilder().setKey(ByteString.copyFromUtf8("k"))).build();
 
-        for (int oldest : new int[] {version - 1, version}) {
-            kv0.status(Statuses.leader().configuration(Statuses.speaking(version, version, oldest), oldest, true));
+        for (Command command : List.of(revoke, keyed)) {
             kv0.answers(applied(3)).answers(applied(4));
-            assertThat(ended(store.write(revoke, TIMEOUT)).resultNow().getRevision()).isEqualTo(3);
-            assertThat(ended(store.write(keyed, TIMEOUT)).resultNow().getRevision()).isEqualTo(4);
+            assertThat(ended(store.write(command, TIMEOUT))).isCompleted();
+            assertThat(ended(store.write(command.toBuilder().setAuthority(ci).build(), TIMEOUT))).isCompleted();
         }
 
-        assertThat(kv0.proposed().stream().map(Commands::parse).map(Commands::requiredVersion))
-                .containsExactly(RaftConfig.SECURITY_VERSION, RaftConfig.TRANSACTIONS_VERSION, version, version);
-    }
-
-    @Test
-    void idempotencyKeysAreScopedToThePrincipalOnceAllMembersSupportIt() {
-        Command shared = command("a").toBuilder()
-                .setAuthority(Authority.newBuilder().setPrincipal("ci"))
-                .setIdempotency(Idempotency.newBuilder()
-                        .setKey(ByteString.copyFromUtf8("k"))
-                        .setDigest(ByteString.copyFromUtf8("d")))
-                .build();
-        Command.Builder own = shared.toBuilder();
-        own.getIdempotencyBuilder().setOfPrincipal(true);
-
-        kv0.status(Statuses.leader().configuration(Statuses.speaking(NEWEST, NEWEST, RaftConfig.SECURITY_VERSION), 5, true));
-        kv0.answers(applied(3)).answers(applied(4));
-        assertThat(ended(store.write(shared, TIMEOUT)).resultNow().getRevision()).isEqualTo(3);
-        kv0.status(Statuses.leader().configuration(Statuses.speaking(NEWEST, NEWEST, NEWEST), 6, true));
-        assertThat(ended(store.write(shared, TIMEOUT)).resultNow().getRevision()).isEqualTo(4);
-        assertThat(kv0.proposed()).containsExactly(Bytes.wrap(shared.toByteArray()), Bytes.wrap(own.build().toByteArray()));
+        assertThat(proposed()).map(one -> one.getLeaseRevoke().getCheckRights())
+                .containsExactly(false, true, false, false);
+        assertThat(proposed()).map(one -> one.getIdempotency().getGuaranteed())
+                .containsExactly(false, false, true, true);
+        assertThat(proposed()).map(one -> one.getIdempotency().getOfPrincipal())
+                .containsExactly(false, false, false, true);
     }
 }

@@ -6,7 +6,6 @@ import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.replica.ReplicationException.Reason;
-import io.canvass.kv.store.model.Commands;
 import io.canvass.kv.tracing.Spans;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Idempotency;
@@ -43,15 +42,14 @@ class LeaderChangeTest {
     private final ManualDelays delays = new ManualDelays();
     private final FakeRaft kv0 = new FakeRaft(Statuses.leader().get());
     private final FakeRaft kv1 = new FakeRaft(Statuses.follower().get()).isLedBy(Statuses.replica(0));
-    private final FakeRaft kv2 = new FakeRaft(Statuses.leader().get());
+    private final FakeRaft kv2 = new FakeRaft(Statuses.leader().epoch(8).get());
     private final ForwardClient forwards = new ForwardClient(peers, Statuses.CLUSTER, new ForwardClient.Bounds(8, 1 << 20), delays);
     private final WriteAttempt.Context context =
-            new WriteAttempt.Context("kv-1", kv1, forwards, Gates.open(), delays, new VersionGate(_ -> 0), KeepAlives.NONE);
+            new WriteAttempt.Context("kv-1", kv1, forwards, Gates.open(), delays, KeepAlives.NONE);
     private final ForwardMonitor monitor = new ForwardMonitor(kv1, forwards, delays, ELECTION_TIMEOUT);
     private final ReplicatedStore store =
             new ReplicatedStore(context, Map.of(), 100, new WriteOutcomes(), Disks.withRoom(), new AppliedRevisions(() -> 0, delays),
                     new RenewalAttempts(UnloggedRenewals.NONE, Duration.ZERO, delays));
-    private int version = Commands.AT_MOST_ONCE_VERSION;
 
     LeaderChangeTest() {
         peers.serve("kv-0", serviceOf(kv0)).serve("kv-2", serviceOf(kv2));
@@ -108,9 +106,12 @@ class LeaderChangeTest {
     }
 
     @Test
-    void aWriteAtASilentLeaderEndsAsUnknownWhenThatLeaderIsReplaced() {
+    void aWriteAtASilentLeaderIsLeftToTheLogWhenThatLeaderIsReplaced() {
         CompletableFuture<Result> write = sentToOldLeader(PLAIN);
         elect(SILENT_MILLIS);
+        assertThat(context.fates().fence(7)).as("its answer is lost").isPresent();
+        assertThat(write).isNotDone();
+        context.fates().installed(8);
         assertThat(reasonOf(write)).isEqualTo(Reason.OUTCOME_UNKNOWN);
         assertThat(kv2.proposed()).isEmpty();
     }
@@ -124,28 +125,23 @@ class LeaderChangeTest {
         elect(0);
         answer.complete(applied(3));
         assertThat(ended(answered).resultNow().getRevision()).isEqualTo(3);
-        assertThat(unanswered).isNotDone();
-        kv1.status(status(SILENT_MILLIS).leader(Statuses.replica(2), 0));
+        assertThat(context.fates().fence(7)).isEmpty();
+        kv1.status(status(SILENT_MILLIS).leader(Statuses.replica(2), 0).epoch(8));
         delays.pass(ELECTION_TIMEOUT);
-        assertThat(reasonOf(unanswered)).isEqualTo(Reason.OUTCOME_UNKNOWN);
+        assertThat(context.fates().fence(7)).as("its answer is lost").isPresent();
+        assertThat(unanswered).isNotDone();
     }
 
     @Test
-    void aWriteWithAnIdempotencyKeyIsRepeatedAtTheNewLeader() throws InterruptedException {
+    void aWriteWithAnIdempotencyKeyIsRepeatedAtTheNewLeaderAfterASnapshot() throws InterruptedException {
         CompletableFuture<Result> write = sentToOldLeader(KEYED);
         kv1.isLedBy(ReplicaKey.NONE);
         peers.kill("kv-0");
         kv2.answers(applied(4));
         elect(0);
+        context.fates().installed(8);
+        delays.pass(Duration.ofNanos(LeaderChanges.LONGEST_PAUSE_NANOS));
         assertThat(ended(write).resultNow().getRevision()).isEqualTo(4);
-    }
-
-    @Test
-    void aWriteIsNotRepeatedWhileAMemberMayEvictItsResultEarly() {
-        version = Commands.AT_MOST_ONCE_VERSION - 1;
-        CompletableFuture<Result> write = sentToOldLeader(KEYED);
-        elect(SILENT_MILLIS);
-        assertThat(reasonOf(write)).isEqualTo(Reason.OUTCOME_UNKNOWN);
     }
 
     @Test
@@ -157,6 +153,7 @@ class LeaderChangeTest {
         kv1.fails(new RaftException.Overloaded("full")).answers(new Applied<>(4, 8, denial)).fails(led(ReplicaKey.NONE));
         elect(SILENT_MILLIS);
         kv1.isLedBy(ReplicaKey.NONE);
+        context.fates().installed(8);
         assertThat(reasonOf(overloaded)).isEqualTo(Reason.OUTCOME_UNKNOWN);
         assertThat(reasonOf(forbidden)).isEqualTo(Reason.OUTCOME_UNKNOWN);
         delays.pass(TIMEOUT);
@@ -173,18 +170,17 @@ class LeaderChangeTest {
 
     /** @param silentMillis the time since kv-1 last heard from the old leader */
     private void elect(long silentMillis) {
-        kv1.isLedBy(Statuses.replica(2)).status(status(silentMillis).leader(Statuses.replica(2), 0));
+        kv1.isLedBy(Statuses.replica(2)).status(status(silentMillis).leader(Statuses.replica(2), 0).epoch(8));
         context.leaders().roleChanged(RoleName.FOLLOWER, 8, Statuses.replica(2));
     }
 
     private Statuses status(long silentMillis) {
         return Statuses.follower()
-                .configuration(Statuses.speaking(version, version, version), 5, true)
                 .peers(Statuses.peer(0, silentMillis, true), Statuses.peer(2, 0, true));
     }
 
     private ForwardService serviceOf(FakeRaft raft) {
-        ForwardService service = new ForwardService(Host.SYSTEM, 8, new VersionGate(_ -> 0), Disks.withRoom(), KeepAlives.NONE, Spans.OFF, leaderDelays);
+        ForwardService service = new ForwardService(Host.SYSTEM, 8, Disks.withRoom(), KeepAlives.NONE, Spans.OFF, leaderDelays);
         service.attach(raft);
         return service;
     }

@@ -10,6 +10,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.replica.ReplicationException.Reason;
+import io.canvass.kv.store.model.Commands;
+import io.canvass.kv.store.model.EmptyStartState;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Delete;
 import io.canvass.proto.kv.v1.LeaseKeepAlive;
@@ -43,8 +45,7 @@ class ReplicatedStoreTest {
     private final ManualDelays delays = new ManualDelays();
     private final NodeGate gate = new NodeGate();
     private final WriteOutcomes outcomes = new WriteOutcomes();
-    private int requiredVersion;
-    private final VersionGate versions = new VersionGate(command -> requiredVersion);
+    private Command command = COMMAND;
     private final AtomicLong applied = new AtomicLong(3);
     private final AppliedRevisions revisions = new AppliedRevisions(applied::get, delays);
     private CompletableFuture<Optional<Result>> unlogged = new CompletableFuture<>();
@@ -99,10 +100,10 @@ class ReplicatedStoreTest {
 
     @Test
     void aLeaderRejectsACommandThatAMemberDoesNotSupport() {
-        requiredVersion = 2;
-        raft.status(Statuses.leader().configuration(Statuses.speaking(0, 2, 1), 5, true));
-        assertFailed(write(), Reason.UNSUPPORTED, "The request needs protocol version 2 on all members, and these members"
-                + " are not known to support it: kv-0 (0), kv-2 (1).");
+        command = Commands.emptyStart(EmptyStartState.HELD);
+        raft.status(Statuses.leader().configuration(Statuses.speaking(0, 15, 14), 5, true));
+        assertFailed(write(), Reason.UNSUPPORTED, "The request needs protocol version 15 on all members, and these members"
+                + " are not known to support it: kv-0 (0), kv-2 (14).");
         assertThat(raft.proposed()).isEmpty();
         assertThat(outcomes.count(Reason.UNSUPPORTED)).isEqualTo(1);
         assertThat(delays.waiting()).as("deadlines that are still scheduled").isZero();
@@ -112,7 +113,7 @@ class ReplicatedStoreTest {
     void aLeaderWithALowDiskRejectsWritesThatNeedSpace() {
         ReplicatedStore full = new ReplicatedStore(
                 new WriteAttempt.Context(
-                        "kv-1", raft, forwards(), gate, delays, versions, KeepAlives.NONE),
+                        "kv-1", raft, forwards(), gate, delays, KeepAlives.NONE),
                 Map.of(), 10, outcomes, Disks.full(), revisions,
                 new RenewalAttempts(_ -> unlogged, PATIENCE, delays));
         CompletableFuture<Result> put = full.write(COMMAND, TIMEOUT);
@@ -129,12 +130,12 @@ class ReplicatedStoreTest {
     /** In a cluster's first seconds, the leader has not yet recorded the members' versions. */
     @Test
     void aWriteWaitsUntilMemberVersionsAreRecorded() {
-        requiredVersion = 2;
+        command = Commands.emptyStart(EmptyStartState.HELD);
         CompletableFuture<Result> write = write();
         delays.pass(LONG_ENOUGH_TO_RETRY.multipliedBy(2));
         assertThat(write).isNotDone();
         assertThat(raft.proposed()).isEmpty();
-        raft.status(Statuses.leader().configuration(Statuses.speaking(2, 2, 2), 5, true));
+        raft.status(Statuses.leader().configuration(Statuses.speaking(15, 15, 15), 5, true));
         raft.answers(applied(3));
         delays.pass(LONG_ENOUGH_TO_RETRY);
         assertThat(write).isCompletedWithValueMatching(result -> result.getRevision() == 3);
@@ -143,14 +144,31 @@ class ReplicatedStoreTest {
 
     @Test
     void aWriteIsNotAppliedIfVersionsAreNotRecordedInTime() {
-        requiredVersion = 2;
-        raft.status(Statuses.leader().configuration(Statuses.speaking(2, 2, 0), 5, true));
+        command = Commands.emptyStart(EmptyStartState.HELD);
+        raft.status(Statuses.leader().configuration(Statuses.speaking(15, 15, 0), 5, true));
         CompletableFuture<Result> write = write();
         delays.pass(TIMEOUT);
         assertFailed(write, Reason.UNSUPPORTED,
-                "The request needs protocol version 2 on all members, and these members are not known to support it: kv-2 (0).");
+                "The request needs protocol version 15 on all members, and these members are not known to support it: kv-2 (0).");
         assertThat(raft.proposed()).isEmpty();
         assertThat(outcomes.count(Reason.UNSUPPORTED)).isEqualTo(1);
+    }
+
+    @Test
+    void theQuestionForAVersionWaitsUntilItsAnswerIsKnown() {
+        for (int last : List.of(14, 15, 0)) {
+            raft.status(Statuses.leader().configuration(Statuses.speaking(15, 0, 0), 5, true));
+            CompletableFuture<Boolean> supported = store.supports(15, TIMEOUT);
+            delays.pass(TIMEOUT.dividedBy(2));
+            assertThat(supported).isNotDone();
+            raft.status(Statuses.leader().configuration(Statuses.speaking(15, 15, last), 6, true));
+            delays.pass(TIMEOUT);
+            if (last == 0) {
+                assertThat(supported.exceptionNow()).hasMessageEndingWith("kv-2 (0).");
+            } else {
+                assertThat(supported).isCompletedWithValue(last == 15);
+            }
+        }
     }
 
     @Test
@@ -415,7 +433,7 @@ class ReplicatedStoreTest {
     }
 
     private CompletableFuture<Result> write() {
-        return store.write(COMMAND, TIMEOUT);
+        return store.write(command, TIMEOUT);
     }
 
     private ReplicatedStore store(int maxInFlight) {
@@ -424,7 +442,7 @@ class ReplicatedStoreTest {
 
     private ReplicatedStore store(NodeGate nodeGate, int maxInFlight) {
         WriteAttempt.Context context =
-                new WriteAttempt.Context("kv-1", raft, forwards(), nodeGate, delays, versions, KeepAlives.NONE);
+                new WriteAttempt.Context("kv-1", raft, forwards(), nodeGate, delays, KeepAlives.NONE);
         return new ReplicatedStore(context, Map.of("kv-0", "http://kv-0:8080"), maxInFlight, outcomes, Disks.withRoom(), revisions,
                 new RenewalAttempts(_ -> unlogged, PATIENCE, delays));
     }

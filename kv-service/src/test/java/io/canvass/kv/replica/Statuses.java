@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
+import io.canvass.kv.store.model.Commands;
 import io.canvass.raft.core.Configuration;
-import io.canvass.raft.core.RaftConfig;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.core.RoleName;
 import io.canvass.raft.runtime.RaftStatus;
@@ -91,7 +91,7 @@ public final class Statuses {
                 connected ? "" : "Connection refused",
                 connected ? replica(number) : ReplicaKey.ofNode("kv-" + number),
                 0,
-                connected ? RaftConfig.LOCK_CLAIMS_VERSION : 0);
+                connected ? Commands.FLOOR : 0);
     }
 
     public RaftStatus get() {

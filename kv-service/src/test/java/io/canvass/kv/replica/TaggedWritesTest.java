@@ -49,13 +49,13 @@ class TaggedWritesTest {
 
     private final LoopbackPeers peers = new LoopbackPeers();
     private final ManualDelays delays = new ManualDelays();
-    private final FakeRaft kv0 = new FakeRaft(speaking(Statuses.leader(), Commands.TAGS_VERSION).get());
-    private final FakeRaft kv1 = new FakeRaft(speaking(Statuses.follower(), Commands.TAGS_VERSION).get()).isLedBy(Statuses.replica(0));
-    private final FakeRaft kv2 = new FakeRaft(speaking(Statuses.leader(), Commands.TAGS_VERSION).epoch(8).get());
+    private final FakeRaft kv0 = new FakeRaft(Statuses.leader().get());
+    private final FakeRaft kv1 = new FakeRaft(Statuses.follower().get()).isLedBy(Statuses.replica(0));
+    private final FakeRaft kv2 = new FakeRaft(Statuses.leader().epoch(8).get());
     private final ForwardClient forwards = new ForwardClient(peers, Statuses.CLUSTER, new ForwardClient.Bounds(MAX_IN_FLIGHT, 1 << 20), delays);
     private long listenedNanos;
     private final WriteAttempt.Context context =
-            new WriteAttempt.Context("kv-1", kv1, forwards, Gates.open(), delays, VersionGate.ofThisRelease(), KeepAlives.NONE);
+            new WriteAttempt.Context("kv-1", kv1, forwards, Gates.open(), delays, KeepAlives.NONE);
     private final SpaceGuard withRoom = Disks.withRoom();
     private final Path directory;
     private final ObservedStore machine;
@@ -83,7 +83,6 @@ class TaggedWritesTest {
         apply(7, kv0.proposed().getLast());
 
         assertThat(write.resultNow().getWritten().getPrevious().getValue().toStringUtf8()).isEqualTo("v");
-        assertThat(machine.store().versionInUse()).as("a tag does not raise the state's format").isZero();
     }
 
     @Test
@@ -181,22 +180,6 @@ class TaggedWritesTest {
 
         assertThat(reasonOf(write)).isEqualTo(Reason.OUTCOME_UNKNOWN);
         assertThat(apply(7, kv0.proposed().getLast())).isEqualTo(Result.getDefaultInstance());
-    }
-
-    @Test
-    void noTagReachesTheLogWhileEitherNodeKnowsOfAnOlderMember() {
-        serveLeader(withRoom);
-        kv0.answers(applied(3)).answers(applied(4)).status(speaking(Statuses.leader(), Commands.ETCD_VERSION));
-        CompletableFuture<Result> write = write(PUT, withRoom);
-        await().until(() -> delays.isDueWithin(BACKOFF));
-        delays.pass(BACKOFF);
-        assertThat(ended(write)).isCompleted();
-
-        kv0.status(speaking(Statuses.leader(), Commands.TAGS_VERSION));
-        kv1.status(speaking(Statuses.follower(), Commands.ETCD_VERSION));
-        assertThat(ended(write(PUT, withRoom))).isCompleted();
-
-        assertThat(kv0.proposed()).hasSize(2).containsOnly(Bytes.wrap(PUT.toByteArray()));
     }
 
     @Test
@@ -307,12 +290,8 @@ class TaggedWritesTest {
     }
 
     private void elect() {
-        kv1.isLedBy(Statuses.replica(2)).status(speaking(Statuses.follower(), Commands.TAGS_VERSION).leader(Statuses.replica(2), 0).epoch(8));
+        kv1.isLedBy(Statuses.replica(2)).status(Statuses.follower().leader(Statuses.replica(2), 0).epoch(8));
         context.leaders().roleChanged(RoleName.FOLLOWER, 8, Statuses.replica(2));
-    }
-
-    private static Statuses speaking(Statuses node, int oldestVersion) {
-        return node.configuration(Statuses.speaking(Commands.TAGS_VERSION, Commands.TAGS_VERSION, oldestVersion), 5, true);
     }
 
     private void serveLeader(SpaceGuard disk) {
@@ -320,7 +299,7 @@ class TaggedWritesTest {
     }
 
     private ForwardService serviceOf(FakeRaft raft, SpaceGuard disk) {
-        ForwardService service = new ForwardService(Host.SYSTEM, 8, VersionGate.ofThisRelease(), disk, KeepAlives.NONE, Spans.OFF, leaderDelays);
+        ForwardService service = new ForwardService(Host.SYSTEM, 8, disk, KeepAlives.NONE, Spans.OFF, leaderDelays);
         service.attach(raft);
         return service;
     }

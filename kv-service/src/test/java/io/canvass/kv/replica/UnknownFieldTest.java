@@ -10,6 +10,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
 import io.canvass.kv.replica.ReplicationException.Reason;
+import io.canvass.kv.store.model.Commands;
+import io.canvass.kv.store.model.EmptyStartState;
 import io.canvass.kv.tracing.Spans;
 import io.canvass.proto.kv.v1.Authority;
 import io.canvass.proto.kv.v1.Command;
@@ -50,7 +52,7 @@ class UnknownFieldTest {
             peers, Statuses.CLUSTER, new ForwardClient.Bounds(8, 1 << 20), new ManualDelays());
 
     UnknownFieldTest() {
-        ForwardService service = new ForwardService(Host.SYSTEM, 8, VersionGate.ofThisRelease(), Disks.withRoom(), KeepAlives.NONE, Spans.OFF, leaderDelays);
+        ForwardService service = new ForwardService(Host.SYSTEM, 8, Disks.withRoom(), KeepAlives.NONE, Spans.OFF, leaderDelays);
         service.attach(leader);
         peers.serve("kv-0", service);
     }
@@ -90,16 +92,16 @@ class UnknownFieldTest {
     /** The follower could be elected between the check and the proposal. */
     @Test
     void aFollowerNeverProposesAnUnsupportedCommand() throws Exception {
-        follower.status(Statuses.follower().configuration(Statuses.speaking(9, 9, 1), 5, true));
-        leader.status(Statuses.leader().configuration(Statuses.speaking(9, 9, 1), 5, true));
-        Command command = Command.newBuilder().setTxn(Txn.getDefaultInstance()).build();
+        follower.status(Statuses.follower().configuration(Statuses.speaking(15, 15, 14), 5, true));
+        leader.status(Statuses.leader().configuration(Statuses.speaking(15, 15, 14), 5, true));
+        Command command = Commands.emptyStart(EmptyStartState.HELD);
         assertThat(failureOf(write(follower, command)).reason()).isEqualTo(Reason.UNSUPPORTED);
         assertThat(List.of(leader.proposed(), follower.proposed())).allMatch(List::isEmpty);
     }
 
     private CompletableFuture<Result> write(FakeRaft raft, Command command) {
         WriteAttempt.Context context = new WriteAttempt.Context(
-                "kv-1", raft, forwards, Gates.open(), new ManualDelays(), VersionGate.ofThisRelease(), KeepAlives.NONE);
+                "kv-1", raft, forwards, Gates.open(), new ManualDelays(), KeepAlives.NONE);
         return new WriteAttempt(context, command, TIMEOUT.toNanos()).start();
     }
 

@@ -1,255 +1,49 @@
 package io.canvass.kv.replica;
 
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.Optional;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.Descriptors.Descriptor;
-import com.google.protobuf.Descriptors.EnumDescriptor;
-import com.google.protobuf.Descriptors.FieldDescriptor;
-import io.canvass.kv.store.model.Commands;
-import io.canvass.kv.store.model.EmptyStartState;
-import io.canvass.proto.kv.v1.Add;
-import io.canvass.proto.kv.v1.AuthEdit;
-import io.canvass.proto.kv.v1.Authority;
-import io.canvass.proto.kv.v1.Claims;
-import io.canvass.proto.kv.v1.Command;
-import io.canvass.proto.kv.v1.Compact;
-import io.canvass.proto.kv.v1.Compare;
-import io.canvass.proto.kv.v1.Delete;
-import io.canvass.proto.kv.v1.DeleteRange;
-import io.canvass.proto.kv.v1.FirstRevision;
-import io.canvass.proto.kv.v1.Grant;
-import io.canvass.proto.kv.v1.Idempotency;
-import io.canvass.proto.kv.v1.KeyRange;
-import io.canvass.proto.kv.v1.LeaseCheckpoint;
-import io.canvass.proto.kv.v1.LeaseExpire;
-import io.canvass.proto.kv.v1.LeaseGrant;
-import io.canvass.proto.kv.v1.LeaseKeepAlive;
-import io.canvass.proto.kv.v1.LeaseKeepAlives;
-import io.canvass.proto.kv.v1.LeaseRevoke;
-import io.canvass.proto.kv.v1.LockAcquire;
-import io.canvass.proto.kv.v1.LockRelease;
-import io.canvass.proto.kv.v1.MigrationStep;
-import io.canvass.proto.kv.v1.Operation;
-import io.canvass.proto.kv.v1.PrincipalDelete;
-import io.canvass.proto.kv.v1.PrincipalPut;
-import io.canvass.proto.kv.v1.Put;
-import io.canvass.proto.kv.v1.RaiseRevision;
-import io.canvass.proto.kv.v1.Range;
-import io.canvass.proto.kv.v1.RoleDelete;
-import io.canvass.proto.kv.v1.RolePut;
-import io.canvass.proto.kv.v1.SeriesPart;
-import io.canvass.proto.kv.v1.TokenRotate;
-import io.canvass.proto.kv.v1.Txn;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.Configuration.Member;
-import io.canvass.raft.core.Configuration.Promotion;
-import io.canvass.raft.core.RaftConfig;
-import io.canvass.raft.core.ReplicaKey;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 class VersionGateTest {
-    private static Member member(String id, int maxVersion) {
-        return new Member(ReplicaKey.ofNode(id), id + ":9080", "", Promotion.AUTO, (short) 0, (short) maxVersion);
+    private static Optional<VersionGate.Refusal> refusal(int required, Configuration members) {
+        return VersionGate.refusal(required, new FakeRaft(Statuses.leader().configuration(members, 5, true).get()));
     }
 
     @Test
-    void deadlinesNeedNoRecordedVersionOnceTheLogHasOne() {
-        VersionGate gate = VersionGate.ofThisRelease();
-        Command command = Command.newBuilder()
-                .setPut(Put.getDefaultInstance())
-                .setIdempotency(Idempotency.newBuilder().setSinceMillis(1))
-                .build();
-        Configuration joining = Configuration.ofVoters(List.of(member("kv-1", 8), member("kv-2", 0)));
-        assertThat(VersionGate.refusal(gate.requiredVersion(command), joining)).isPresent();
-
-        gate.knowVersionInUse(() -> Commands.AT_MOST_ONCE_VERSION);
-
-        assertThat(VersionGate.refusal(gate.requiredVersion(command), joining)).isEmpty();
-    }
-
-    @Test
-    void aVersionInUseAlsoAdmitsEarlierCommandsButNoLaterOnes() {
-        VersionGate gate = VersionGate.ofThisRelease();
-        Command txn = Command.newBuilder().setTxn(Txn.getDefaultInstance()).build();
-        Command nested = Command.newBuilder()
-                .setTxn(Txn.newBuilder().addOtherwise(Operation.newBuilder().setTxn(Txn.getDefaultInstance())))
-                .build();
-        Configuration joining = Configuration.ofVoters(List.of(member("kv-1", 9), member("kv-2", 0)));
-
-        gate.knowVersionInUse(() -> Commands.AT_MOST_ONCE_VERSION);
-        assertThat(VersionGate.refusal(gate.requiredVersion(txn), joining)).isEmpty();
-        assertThat(VersionGate.refusal(gate.requiredVersion(nested), joining)).isPresent();
-
-        gate.knowVersionInUse(() -> Commands.ETCD_VERSION);
-        assertThat(VersionGate.refusal(gate.requiredVersion(nested), joining)).isEmpty();
-    }
-
-    @Test
-    void commandsOfTheFirstVersionAreAlwaysAccepted() {
-        Configuration untold = Configuration.ofVoters(List.of(member("kv-1", 0), member("kv-2", 0)));
-        assertThat(VersionGate.refusal(Commands.FIRST_VERSION, untold)).isEmpty();
+    void commandsOfTheFloorNeedNoRecordedVersion() {
+        assertThat(refusal(14, Statuses.speaking(0, 0, 0))).isEmpty();
+        assertThat(refusal(14, Statuses.speaking(15, 15, 4))).as("a member that missed the upgrade").isEmpty();
     }
 
     @Test
     void aNewerCommandIsAcceptedOnceAllMembersSupportIt() {
-        Configuration upgraded = Configuration.ofVoters(List.of(member("kv-1", 3), member("kv-2", 4)));
-        assertThat(VersionGate.refusal(3, upgraded)).isEmpty();
-        assertThat(VersionGate.refusal(4, upgraded).orElseThrow().why()).endsWith("not known to support it: kv-1 (3).");
+        assertThat(refusal(15, Statuses.speaking(15, 16))).isEmpty();
+        assertThat(refusal(15, Statuses.speaking(14, 15)).orElseThrow().why()).endsWith("support it: kv-0 (14).");
     }
 
     /** Observers also apply the log, and may become voters. */
     @Test
     void observersCount() {
-        Configuration configuration = new Configuration(List.of(member("kv-1", 3)), List.of(member("kv-2", 2)));
-        assertThat(VersionGate.refusal(3, configuration).orElseThrow().why()).endsWith("not known to support it: kv-2 (2).");
+        List<Member> members = Statuses.speaking(15, 14).voters();
+        assertThat(refusal(15, new Configuration(members.subList(0, 1), members.subList(1, 2)))).isPresent();
     }
 
     @Test
     void onlyUnrecordedVersionsMakeARefusalTemporary() {
-        Configuration young = Configuration.ofVoters(List.of(member("kv-1", 4), member("kv-2", 0)));
-        assertThat(VersionGate.refusal(4, young).orElseThrow().passing()).isTrue();
-        Configuration older = Configuration.ofVoters(List.of(member("kv-1", 0), member("kv-2", 2)));
-        assertThat(VersionGate.refusal(4, older).orElseThrow().passing()).isFalse();
+        assertThat(refusal(15, Statuses.speaking(15, 0)).orElseThrow().passing()).isTrue();
+        assertThat(refusal(15, Statuses.speaking(0, 14)).orElseThrow().passing()).isFalse();
     }
 
     @Test
-    void eachKindOfCommandHasItsVersion() {
-        Command put = Command.newBuilder().setPut(Put.getDefaultInstance()).build();
-        Command delete = Command.newBuilder().setDelete(Delete.getDefaultInstance()).build();
-        assertThat(List.of(put, delete)).allMatch(command -> Commands.requiredVersion(command) == Commands.FIRST_VERSION);
-        Command raise = Command.newBuilder().setRaiseRevision(RaiseRevision.getDefaultInstance()).build();
-        assertThat(Commands.requiredVersion(raise)).isEqualTo(RaftConfig.MEMBERS_VERSION);
-        assertThat(Command.KindCase.values()).as("a new kind needs a version and a line here").hasSize(25);
-        List<Command> ofTransactions = List.of(
-                Command.newBuilder().setCompact(Compact.getDefaultInstance()).build(),
-                Command.newBuilder().setDeleteRange(DeleteRange.getDefaultInstance()).build(),
-                Command.newBuilder().setTxn(Txn.getDefaultInstance()).build(),
-                Command.newBuilder().setAdd(Add.getDefaultInstance()).build(),
-                Command.newBuilder().setLeaseGrant(LeaseGrant.getDefaultInstance()).build(),
-                Command.newBuilder().setLeaseKeepAlive(LeaseKeepAlive.getDefaultInstance()).build(),
-                Command.newBuilder().setLeaseRevoke(LeaseRevoke.getDefaultInstance()).build(),
-                Command.newBuilder().setLeaseExpire(LeaseExpire.getDefaultInstance()).build(),
-                Command.newBuilder().setLockAcquire(LockAcquire.getDefaultInstance()).build(),
-                Command.newBuilder().setLockRelease(LockRelease.getDefaultInstance()).build(),
-                Command.newBuilder().setPut(Put.newBuilder().setTtlMillis(1)).build(),
-                Command.newBuilder().setPut(Put.newBuilder().setLease(1)).build(),
-                put.toBuilder().setIdempotency(Idempotency.getDefaultInstance()).build(),
-                delete.toBuilder().setIdempotency(Idempotency.getDefaultInstance()).build());
-        assertThat(ofTransactions)
-                .allMatch(command -> Commands.requiredVersion(command) == RaftConfig.TRANSACTIONS_VERSION);
-        List<Command> ofSecurity = List.of(
-                Command.newBuilder().setRolePut(RolePut.getDefaultInstance()).build(),
-                Command.newBuilder().setRoleDelete(RoleDelete.getDefaultInstance()).build(),
-                Command.newBuilder().setPrincipalPut(PrincipalPut.getDefaultInstance()).build(),
-                Command.newBuilder().setPrincipalDelete(PrincipalDelete.getDefaultInstance()).build(),
-                put.toBuilder().setAuthority(Authority.getDefaultInstance()).build(),
-                raise.toBuilder().setAuthority(Authority.getDefaultInstance()).build());
-        assertThat(ofSecurity).allMatch(command -> Commands.requiredVersion(command) == RaftConfig.SECURITY_VERSION);
-        List<Command> ofPrincipalKeys = List.of(
-                Command.newBuilder().setAdd(Add.newBuilder().setTtlMillis(1)).build(),
-                Command.newBuilder().setAdd(Add.newBuilder().setTtlMillis(1)).setAuthority(Authority.getDefaultInstance()).build(),
-                put.toBuilder().setIdempotency(Idempotency.newBuilder().setOfPrincipal(true)).build());
-        assertThat(ofPrincipalKeys).allMatch(command -> Commands.requiredVersion(command) == RaftConfig.PRINCIPALS_VERSION);
-        List<Command> ofRotation = List.of(
-                Command.newBuilder().setTokenRotate(TokenRotate.getDefaultInstance()).build(),
-                Command.newBuilder()
-                        .setPrincipalPut(PrincipalPut.newBuilder().setOwnLeases(true))
-                        .setAuthority(Authority.getDefaultInstance())
-                        .build());
-        assertThat(ofRotation).allMatch(command -> Commands.requiredVersion(command) == RaftConfig.PRINCIPALS_VERSION);
-        List<Command> withClaims = List.of(
-                Command.newBuilder().setLockAcquire(LockAcquire.newBuilder().setClaim(1)).build(),
-                Command.newBuilder().setLockAcquire(LockAcquire.newBuilder().setToken(1)).build(),
-                Command.newBuilder()
-                        .setLockRelease(LockRelease.newBuilder().setClaim(1))
-                        .setIdempotency(Idempotency.newBuilder().setOfPrincipal(true))
-                        .build());
-        assertThat(withClaims).allMatch(command -> Commands.requiredVersion(command) == RaftConfig.LOCK_CLAIMS_VERSION);
-        List<Command> atMostOnce = List.of(
-                put.toBuilder().setIdempotency(Idempotency.newBuilder().setGuaranteed(true)).build(),
-                put.toBuilder().setIdempotency(Idempotency.newBuilder().setSinceMillis(0)).build(),
-                put.toBuilder().setIdempotency(Idempotency.newBuilder().setPart(SeriesPart.getDefaultInstance())).build(),
-                Command.newBuilder().setLeaseRevoke(LeaseRevoke.newBuilder().setCheckRights(true)).build());
-        assertThat(atMostOnce).allMatch(command -> Commands.requiredVersion(command) == Commands.AT_MOST_ONCE_VERSION);
-        List<Command.Builder> ofEtcd = List.of(
-                Command.newBuilder().setFirstRevision(FirstRevision.getDefaultInstance()),
-                Command.newBuilder().setMigration(MigrationStep.getDefaultInstance()),
-                Command.newBuilder().setLeaseKeepAlives(LeaseKeepAlives.getDefaultInstance()),
-                Command.newBuilder().setLeaseGrant(LeaseGrant.newBuilder().setId(1)),
-                Command.newBuilder().setCompact(Compact.newBuilder().setMustAdvance(true)),
-                Command.newBuilder().setDeleteRange(DeleteRange.newBuilder().setReturnPrevious(true)),
-                Command.newBuilder().setPut(Put.newBuilder().setKeepLease(true)),
-                Command.newBuilder().setTxn(Txn.newBuilder().setDeletesMayOverlap(true)),
-                Command.newBuilder().setTxn(Txn.newBuilder().addCompare(Compare.newBuilder().setSignedLease(0))),
-                Command.newBuilder().setTxn(Txn.newBuilder().addCompare(Compare.newBuilder().setMustExist(true))),
-                Command.newBuilder().setTxn(Txn.newBuilder().addCompare(Compare.newBuilder().setRange(KeyRange.getDefaultInstance()))),
-                Command.newBuilder().setTxn(Txn.newBuilder().addThen(Operation.newBuilder().setRange(Range.getDefaultInstance()))),
-                Command.newBuilder().setTxn(Txn.newBuilder().addThen(Operation.newBuilder().setTakeRange(KeyRange.getDefaultInstance()))),
-                Command.newBuilder().setTxn(Txn.newBuilder().addThen(Operation.newBuilder().setPut(Put.newBuilder().setKeepValue(true)))));
-        assertThat(ofEtcd).allMatch(command -> Commands.requiredVersion(command.build()) == Commands.ETCD_VERSION);
-        List<Command.Builder> ofEtcdUsers = List.of(
-                Command.newBuilder().setAuthEdit(AuthEdit.getDefaultInstance()),
-                put.toBuilder().setTrusted(true),
-                put.toBuilder().setAuthority(Authority.newBuilder().setSharesLeases(true)),
-                Command.newBuilder().setPut(Put.newBuilder().setKey(ByteString.copyFrom(new byte[32 << 10]))),
-                Command.newBuilder().setRolePut(RolePut.newBuilder().addGrant(Grant.newBuilder().setRange(KeyRange.getDefaultInstance()))),
-                Command.newBuilder().setCompact(Compact.newBuilder().setAutomatic(true)),
-                Command.newBuilder().setLeaseExpire(LeaseExpire.newBuilder().setSeparately(true)),
-                Command.newBuilder().setMigration(MigrationStep.newBuilder().setLongKeys(true)),
-                Command.newBuilder().setTxn(Txn.newBuilder().setLargeDeletes(true)));
-        assertThat(ofEtcdUsers).allMatch(command -> Commands.requiredVersion(command.build()) == Commands.ETCD_USERS_VERSION);
-        Command checkpoint = Command.newBuilder().setLeaseCheckpoint(LeaseCheckpoint.getDefaultInstance()).build();
-        assertThat(Commands.requiredVersion(checkpoint)).isEqualTo(Commands.CHECKPOINTS_VERSION);
-        assertThat(Commands.requiredVersion(
-                put.toBuilder().setAuthority(Authority.newBuilder().setJoinsGrants(true)).build()))
-                .isEqualTo(Commands.JOINED_GRANTS_VERSION);
-        assertThat(List.of(
-                put.toBuilder().setAuthority(Authority.newBuilder().addIdentity("team")),
-                Command.newBuilder().setPrincipalPut(PrincipalPut.newBuilder().setClaims(Claims.getDefaultInstance()))))
-                .allMatch(command -> Commands.requiredVersion(command.build()) == Commands.IDENTITIES_VERSION);
-        assertThat(Commands.requiredVersion(Commands.emptyStart(EmptyStartState.HELD)))
-                .isEqualTo(Commands.RESTARTS_VERSION);
-        assertThatIllegalArgumentException().isThrownBy(() -> Commands.requiredVersion(Command.getDefaultInstance()));
-    }
-
-    /** A new field halts older members. Give it a version in {@link Commands#requiredVersion}, then list it here. */
-    @Test
-    void eachFieldOfACommandHasAVersion() {
-        Map<String, Descriptor> messages = new TreeMap<>();
-        Map<String, EnumDescriptor> enums = new TreeMap<>();
-        collect(Command.getDescriptor(), messages, enums);
-        Map<String, Integer> sizes = new TreeMap<>();
-        messages.forEach((name, message) -> sizes.put(name, message.getFields().size()));
-        enums.forEach((name, words) -> sizes.put(name, words.getValues().size()));
-        assertThat(sizes).hasToString("{Abandon=1, Add=5, AuthEdit=9, Authority=5, Authorship=2, Claim=3, Claims=2,"
-                + " Command=29, Compact=3, Compare=11,"
-                + " Content=3, Copy=1, Declare=3, Delete=3,"
-                + " DeleteRange=3, DueLease=2, EmptyStart=1, Finish=3, FirstRevision=0, Follow=2, Get=1, Grant=3, Idempotency=6,"
-                + " IdleLease=3, KeyRange=4, LeaseCheckpoint=3,"
-                + " LeaseExpire=3, LeaseGrant=2, LeaseKeepAlive=1, LeaseKeepAlives=1, LeaseRevoke=2, Load=2,"
-                + " LockAcquire=8, LockRelease=4, LockSpace=3, Membership=2, MigratedKey=6, MigratedLease=2, MigrationStep=10, Operation=7,"
-                + " Order=5, Password=2, Permit=4,"
-                + " Precondition=4, PrincipalDelete=1, PrincipalPut=9, Put=8, RaiseRevision=2, Range=11, Relation=7,"
-                + " RequiredEntry=2, Revisions=1, Right=7, RoleDelete=1, RolePut=3, SeriesPart=3, SetLeases=1,"
-                + " SetPassword=2, TokenRotate=4, Txn=5, User=5, WriteTag=3}");
-    }
-
-    private static void collect(Descriptor message, Map<String, Descriptor> messages, Map<String, EnumDescriptor> enums) {
-        if (messages.putIfAbsent(message.getName(), message) != null) {
-            return;
-        }
-        for (FieldDescriptor field : message.getFields()) {
-            switch (field.getJavaType()) {
-                case MESSAGE -> collect(field.getMessageType(), messages, enums);
-                case ENUM -> enums.put(field.getEnumType().getName(), field.getEnumType());
-                case INT, LONG, FLOAT, DOUBLE, BOOLEAN, STRING, BYTE_STRING -> {}
-            }
-        }
+    void theVersionOfARestoredStateNeedsNoRecordButALaterOneDoes() {
+        FakeRaft restored = new FakeRaft(Statuses.leader().configuration(Statuses.speaking(16, 0), 5, true).get());
+        restored.versionInUse(15);
+        assertThat(VersionGate.refusal(15, restored)).isEmpty();
+        assertThat(VersionGate.refusal(16, restored)).isPresent();
     }
 }

@@ -3,7 +3,6 @@ package io.canvass.kv.service;
 import io.canvass.kv.api.Rights;
 import io.canvass.kv.security.Call;
 import io.canvass.kv.security.Caller;
-import io.canvass.kv.store.model.Commands;
 import io.canvass.kv.store.model.Right;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.DeleteRange;
@@ -36,7 +35,6 @@ class JoinedGrantsTest extends ServiceTest {
 
     @Test
     void onlyAnEntryThatAsksForItJoinsGrants() {
-        store.speak(Commands.JOINED_GRANTS_VERSION);
         Call call = onEtcdPort(onHttp());
         assertThat(delete(call, "b").hasDeleted()).isTrue();
         assertThat(store.commands().getLast().getAuthority().getJoinsGrants()).isFalse();
@@ -49,12 +47,8 @@ class JoinedGrantsTest extends ServiceTest {
     }
 
     @Test
-    void theHttpPortAndAClusterWithAnOlderMemberJoinNone() {
-        store.speak(Commands.JOINED_GRANTS_VERSION);
+    void theHttpPortJoinsNone() {
         Call call = onHttp();
         assertThatThrownBy(() -> delete(call, "c")).hasMessageContaining("lacks");
-
-        store.speak(Commands.JOINED_GRANTS_VERSION - 1);
-        assertThatThrownBy(() -> delete(onEtcdPort(call), "c")).hasMessageContaining("lacks");
     }
 }

@@ -14,7 +14,6 @@ import io.canvass.kv.api.ApiTest;
 import io.canvass.kv.api.Wire;
 import io.canvass.kv.replica.LeaseLimit;
 import io.canvass.kv.replica.ReplicationException;
-import io.canvass.kv.store.model.Commands;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.LeaseGrant;
 import io.canvass.proto.kv.v1.MigratedKey;
@@ -140,7 +139,6 @@ class LeaseBudgetTest extends ApiTest {
 
     @Test
     void theRetryOfTheLastGrantGetsItsResult() {
-        store.speak(Commands.AT_MOST_ONCE_VERSION);
         limit(1);
         // The leader marks a command in this way.
         store.answerWritesBy(() -> {
@@ -204,7 +202,6 @@ class LeaseBudgetTest extends ApiTest {
 
     @Test
     void aMigrationCountsEachLeaseOnce() {
-        store.speak(Commands.ETCD_VERSION);
         limit(2);
         accepted(step(1, MigrationStep.newBuilder().setClaim(
                 MigrationStep.Claim.newBuilder().setSource(1).setRevision(100))));

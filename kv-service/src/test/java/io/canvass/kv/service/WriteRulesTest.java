@@ -3,14 +3,11 @@ package io.canvass.kv.service;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
-import io.canvass.kv.api.LocalStore;
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
-import io.canvass.kv.replica.ReplicationException;
 import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.proto.kv.v1.Add;
 import io.canvass.proto.kv.v1.Command;
@@ -102,17 +99,6 @@ class WriteRulesTest {
         assertThatThrownBy(() -> SERVER.bean(Writes.class).write(command.build(), Repeat.UNSAFE))
                 .isInstanceOfSatisfying(Refusal.class, refusal -> assertThat(refusal.kind()).isEqualTo(kind));
         assertThat(SERVER.store().commands()).isEmpty();
-    }
-
-    @Test
-    void aTokenIsCreatedWithoutTheFieldThatOlderMembersLack() {
-        LocalStore store = SERVER.store();
-        assertThat(http.put("/v1/auth/roles/r", "{\"rights\":[{\"right\":\"monitor\"}]}", "Content-Type: application/json").status()).isIn(200, 201);
-        store.answerWritesBy(() -> store.commands().getLast().getPrincipalPut().getOwnLeases()
-                ? CompletableFuture.failedFuture(new ReplicationException(ReplicationException.Reason.UNSUPPORTED, "Too old."))
-                : CompletableFuture.completedFuture(store.apply(store.commands().getLast())));
-
-        assertThat(http.json("/v1/auth/tokens", "{\"name\":\"t\",\"roles\":[\"r\"]}").status()).isEqualTo(201);
     }
 
     @Test

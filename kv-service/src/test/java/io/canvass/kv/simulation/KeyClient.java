@@ -17,7 +17,6 @@ import io.canvass.kv.service.ReadBarrier;
 import io.canvass.kv.service.Refusal;
 import io.canvass.kv.service.Repeat;
 import io.canvass.kv.store.KvReader;
-import io.canvass.kv.store.model.Commands;
 import io.canvass.kv.store.model.StoredValue;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Compare;
@@ -75,16 +74,15 @@ final class KeyClient extends SimulatedClient {
         }
     }
 
-    /** Only the deadline, a snapshot, an older member or the replica's end may leave the outcome unknown. */
+    /** Only the deadline, a snapshot or the replica's end may leave the outcome unknown. */
     private static Result writeOn(NodeProcess process, Command command) {
         Node node = process.node;
         long deadlineNanos = process.server.host().nanoTime() + process.settings.request().timeout().toNanos();
         int installs = process.state.installs();
-        boolean tagged = node.replication.supports(Commands.TAGS_VERSION);
         try {
             return node.services.writes.write(command, Repeat.UNSAFE);
         } catch (Refusal e) {
-            boolean excused = !tagged || process.state.installs() > installs || !process.server.isReplicaRunning()
+            boolean excused = process.state.installs() > installs || !process.server.isReplicaRunning()
                     || process.server.host().nanoTime() >= deadlineNanos;
             Checks.require(e.kind() != Refusal.Kind.OUTCOME_UNKNOWN || excused, "KnownOutcome", e::detail);
             throw e;

@@ -11,7 +11,6 @@ import java.util.stream.IntStream;
 import com.google.protobuf.ByteString;
 import io.canvass.kv.service.Pending;
 import io.canvass.kv.service.Repeat;
-import io.canvass.kv.store.model.Commands;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.LeaseKeepAlive;
 import io.canvass.proto.kv.v1.Put;
@@ -36,7 +35,6 @@ final class LeaseClient extends SimulatedClient {
         long[] renewed = run.clocks();
         Optional<long[]> ended = Optional.empty();
         boolean revoked;
-        boolean checkpointed;
         long abandonedNanos;
         long countedNanos;
 
@@ -65,7 +63,6 @@ final class LeaseClient extends SimulatedClient {
         long begun = run.now();
         Command attach = Command.newBuilder().setPut(Put.newBuilder().setKey(lease.key).setLease(lease.id)).build();
         if (call("grant", (node, _) -> {
-            lease.checkpointed = node.replication.supports(Commands.CHECKPOINTS_VERSION);
             node.services.leases.grant(lease.ttl.toMillis(), lease.id);
             return node.services.writes.write(attach, Repeat.SAFE).hasRefused();
         })) {
@@ -147,7 +144,7 @@ final class LeaseClient extends SimulatedClient {
         for (Lease lease : abandoned) {
             Duration age = Duration.ofNanos(world.countedNanos() - lease.countedNanos);
             Checks.require(
-                    !lease.checkpointed || lease.ttl.compareTo(CHECKPOINTED_TTL) < 0
+                    lease.ttl.compareTo(CHECKPOINTED_TTL) < 0
                             || age.compareTo(lease.ttl.multipliedBy(5).dividedBy(4).plusSeconds(30)) <= 0,
                     "LeasesEnd", () -> "lease " + lease.id + " of " + lease.ttl + " was abandoned " + age + " ago");
         }

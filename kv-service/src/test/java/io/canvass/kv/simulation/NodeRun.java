@@ -23,7 +23,6 @@ final class NodeRun {
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
     private static final long LOOK_NANOS = SECOND / 10;
     private static final long RECOVERY_NANOS = 60 * SECOND;
-    private static final int RELEASED_VERSION = 11;
     private static final List<Duration> TTLS = IntStream.of(1, 2, 3, 5, 5, 5, 60).mapToObj(Duration::ofSeconds).toList();
 
     final Plan plan;
@@ -100,23 +99,19 @@ final class NodeRun {
             cluster.set("forward.max-in-flight", 1 + random.nextInt(8));
         }
         cluster.set("cluster.auto-join", random.nextBoolean());
-        drawVersions(Commands.ETCD_VERSION);
+        drawVersions();
         stalls = 1;
         IntStream.range(0, run.servers()).forEach(run::start);
         startClients(random.nextBoolean() ? TTLS : TTLS.subList(0, 2));
         pass(random.nextLong(3 * SECOND), () -> false);
         pass(run.beginStorm(), () -> false);
         run.endStorm();
-        // A new cluster has no transactions or leases until one leader has met all of its voters.
-        if (cluster.processes().stream().noneMatch(process -> process.node.replication.supports(Commands.ETCD_VERSION))) {
-            IntStream.range(0, run.voters()).filter(server -> cluster.process(server).isEmpty()).forEach(run::start);
-        }
         cluster.counts.putAll(run.stormFaults());
     }
 
     private void minority() {
         drawLimits();
-        drawVersions(RELEASED_VERSION);
+        drawVersions();
         boolean authentication = random.nextInt(4) == 0;
         form(authentication);
         pause = plan.isLong() ? pause.multipliedBy(4) : pause;
@@ -155,7 +150,7 @@ final class NodeRun {
     }
 
     private void year(int days) {
-        Arrays.fill(cluster.versions, RELEASED_VERSION);
+        Arrays.fill(cluster.versions, Commands.FLOOR);
         cluster.set("cluster.replace-after", "10s");
         pause = Duration.ofSeconds(4);
         form(true);
@@ -178,8 +173,8 @@ final class NodeRun {
         littleMemory = plan.mix().keys > 0 && random.nextBoolean();
     }
 
-    private void drawVersions(int oldest) {
-        int version = random.nextInt(3) == 0 ? random.nextInt(oldest, NodeCluster.NEWEST) : NodeCluster.NEWEST;
+    private void drawVersions() {
+        int version = random.nextInt(3) == 0 ? Commands.FLOOR : NodeCluster.NEWEST;
         for (int server = 0; server < run.servers(); server++) {
             cluster.versions[server] = run.isInitialMember(server) && random.nextBoolean() ? version : NodeCluster.NEWEST;
         }
@@ -188,15 +183,14 @@ final class NodeRun {
         }
     }
 
-    /** Starts the voters, and waits until they have agreed on a version. */
+    /** Starts the voters, and waits until they are ready. */
     private void form(boolean authentication) {
         if (authentication) {
             tokens.require(cluster);
             cluster.count("run with authentication");
         }
         IntStream.range(0, run.voters()).forEach(run::start);
-        Checks.require(pass(RECOVERY_NANOS, () -> cluster.processes().stream()
-                        .allMatch(process -> process.isReady() && process.node.replication.supports(RELEASED_VERSION))),
+        Checks.require(pass(RECOVERY_NANOS, () -> cluster.processes().stream().allMatch(NodeProcess::isReady)),
                 "NodesReturn", () -> "the cluster has not formed");
         IntStream.range(0, run.voters()).forEach(cluster::declareSound);
         if (authentication) {

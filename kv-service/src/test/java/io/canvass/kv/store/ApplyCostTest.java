@@ -12,7 +12,6 @@ import java.util.stream.Stream;
 
 import com.sun.management.ThreadMXBean;
 import io.canvass.kv.store.ApplyJobs.Job;
-import io.canvass.kv.store.model.Commands;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.FirstRevision;
 import io.canvass.proto.kv.v1.Txn;
@@ -82,7 +81,7 @@ class ApplyCostTest {
         try {
             Command newFormat = Command.newBuilder().setFirstRevision(FirstRevision.getDefaultInstance()).build();
             TestLog.applyAll(store, List.of(newFormat, TestLog.put("key", "first")));
-            assertThat(store.versionInUse()).isEqualTo(Commands.ETCD_VERSION);
+            assertThat(store.format()).isEqualTo(Formats.ETCD);
             counters.setPerfLevel(PerfLevel.ENABLE_COUNT);
             PerfContext counts = counters.getPerfContext();
             counts.reset();

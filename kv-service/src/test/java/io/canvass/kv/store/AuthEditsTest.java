@@ -5,7 +5,6 @@ import java.util.stream.Stream;
 
 import com.google.protobuf.TextFormat;
 import io.canvass.kv.store.model.AuthState;
-import io.canvass.kv.store.model.Commands;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Refused;
 import org.junit.jupiter.api.BeforeEach;
@@ -116,10 +115,10 @@ class AuthEditsTest extends StoreTest {
     }
 
     @Test
-    void everyNewFieldNeedsVersion11() {
+    void everyNewFieldNeedsItsFormat() {
         assertThat(Stream.of("auth_edit {}", "put {} trusted: true", "put {} authority { shares_leases: true }",
                         "role_put { grant { range {} } }", "principal_put { certificate: 'cn:x' }"))
-                .allMatch(text -> Commands.requiredVersion(command(text)) == 11);
-        assertThat(store.versionInUse()).isEqualTo(11);
+                .allMatch(text -> Formats.neededBy(command(text)) == Formats.ETCD_USERS);
+        assertThat(store.format()).isEqualTo(Formats.ETCD_USERS);
     }
 }

@@ -11,7 +11,6 @@ import io.canvass.kv.store.KvQueries.FeedPosition;
 import io.canvass.kv.store.KvQueries.FeedSelection;
 import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.store.model.ApplyLimits;
-import io.canvass.kv.store.model.Commands;
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.RangeQuery;
 import io.canvass.proto.kv.v1.Authorship;
@@ -87,7 +86,7 @@ class AuthorshipTest extends StoreTest {
         apply(raise(1000));
 
         assertThat(authors("a")).containsExactly(longest + "@2");
-        assertThat(store.versionInUse()).isEqualTo(Commands.AUTHORS_VERSION);
+        assertThat(store.format()).isEqualTo(Formats.AUTHORS);
         assertThat(whyRefused(by(longest + "n", 3, put("a", "3")))).isEqualTo(Refused.Reason.INVALID);
     }
 

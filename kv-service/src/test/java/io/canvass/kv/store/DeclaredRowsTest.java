@@ -5,7 +5,6 @@ import java.util.List;
 import com.google.protobuf.ByteString;
 import io.canvass.kv.store.model.AuthState;
 import io.canvass.kv.store.model.AuthValidity;
-import io.canvass.kv.store.model.Commands;
 import io.canvass.kv.store.model.Principal;
 import io.canvass.kv.store.model.Right;
 import io.canvass.kv.store.model.Role;
@@ -68,13 +67,13 @@ class DeclaredRowsTest extends StoreTest {
         assertThat(store.auth().principals()).isEqualTo(before.principals());
         assertThat(before.roles().values()).extracting(Role::declaredBy).containsExactly("shop", "shop");
         assertThat(before.principals().values()).extracting(Principal::declaredBy).containsExactly("shop", "shop");
-        assertThat(store.versionInUse()).isEqualTo(Commands.DECLARATIONS_VERSION);
+        assertThat(store.format()).isEqualTo(Formats.DECLARATIONS);
     }
 
     @Test
     void declaringAnEntryChangesNothingElse() {
         creations("").forEach(this::apply);
-        assertThat(store.versionInUse()).isLessThan(Commands.DECLARATIONS_VERSION);
+        assertThat(store.format()).isLessThan(Formats.DECLARATIONS);
         Principal token = store.auth().principal("app").orElseThrow();
         for (String name : List.of("shop", "bank", "")) {
             apply(declare(AuthEdit.Declare.newBuilder().setPrincipal("app").setDeclaredBy(name)));
@@ -90,9 +89,9 @@ class DeclaredRowsTest extends StoreTest {
 
     @Test
     void itNeedsItsProtocolVersionAndMustBePrintableAndShort() {
-        assertThat(creations("shop")).extracting(Commands::requiredVersion).containsOnly(Commands.DECLARATIONS_VERSION);
-        assertThat(Commands.requiredVersion(declare(AuthEdit.Declare.newBuilder().setRole("reader"))))
-                .isEqualTo(Commands.DECLARATIONS_VERSION);
+        assertThat(creations("shop")).extracting(Formats::neededBy).containsOnly(Formats.DECLARATIONS);
+        assertThat(Formats.neededBy(declare(AuthEdit.Declare.newBuilder().setRole("reader"))))
+                .isEqualTo(Formats.DECLARATIONS);
         String longest = "a ".repeat(AuthValidity.MAX_DECLARED_BY_BYTES / 2);
         for (String invalid : List.of("a\n", "ü", longest + "a")) {
             assertThat(creations(invalid)).extracting(this::whyRefused).containsOnly(Refused.Reason.INVALID);

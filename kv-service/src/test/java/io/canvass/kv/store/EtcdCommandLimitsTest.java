@@ -6,7 +6,6 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 import io.canvass.kv.store.model.ApplyLimits;
-import io.canvass.kv.store.model.Commands;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Compare;
 import io.canvass.proto.kv.v1.DeleteRange;
@@ -170,6 +169,6 @@ class EtcdCommandLimitsTest extends StoreTest {
         crashAndRestart();
         apply(grant(1000));
 
-        assertThat(store.versionInUse()).isEqualTo(Commands.ETCD_VERSION);
+        assertThat(store.format()).isEqualTo(Formats.ETCD);
     }
 }

@@ -3,7 +3,6 @@ package io.canvass.kv.store;
 import java.util.List;
 import java.util.Map;
 
-import io.canvass.kv.store.model.Commands;
 import io.canvass.kv.store.model.Principal;
 import io.canvass.kv.store.model.Right;
 import io.canvass.kv.store.model.Role;
@@ -37,7 +36,7 @@ class IdentityRowsTest extends StoreTest {
         crashAndRestart();
         installItsOwnCopy();
         assertThat(store.auth().principals()).hasSize(2).isEqualTo(before);
-        assertThat(store.versionInUse()).isEqualTo(Commands.IDENTITIES_VERSION);
+        assertThat(store.format()).isEqualTo(Formats.IDENTITIES);
 
         Command write = TestLog.put("k", "v").toBuilder()
                 .setAuthority(Authority.newBuilder()
@@ -45,7 +44,7 @@ class IdentityRowsTest extends StoreTest {
                         .setAuthRevision(store.auth().revision())
                         .addAllIdentity(before.keySet()))
                 .build();
-        assertThat(Commands.requiredVersion(write)).isEqualTo(Commands.IDENTITIES_VERSION);
+        assertThat(Formats.neededBy(write)).isEqualTo(Formats.IDENTITIES);
         apply(identity("team", "shop", "read"));
         assertThat(whyRefused(write)).isEqualTo(Refused.Reason.FORBIDDEN);
         apply(identity("team", "shop", "write"));

@@ -135,13 +135,13 @@ class KvStoreRefusalTest {
         try (KvStore store = KvStore.open(directory, SMALL)) {
             apply(store, put("key", "value"));
         }
-        setFormat(KeyLayout.FORMAT + 1);
+        setFormat(Formats.NEWEST + 1);
         List<String> before = StoreFiles.names(directory);
 
         assertThatThrownBy(() -> KvStore.open(directory, SMALL))
                 .isInstanceOf(StoreException.class)
-                .hasMessageContaining("has format " + (KeyLayout.FORMAT + 1) + "; this version of Canvass reads formats "
-                        + KeyLayout.OLDEST_FORMAT + " to " + KeyLayout.FORMAT)
+                .hasMessageContaining("has format " + (Formats.NEWEST + 1) + "; this version of Canvass reads formats "
+                        + Formats.FIRST + " to " + Formats.NEWEST)
                 .hasMessageContaining("Nothing was changed");
 
         assertThat(StoreFiles.names(directory)).isEqualTo(before);

@@ -3,7 +3,6 @@ package io.canvass.kv.store;
 import java.nio.file.Path;
 import java.util.List;
 
-import io.canvass.kv.store.model.Commands;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.IdleLease;
 import io.canvass.proto.kv.v1.LeaseCheckpoint;
@@ -62,7 +61,7 @@ class LeaseCheckpointTest {
             assertThat(List.of(restarted, other)).allSatisfy(store -> {
                 assertThat(deadline(store)).isEqualTo(DEADLINE);
                 assertThat(store.checkpointTime().millis()).isEqualTo(TIME);
-                assertThat(store.versionInUse()).isEqualTo(Commands.CHECKPOINTS_VERSION);
+                assertThat(store.format()).isEqualTo(Formats.CHECKPOINTS);
             });
         }
     }

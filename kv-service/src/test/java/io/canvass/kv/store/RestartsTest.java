@@ -88,11 +88,11 @@ class RestartsTest extends StoreTest {
 
     @Test
     void aRestoreDoesNotShutOutNodesThatCapTheirProtocol() {
-        assertThat(Commands.requiredVersion(RAISE)).isEqualTo(Commands.RESTARTS_VERSION);
+        assertThat(Formats.protocolOf(RAISE)).isEqualTo(15);
         apply(RAISE);
-        assertThat(store.versionInUse()).isZero();
+        assertThat(store.format()).isEqualTo(Formats.SYSTEM);
         elect(NOW);
-        assertThat(store.versionInUse()).isZero();
+        assertThat(store.format()).isEqualTo(Formats.SYSTEM);
     }
 
     @Test
@@ -111,7 +111,7 @@ class RestartsTest extends StoreTest {
     @Test
     void aConfirmationIsPermanentAndAWriteIsNone() {
         for (EmptyStartState state : List.of(EmptyStartState.HELD, EmptyStartState.CONFIRMED)) {
-            assertThat(Commands.requiredVersion(Commands.emptyStart(state))).isEqualTo(Commands.RESTARTS_VERSION);
+            assertThat(Formats.neededBy(Commands.emptyStart(state))).isEqualTo(Formats.DECLARATIONS);
             apply(Commands.emptyStart(state));
             apply(Commands.emptyStart(EmptyStartState.HELD));
             apply(TestLog.put("k", "v"));

@@ -8,7 +8,6 @@ import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.store.model.ApplyLimits;
-import io.canvass.kv.store.model.Commands;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Idempotency;
 import io.canvass.proto.kv.v1.Refused.Reason;
@@ -35,7 +34,7 @@ final class ResultModel {
 
     /** Called for every command. */
     void reach(Command command, long logTimeMillis) {
-        guaranteed |= Commands.requiredVersion(command) >= Commands.AT_MOST_ONCE_VERSION;
+        guaranteed |= Formats.neededBy(command) >= Formats.RESULTS;
         timeMillis = logTimeMillis;
     }
 

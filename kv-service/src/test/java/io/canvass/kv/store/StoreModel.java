@@ -37,7 +37,6 @@ import io.canvass.proto.kv.v1.TxnDone;
 import io.canvass.proto.kv.v1.Written;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Entry;
-import io.canvass.raft.core.RaftConfig;
 
 /**
  * A simple reference model of the store: sorted maps in memory, with a copy of all keys for each revision. Refusals
@@ -114,8 +113,8 @@ public final class StoreModel {
 
     Result apply(Entry entry) {
         Command command = Commands.parse(entry.data());
-        // Log time is tracked only from the first command that needs the protocol version of transactions, or a later one.
-        hasTime = hasTime || Commands.requiredVersion(command) >= RaftConfig.TRANSACTIONS_VERSION;
+        // Log time is tracked only from the first command that needs the system rows.
+        hasTime = hasTime || Formats.neededBy(command) >= Formats.SYSTEM;
         timeMillis = hasTime ? Math.max(timeMillis, entry.timestampMillis()) : 0;
         results.reach(command, timeMillis);
         Optional<Refused> problem = Validity.problem(command);

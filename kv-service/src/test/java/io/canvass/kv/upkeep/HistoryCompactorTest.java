@@ -52,7 +52,6 @@ class HistoryCompactorTest {
     private long index;
     private boolean leads = true;
     private boolean broken;
-    private boolean upgraded;
     private Optional<DataSize> maxSize = Optional.empty();
     private Map<String, DiskSpace> disks = Map.of();
     private final List<Command> proposed = new ArrayList<>();
@@ -69,7 +68,6 @@ class HistoryCompactorTest {
         compactor.close();
         Binder nothing = new Binder();
         start(HistoryLimit.of(nothing.bindOrCreate("kv.history", KvProperties.History.class), nothing).policy());
-        upgraded = true;
         answer.complete(Result.getDefaultInstance());
     }
 
@@ -92,7 +90,7 @@ class HistoryCompactorTest {
         compactor = new HistoryCompactor(
                 store, new HistoryLimit(policy, maxSize, true), new HistoryCompactor.Disks(() -> disks, () -> false),
                 () -> TimeUnit.MILLISECONDS.toNanos(nowMillis),
-                () -> leads, _ -> upgraded, command -> {
+                () -> leads, command -> {
                     if (broken) {
                         throw new IllegalStateException("closed");
                     }
@@ -129,16 +127,14 @@ class HistoryCompactorTest {
         }
     }
 
-    private static Command compact(long revision) {
-        return Command.newBuilder()
-                .setCompact(Compact.newBuilder().setRevision(revision))
-                .build();
-    }
-
     private List<Command> ticked() {
         proposed.clear();
         compactor.tick();
         return proposed;
+    }
+
+    private static Command compact(long revision) {
+        return Command.newBuilder().setCompact(Compact.newBuilder().setRevision(revision).setAutomatic(true)).build();
     }
 
     private List<Command> sizeChecked() {
@@ -150,7 +146,6 @@ class HistoryCompactorTest {
     @Test
     void historyOverItsSizeIsCompactedToNineTenthsOfIt() {
         restartWithSize(2_050_000);
-        upgraded = true;
         puts(21, 100_000);
         assertThat(sizeChecked()).isEmpty();
         assertThat(sizeChecked()).as("with 20 replaced values").isEmpty();
@@ -324,7 +319,6 @@ class HistoryCompactorTest {
     @Test
     void afterARestartHistoryOutlivesItsAgeUntilWatchersCanHaveReconnected() {
         puts(3);
-        upgraded = true;
         compactor.start(Duration.ofDays(1), Duration.ofMillis(3 * MAX_AGE_MILLIS));
         assertThat(ticked()).isEmpty();
         nowMillis += 2 * MAX_AGE_MILLIS;

@@ -18,8 +18,7 @@ public sealed interface NodeReport {
      *
      * @param initialVoters its configured initial voters
      * @param clusterId its configured cluster ID, if any
-     * @param directoryId the ID that its directory will get; {@link io.canvass.raft.core.ReplicaKey#UNASSIGNED} for a
-     *     release that chooses the ID later
+     * @param directoryId the ID that its directory will get
      */
     record Empty(Configuration initialVoters, Optional<UUID> clusterId, UUID directoryId) implements NodeReport {}
 
@@ -27,7 +26,7 @@ public sealed interface NodeReport {
      * The node's directory is formatted, and its log contains only the first configuration.
      *
      * @param clusterId the cluster ID in its directory
-     * @param first the first configuration; without directory IDs if an earlier release formatted the directory
+     * @param first the first configuration; without directory IDs in the oldest directories
      */
     record Formatted(UUID clusterId, Configuration first) implements NodeReport {}
 

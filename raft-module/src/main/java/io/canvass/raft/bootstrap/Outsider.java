@@ -17,7 +17,7 @@ public final class Outsider {
      * A report from a member of the other cluster.
      *
      * @param leads whether it is the leader, which shows that its configuration is current and has a majority
-     * @param formattedAtMillis when its data directory was formatted; 0 if unknown, as with earlier releases
+     * @param formattedAtMillis when its data directory was formatted; 0 if unknown
      */
     public record Claim(Configuration configuration, boolean leads, long formattedAtMillis) {}
 
@@ -33,7 +33,7 @@ public final class Outsider {
      * Whether the claim proves that {@code self} formed its cluster by mistake.
      *
      * @param formedAtMillis when {@code self} formed its cluster on an empty data directory; empty if it joined, was
-     *     restored from a backup, or was formatted by an earlier release
+     *     restored from a backup, or did not record the time
      */
     public static boolean isProven(ReplicaKey self, Optional<Long> formedAtMillis, Claim claim) {
         return claim.leads()

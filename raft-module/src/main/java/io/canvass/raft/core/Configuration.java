@@ -131,7 +131,7 @@ public record Configuration(List<Member> voters, List<Member> observers) {
         return all;
     }
 
-    /** The lowest format that can represent this configuration. Using it keeps the entry readable by older releases. */
+    /** The lowest format that can represent this configuration. Entry 1 needs it: its bytes make the cluster ID. */
     public int format() {
         return ConfigurationCodec.formatOf(this);
     }

@@ -7,7 +7,7 @@ package io.canvass.raft.storage;
  * @param writtenBy the release that first wrote this format to the directory, for error messages
  */
 record StoreFormat(int number, String writtenBy) {
-    /** The log starts at entry 1. A new cluster uses this format, so that an older release can still open it. */
+    /** The log starts at entry 1. A new cluster uses this format. */
     static final int WHOLE_LOG = 1;
     /**
      * Adds {@link MetaKey#LOG_BASE} and {@link MetaKey#INSTALLING}, so that the log can be compacted. The first write

@@ -13,7 +13,7 @@ import io.grpc.Metadata;
 
 /** Encodes and validates the handshake (Hello and HelloAck), using the rules of {@link StreamTable}. Stateless. */
 final class Handshake {
-    /** Names the replica that answers, for a {@link DirectTrial}. Earlier releases do not send it. */
+    /** Names the replica that answers, for a {@link DirectTrial}. */
     private static final Metadata.Key<byte[]> REPLICA =
             Metadata.Key.of("canvass-replica-bin", Metadata.BINARY_BYTE_MARSHALLER);
 
@@ -138,7 +138,8 @@ final class Handshake {
                 ? Optional.empty()
                 : Optional.of(peer.nodeId() + " supports protocol versions up to " + maxVersion
                         + ", but the cluster has agreed on version " + required + ". Upgrade " + peer.nodeId()
-                        + ", or remove the cap on its protocol version");
+                        + ", or remove the cap on its protocol version. If the other nodes are that old too, stop all"
+                        + " nodes, and start all on the new release");
     }
 
     HelloVerdict judge(Frame first) {

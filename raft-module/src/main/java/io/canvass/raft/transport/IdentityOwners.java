@@ -98,8 +98,7 @@ final class IdentityOwners {
     }
 
     /**
-     * @param claimant {@link Incarnation#UNKNOWN} from an older release, which is accepted unless the holder is
-     *     connected
+     * @param claimant if {@link Incarnation#UNKNOWN}, it is accepted unless the holder is connected
      * @param rival the process in whose favour the claimant was refused earlier; 0 if none
      * @param holderConnected whether the holder has an open stream
      */

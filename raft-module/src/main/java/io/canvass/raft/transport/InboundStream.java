@@ -99,7 +99,7 @@ final class InboundStream extends ServerCall.Listener<Frame> implements PeerStre
         }
     }
 
-    /** Sends no HelloAck, because an earlier release would report only its code, and not the reason in the status. */
+    /** Sends no HelloAck, because a peer that old would report only its code, and not the reason in the status. */
     private boolean refuseIfTooOld(Greeting peer) {
         Optional<String> tooOld = streams.handshake().tooOldToReceiveFrom(peer.from(), peer.maxVersion());
         tooOld.ifPresent(why -> refuse(RefusalReason.UNSUPPORTED_VERSION, why));

@@ -4,10 +4,10 @@ package io.canvass.raft.transport;
  * Identifies one run of a replica. Each restart is a new incarnation.
  *
  * @param starts the number of times the data directory has been opened, including this time
- * @param process a random number chosen by the process; 0 if the peer's release does not send one
+ * @param process a random number chosen by the process; 0 if it has none
  */
 public record Incarnation(long starts, long process) {
-    /** Used for peers whose release does not send an incarnation. */
+    /** No process, or one that is so old that it is about to be refused. */
     public static final Incarnation UNKNOWN = new Incarnation(0, 0);
 
     public Incarnation {

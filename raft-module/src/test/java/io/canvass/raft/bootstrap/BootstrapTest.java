@@ -118,13 +118,15 @@ class BootstrapTest {
     }
 
     @Test
-    void clusterIdDerivesFromTheVoterListIfAVoterRunsAnEarlierRelease() {
+    void noClusterIsFormedWithoutEachVotersDirectoryId() {
         Bootstrap bootstrap = of("kv-1");
         bootstrap.heard("kv-2", empty("kv-2"));
         bootstrap.heard("kv-3", empty(LIST, Optional.empty(), ReplicaKey.UNASSIGNED));
-        assertThat(bootstrap.decide(LISTENS)).isEqualTo(new Form(Bootstrap.idOfList(LIST), LIST));
+        assertThat(bootstrap.decide(LISTENS)).isInstanceOf(Wait.class);
         bootstrap.heard("kv-3", new NodeReport.Formatted(OTHER, LIST));
-        assertThat(bootstrap.decide(LISTENS)).as("it has begun already").isEqualTo(new Form(OTHER, LIST));
+        assertThat(bootstrap.decide(LISTENS)).as("an old directory that has had no leader").isInstanceOf(Wait.class);
+        bootstrap.heard("kv-3", new NodeReport.Formed(OTHER, LIST, 2));
+        assertThat(bootstrap.decide(LISTENS)).isInstanceOf(Join.class);
     }
 
     @Test

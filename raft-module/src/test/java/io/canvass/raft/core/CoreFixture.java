@@ -198,11 +198,7 @@ final class CoreFixture {
     }
 
     List<Effect> check(long requestId, MemberChange change) {
-        return step(new Input.ChangeMembers(now, requestId, change, false, Configuration.NEWEST_FORMAT, true));
-    }
-
-    List<Effect> changeReadableTo(long requestId, MemberChange change, int format) {
-        return step(new Input.ChangeMembers(now, requestId, change, false, format, false));
+        return step(new Input.ChangeMembers(now, requestId, change, false, true));
     }
 
     List<Effect> handOver(long requestId, ReplicaKey target, long timeout) {

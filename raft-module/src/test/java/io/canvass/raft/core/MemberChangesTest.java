@@ -86,20 +86,6 @@ class MemberChangesTest {
     }
 
     @Test
-    void newerFormatIsRefusedUnlessAllMembersReadItOrItIsAlreadyInUse() {
-        CoreFixture replica = leader(voters(3));
-        Configuration.Member full = new Configuration.Member(
-                N4, "n4:1", "http://n4", Configuration.Promotion.AUTO, (short) 0, (short) 2);
-        assertThat(replica.changeReadableTo(1, new MemberChange.Add(full), 1))
-                .containsExactly(refused(1, MemberChange.Refusal.OLD_VERSION));
-        assertThat(replica.changeReadableTo(2, new MemberChange.Add(full), 2)).contains(appended(2, 5));
-        replica.persisted();
-        replica.response(N2, follows(1, ELECTED, 5));
-        assertThat(replica.changeReadableTo(3, new MemberChange.Update(full.at("elsewhere:1")), 1))
-                .contains(appended(3, 6));
-    }
-
-    @Test
     void observerWithoutTheCurrentConfigurationIsNotPromotedEvenInAShortLog() {
         CoreFixture replica = leader(voters(3));
         replica.change(1, ADD_N4);

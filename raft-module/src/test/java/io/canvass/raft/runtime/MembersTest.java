@@ -441,31 +441,6 @@ class MembersTest {
     }
 
     @Test
-    void memberMetadataIsWrittenOnlyIfAllMembersCanReadIt() throws Exception {
-        group = new LocalGroup(directory, 2);
-        group.start("n1");
-        group.start("n2", store -> store, MembersTest::ofTheVersionBefore);
-        Member full = new Member(
-                ReplicaKey.ofNode("n1"),
-                group.member("n1").address(),
-                "http://n1.example:8080",
-                Promotion.AUTO,
-                (short) 0,
-                (short) RaftConfig.NEWEST_VERSION);
-        String leader = group.awaitLeading();
-        await().atMost(LocalGroup.PATIENCE)
-                .until(() -> get(group.node(leader).checkChange(new MemberChange.Update(joiner("n1")), false)).isEmpty());
-        assertThat(get(group.node(leader).checkChange(new MemberChange.Update(full), false)))
-                .contains(Refusal.OLD_VERSION);
-
-        group.stopKeepingState("n2");
-        group.start("n2");
-        change(new MemberChange.Update(full));
-        assertThat(configuration().format()).isEqualTo(Configuration.NEWEST_FORMAT);
-        assertThat(configuration().voters().getFirst().url()).isEqualTo("http://n1.example:8080");
-    }
-
-    @Test
     void anObserverThatHasNeverConnectedDoesNotHoldBackMemberMetadata() throws Exception {
         group = new LocalGroup(directory, 1);
         group.start("n1");
@@ -477,14 +452,5 @@ class MembersTest {
                 self.key(), self.address(), "", Promotion.AUTO, (short) 0, (short) RaftConfig.NEWEST_VERSION)));
 
         assertThat(configuration().format()).isEqualTo(Configuration.NEWEST_FORMAT);
-    }
-
-    private static RaftNodeConfig ofTheVersionBefore(RaftNodeConfig settings) {
-        RaftConfig c = settings.raft();
-        RaftConfig before = new RaftConfig(
-                c.clusterId(), c.self(), c.electionTimeoutNanos(), c.heartbeatNanos(), c.commitDelayNanos(),
-                c.maxAppendBytes(), c.maxInflightAppends(), c.maxInflightBytes(), c.maxUncommittedBytes(),
-                c.maxPendingReads(), c.maxTailBytes(), RaftConfig.PRE_VOTE_VERSION, c.leaseReads(), c.leaseNanos());
-        return RaftNodeConfig.of(before);
     }
 }

@@ -140,7 +140,7 @@ public final class EarlierBackups {
         try {
             notes.load(new StringReader(Files.readString(file)));
         } catch (NoSuchFileException _) {
-            // This node has joined, was restored, or was formatted by an earlier release.
+            // This node has joined, was restored, or did not record when it formed its cluster.
         } catch (IOException | IllegalArgumentException e) {
             LOG.warn("{} cannot be read, so this node cannot raise the alarm STARTED_EMPTY: {}", file, e.toString());
         }

@@ -10,7 +10,6 @@ import java.util.stream.IntStream;
 import com.google.protobuf.ByteString;
 import io.canvass.kv.api.Wire;
 import io.canvass.kv.etcd.EtcdNode;
-import io.canvass.kv.store.model.Commands;
 import io.canvass.proto.etcd.KVGrpc;
 import io.canvass.proto.etcd.LeaseGrantRequest;
 import io.canvass.proto.etcd.LeaseGrpc;
@@ -18,10 +17,6 @@ import io.canvass.proto.etcd.LeaseTimeToLiveRequest;
 import io.canvass.proto.etcd.LockGrpc;
 import io.canvass.proto.etcd.LockRequest;
 import io.canvass.proto.etcd.PutRequest;
-import io.canvass.proto.kv.v1.Command;
-import io.canvass.proto.kv.v1.Operation;
-import io.canvass.proto.kv.v1.Put;
-import io.canvass.proto.kv.v1.Txn;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -103,16 +98,5 @@ class LongKeysTest {
         assertThatThrownBy(() -> LockGrpc.newBlockingStub(node.channel()).withDeadlineAfter(1, TimeUnit.MINUTES)
                         .lock(LockRequest.newBuilder().setName(ByteString.copyFrom(new byte[1025])).build()))
                 .hasMessageContaining("INVALID_ARGUMENT: canvass: The name is 1025 bytes long");
-    }
-
-    @Test
-    void theyWaitUntilAllMembersKnowThem() {
-        for (int length : List.of(1024, 1025)) {
-            Put put = Put.newBuilder().setKey(ByteString.copyFrom(new byte[length])).build();
-            Txn inner = Txn.newBuilder().addOtherwise(Operation.newBuilder().setPut(put)).build();
-            assertThat(List.of(Command.newBuilder().setPut(put), Command.newBuilder().setTxn(Txn.newBuilder().addThen(Operation.newBuilder().setTxn(inner)))))
-                    .map(command -> Commands.requiredVersion(command.build()) == Commands.ETCD_USERS_VERSION)
-                    .containsOnly(length > 1024);
-        }
     }
 }

@@ -7,10 +7,8 @@ import java.util.Map;
 import io.canvass.client.CanvassClient;
 import io.canvass.kv.api.ApiTest;
 import io.canvass.kv.api.Wire;
-import io.canvass.kv.store.model.Commands;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Refused;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,11 +20,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 class DeadlinesTest extends ApiTest {
     private static final String KEY = "Idempotency-Key: k";
     private static final String JSON = "Content-Type: application/json";
-
-    @BeforeEach
-    void upgrade() {
-        store.speak(Commands.AT_MOST_ONCE_VERSION);
-    }
 
     @ParameterizedTest
     @CsvSource({
@@ -69,27 +62,6 @@ class DeadlinesTest extends ApiTest {
     @Test
     void aDeadlineNeedsAKey() {
         assertProblem(http.put("/v1/kv/a", "1", "Idempotency-Since: 0"), 400, "invalid-request");
-    }
-
-    @Test
-    void aClusterWithAnOlderMemberIgnoresTheDeadline() {
-        store.speak(Commands.AT_MOST_ONCE_VERSION - 1);
-
-        Wire.Reply reply = http.put("/v1/kv/a", "1", KEY, "Idempotency-Since: 0");
-
-        assertThat(reply.status()).isEqualTo(201);
-        assertThat(reply.header("Kv-Time")).isEmpty();
-        assertThat(Commands.requiredVersion(store.commands().getFirst())).isLessThan(Commands.AT_MOST_ONCE_VERSION);
-    }
-
-    @Test
-    void aNodeThatDoesNotKnowTheMembersVersionsKeepsADeadline() {
-        http.put("/v1/kv/a", "1");
-        store.speak(0);
-
-        assertProblem(http.put("/v1/kv/a", "2", KEY, "Idempotency-Since: 1"), 410, "idempotency-expired");
-
-        assertThat(store.contents()).containsEntry("a", "1");
     }
 
     @Test

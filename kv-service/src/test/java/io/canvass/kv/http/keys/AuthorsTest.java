@@ -20,7 +20,6 @@ import io.canvass.kv.config.Capacity;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.replica.ReplicationException;
 import io.canvass.kv.replica.ReplicationException.Reason;
-import io.canvass.kv.store.model.Commands;
 import io.canvass.kv.store.model.Right;
 import io.canvass.proto.kv.v1.Command;
 import org.junit.jupiter.api.AfterAll;
@@ -50,7 +49,6 @@ class AuthorsTest {
     @BeforeEach
     void reset() {
         store.reset();
-        store.speak(Commands.AUTHORS_VERSION);
         alice = new Rights(store).token("alice", Rights.grant(Right.READ, "app/"), Rights.grant(Right.WRITE, "app/"));
     }
 
@@ -95,26 +93,13 @@ class AuthorsTest {
     }
 
     @Test
-    void aRetryIsRecognisedAcrossTimeAndTheUpgrade() {
-        store.speak(Commands.AUTHORS_VERSION - 1);
+    void aRetryIsRecognisedAlthoughItsTimeDiffers() {
         assertThat(http.put("/v1/kv/app/a", "1", alice, "Idempotency-Key: \"k\"").status()).isEqualTo(201);
-        store.speak(Commands.AUTHORS_VERSION);
 
         assertThat(http.put("/v1/kv/app/a", "1", alice, "Idempotency-Key: \"k\"").status()).isEqualTo(201);
 
-        assertThat(store.commands()).map(Command::hasAuthorship).containsExactly(false, true);
-        assertThat(versions()).singleElement().matches(version -> !version.has("author") && !version.has("time"));
-    }
-
-    @Test
-    void aLeaderThatKnowsOfAnOlderMemberGetsTheWriteWithoutItsAuthor() {
-        store.answerWritesBy(() -> store.commands().getLast().hasAuthorship()
-                ? CompletableFuture.failedFuture(new ReplicationException(Reason.UNSUPPORTED, "old"))
-                : CompletableFuture.completedFuture(store.apply(store.commands().getLast())));
-
-        assertThat(http.put("/v1/kv/app/a", "1", alice).status()).isEqualTo(201);
-
-        assertThat(versions()).singleElement().matches(version -> !version.has("time"));
+        assertThat(store.commands()).map(Command::hasAuthorship).containsExactly(true, true);
+        assertThat(versions()).hasSize(1);
     }
 
     @Test

@@ -1,9 +1,7 @@
 package io.canvass.kv.http.keys;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
@@ -16,14 +14,7 @@ import io.canvass.kv.api.Wire;
 import io.canvass.kv.http.json.NdjsonLines;
 import io.canvass.kv.replica.ReplicationException;
 import io.canvass.kv.replica.ReplicationException.Reason;
-import io.canvass.kv.service.Refusal;
-import io.canvass.kv.service.Series;
-import io.canvass.kv.service.Writes;
-import io.canvass.kv.store.model.ApplyLimits;
-import io.canvass.kv.store.model.Commands;
 import io.canvass.proto.kv.v1.Command;
-import io.canvass.proto.kv.v1.Delete;
-import io.canvass.proto.kv.v1.Deleted;
 import io.canvass.proto.kv.v1.Get;
 import io.canvass.proto.kv.v1.Idempotency;
 import io.canvass.proto.kv.v1.Operation;
@@ -51,7 +42,6 @@ class BatchRetryTest extends ApiTest {
 
     @BeforeEach
     void upgrade() {
-        store.speak(Commands.AT_MOST_ONCE_VERSION);
     }
 
     /** @param answer gets the number of the write, starting at 0 */
@@ -90,9 +80,8 @@ class BatchRetryTest extends ApiTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"7, NO_QUORUM, 503", "8, NO_QUORUM, 503", "7, OUTCOME_UNKNOWN, 504", "8, OUTCOME_UNKNOWN, 504", "8, OVERLOADED, 503"})
-    void aLineThatFailedDoesNotRunAfterItsSuccessors(int version, Reason reason, int status) {
-        store.speak(version);
+    @CsvSource({"NO_QUORUM, 503", "OUTCOME_UNKNOWN, 504", "OVERLOADED, 503"})
+    void aLineThatFailedDoesNotRunAfterItsSuccessors(Reason reason, int status) {
         http.put("/v1/kv/cfg/old", "0");
         fail(Set.of(1), reason);
 
@@ -191,29 +180,6 @@ class BatchRetryTest extends ApiTest {
             ByteString key = ByteString.copyFromUtf8("read" + i);
             store.apply(Command.newBuilder().setTxn(read).setIdempotency(Idempotency.newBuilder().setKey(key).setDigest(key)).build());
         }
-    }
-
-    @Test
-    void aClusterWithAnOlderMemberRefusesTheLinesThatWouldEvictTheFirstResults() {
-        store.speak(Commands.AT_MOST_ONCE_VERSION - 1);
-        Result deleted = Result.newBuilder().setDeleted(Deleted.getDefaultInstance()).build();
-        store.answerWritesBy(() -> CompletableFuture.completedFuture(deleted));
-        int most = (int) ApplyLimits.MAX_RECEIPTS;
-        List<Refusal.Kind> refused = new ArrayList<>();
-        Command delete = Command.newBuilder().setDelete(Delete.newBuilder().setKey(ByteString.copyFromUtf8("k"))).build();
-
-        try (Series series = server.bean(Writes.class).series(Optional.of(ByteString.copyFromUtf8("long")))) {
-            for (int line = 1; line <= most + 2; line++) {
-                try {
-                    series.run(line, delete);
-                } catch (Refusal e) {
-                    refused.add(e.kind());
-                }
-            }
-        }
-
-        assertThat(store.commands()).hasSize(most);
-        assertThat(refused).containsExactly(Refusal.Kind.UNSUPPORTED, Refusal.Kind.UNSUPPORTED);
     }
 
     @Test

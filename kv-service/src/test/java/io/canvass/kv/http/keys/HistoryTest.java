@@ -2,7 +2,6 @@ package io.canvass.kv.http.keys;
 
 import io.canvass.kv.api.ApiTest;
 import io.canvass.kv.api.Wire;
-import io.canvass.kv.store.model.Commands;
 import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -84,7 +83,6 @@ class HistoryTest extends ApiTest {
 
     @Test
     void withoutAuthenticationAVersionHasOnlyATime() {
-        store.speak(Commands.AUTHORS_VERSION);
         http.put("/v1/kv/a", "1");
 
         assertThat(http.get("/v1/kv/a?history=true").json().at("/items/0").propertyNames())

@@ -14,11 +14,9 @@ import java.util.stream.Stream;
 import com.google.protobuf.ByteString;
 import io.canvass.kv.api.ApiTest;
 import io.canvass.kv.api.Wire;
-import io.canvass.kv.replica.ReplicationException;
 import io.canvass.kv.service.Waits;
 import io.canvass.kv.service.locks.QueueRequest;
 import io.canvass.kv.store.KvQueries;
-import io.canvass.kv.store.model.Commands;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.LeaseGrant;
 import io.canvass.proto.kv.v1.LeaseKeepAlive;
@@ -27,7 +25,6 @@ import io.canvass.proto.kv.v1.Refused;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.proto.kv.v1.Ticket;
 import io.canvass.raft.core.Bytes;
-import io.canvass.raft.core.RaftConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -119,22 +116,6 @@ class RetriedWaitTest extends ApiTest {
         });
         assertThat(waitBriefly(kind, body).status()).isEqualTo(409);
         assertThat(owners(kind)).containsExactly("other");
-    }
-
-    @ParameterizedTest
-    @MethodSource("queues")
-    void withOlderMembersARequestWaitsButNeverReleases(QueueKind kind, String life) throws IOException {
-        heldByAnother(kind);
-        String body = body(kind, life);
-        onWrite(command -> {
-            if (Commands.requiredVersion(command) >= RaftConfig.LOCK_CLAIMS_VERSION) {
-                throw new ReplicationException(ReplicationException.Reason.UNSUPPORTED, "A member is too old");
-            }
-            return store.apply(command);
-        });
-        Wire.Reply reply = waitBriefly(kind, body);
-        assertThat(owners(kind)).containsExactly("other", "me");
-        assertPlaceKept(reply, life);
     }
 
     @ParameterizedTest

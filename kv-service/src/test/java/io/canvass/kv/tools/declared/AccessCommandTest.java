@@ -86,7 +86,7 @@ class AccessCommandTest {
         http = new Wire(server.port());
         rights = new Rights(server.store());
         server.store().reset();
-        server.store().speak(Commands.DECLARATIONS_VERSION);
+        server.store().speak(Commands.NEWEST_VERSION);
         write("caller", ADMIN);
         write("web.token", SECRET + "\n");
     }
@@ -338,14 +338,6 @@ class AccessCommandTest {
     }
 
     @Test
-    void anOlderMemberStopsTheWholeFile() throws IOException {
-        server.store().speak(10);
-        assertThat(apply(FILE, "--timeout", "3")).isEqualTo(ExitStatus.UNAVAILABLE);
-        assertThat(server.store().commands()).isEmpty();
-        assertThat(output).contains("all nodes are upgraded");
-    }
-
-    @Test
     void anInterruptedRunIsCompleted() throws IOException {
         LocalStore store = server.store();
         store.answerWritesBy(() -> store.commands().size() == 2
@@ -368,7 +360,7 @@ class AccessCommandTest {
 
     @Test
     void aDryRunShowsANewIdentitysClaimsInWhichOnlyUnquotedBooleansAreLowered() throws IOException {
-        server.store().speak(Commands.IDENTITIES_VERSION);
+        server.store().speak(Commands.FLOOR);
         applied("""
                 roles: [{name: True, rights: [{right: read, prefix: FALSE}]}]
                 identities:

@@ -29,7 +29,7 @@ class RemovedAccessTest extends SecuredNode {
     @BeforeEach
     void reset() {
         server.store().reset();
-        server.store().speak(Commands.DECLARATIONS_VERSION);
+        server.store().speak(Commands.NEWEST_VERSION);
     }
 
     /** Writes a file with the role {@code app} and these tokens. */
@@ -184,12 +184,12 @@ class RemovedAccessTest extends SecuredNode {
 
     @Test
     void aClusterInItsUpgradeAcceptsTheFileAndAdoptsItsEntriesAfterwards() throws IOException {
-        server.store().speak(Commands.IDENTITIES_VERSION);
+        server.store().speak(Commands.FLOOR);
         apply(declaring(FILE, "web", "former", "earlier"), "--name", "chart");
         assertThat(err).contains("after the upgrade");
         Set<Long> since = auth().principals().values().stream().map(one -> one.since()).collect(Collectors.toSet());
 
-        server.store().speak(Commands.DECLARATIONS_VERSION);
+        server.store().speak(Commands.NEWEST_VERSION);
         assertThat(apply(declaring(FILE, "web", "former"), "--name", "chart")).containsPattern("adopt +token +former");
         assertThat(err).isEmpty();
         assertThat(auth().principals().values()).as("none is replaced").allMatch(one -> since.contains(one.since()));

@@ -29,7 +29,6 @@ import io.canvass.kv.replica.ReplicationException;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.MigrationSteps;
 import io.canvass.kv.store.model.AuthState;
-import io.canvass.kv.store.model.Commands;
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.RangeQuery;
 import io.canvass.kv.store.model.Right;
@@ -306,7 +305,6 @@ class MigrateCommandTest extends ApiTest {
 
     @Test
     void aDryRunListsEveryObstacleAndChangesNothing() {
-        store.speak(Commands.ETCD_USERS_VERSION);
         source.fill("k/", 100, 10);
         source.put("leased", "1", source.grant(0, 600));
         assertExit(kvctl("copy", "--dry-run", "--etcd=" + etcd.url()), ExitStatus.DONE, "Checked 101 keys", "1 leases. Obstacles: 0.");
@@ -314,19 +312,17 @@ class MigrateCommandTest extends ApiTest {
         List.of("a", "z".repeat(32769)).forEach(key -> source.put(key, "v".repeat(65537), 0));
         http.put("/v1/kv/used", "1");
         store.apply(Command.newBuilder().setRaiseRevision(RaiseRevision.newBuilder().setBy(1_000_000)).build());
-        store.speak(Commands.ETCD_VERSION - 1);
         int commands = store.commands().size();
         long revision = source.revision();
 
         assertExit(kvctl("copy", "--dry-run", "--etcd=" + etcd.url()), ExitStatus.REFUSED, "must be empty, but has 1 keys",
-                "is not below etcd's", "The value of 'a'", "The value of 'zzz", "zzz...' has 32769 bytes", "Not all members", "Obstacles: 6.");
+                "is not below etcd's", "The value of 'a'", "The value of 'zzz", "zzz...' has 32769 bytes", "Obstacles: 5.");
         assertThat(store.commands()).hasSize(commands);
         assertThat(source.revision()).isEqualTo(revision);
     }
 
     @Test
     void leasesThatExceedTheBudgetAreAnObstacleAndStopTheCopy() {
-        store.speak(Commands.ETCD_USERS_VERSION);
         List.of("a", "b").forEach(key -> source.put(key, "1", source.grant(0, 600)));
         LeaseLimit limit = server.bean(LeaseLimit.class);
         limit.announced(new LeaseLimit.Budget("kv-3", 1));
@@ -391,7 +387,6 @@ class MigrateCommandTest extends ApiTest {
 
     @Test
     void namesAKeyOrValueThatIsTooLargeAndCanBeAbandoned() {
-        store.speak(Commands.ETCD_USERS_VERSION);
         int limit = 64 << 10;
         source.put("k".repeat(32_768), "v".repeat(limit), 0);
         source.put("large", "v".repeat(limit + 1), 0);
@@ -407,7 +402,6 @@ class MigrateCommandTest extends ApiTest {
 
     @Test
     void comparesSeveralPagesOfTheLongestKeys() {
-        store.speak(Commands.ETCD_USERS_VERSION);
         for (int i = 10; i < 60; i++) {
             source.put("k".repeat(32_766) + i, "v", 0);
         }
@@ -450,7 +444,6 @@ class MigrateCommandTest extends ApiTest {
 
     @Test
     void rolesAndUsersAreCopiedExactlyOrNamed() {
-        store.speak(Commands.ETCD_USERS_VERSION);
         store.apply(Command.newBuilder().setRolePut(Role.ROOT.wire().toBuilder().setName("taken")).build());
         try (RealEtcd own = RealEtcd.start("--bcrypt-cost=4")) {
             new Script(own.channel()).setUp("-", """

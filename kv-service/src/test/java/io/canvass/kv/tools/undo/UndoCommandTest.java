@@ -22,7 +22,6 @@ import io.canvass.kv.backup.archive.Age;
 import io.canvass.kv.backup.archive.Encrypted;
 import io.canvass.kv.replica.Replication;
 import io.canvass.kv.replica.ReplicationException;
-import io.canvass.kv.store.model.Commands;
 import io.canvass.kv.tools.Kvctl;
 import io.canvass.kv.tools.cli.ApiJson;
 import io.canvass.kv.tools.cli.ExitStatus;
@@ -69,7 +68,6 @@ class UndoCommandTest {
         store = server.store();
         port = server.port();
         store.reset();
-        store.speak(Commands.ETCD_USERS_VERSION);
     }
 
     @ParameterizedTest
@@ -261,7 +259,6 @@ class UndoCommandTest {
         List<MatchResult> steps =
                 Pattern.compile("\\$ kvctl (.*)\n([^$`]*)").matcher(Files.readString(Path.of("../docs/runbooks/undo.md"))).results().toList();
         assertThat(steps).hasSize(5);
-        store.speak(Commands.AUTHORS_VERSION);
         String time = "[-0-9]{10}T[:.0-9]{12}Z";
         for (MatchResult step : steps) {
             StringWriter text = new StringWriter();

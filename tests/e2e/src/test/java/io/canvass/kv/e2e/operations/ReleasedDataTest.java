@@ -8,8 +8,6 @@ import java.util.List;
 import java.util.Set;
 
 import io.canvass.kv.e2e.harness.Http;
-import io.canvass.kv.replica.Replication;
-import io.canvass.kv.store.model.Commands;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -123,8 +121,6 @@ class ReleasedDataTest {
         try (Http http = new Http(PATIENCE)) {
             await("readiness").atMost(PATIENCE).until(() -> http.get(url + "/readyz").isSuccess());
         }
-        Replication replication = node.getBean(Replication.class);
-        await("the recorded version").atMost(PATIENCE).until(() -> replication.supports(Commands.AUTHORS_VERSION));
         return url;
     }
 
