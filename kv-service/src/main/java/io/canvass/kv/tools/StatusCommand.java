@@ -131,7 +131,7 @@ final class StatusCommand implements Callable<Integer> {
                                 + " only through " + MemberTable.text(link, "relay") + "."));
             }
         } catch (ToolException _) {
-            // Early releases lack this route. The request for the alarms reports any other failure.
+            // The request for the alarms reports the failure.
         }
     }
 

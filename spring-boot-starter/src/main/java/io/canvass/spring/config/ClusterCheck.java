@@ -30,7 +30,7 @@ final class ClusterCheck {
         }
     }
 
-    /** For nodes of earlier releases, which report no identity, and for a start from the fallback copy. */
+    /** For values whose cluster is unknown, as after a start from the fallback copy. */
     private static boolean hasSameValues(CanvassClient client, Imports imports) {
         try {
             return imports.locations().stream().allMatch(location -> imports.content(location).isOf(location.texts(location.read(client))));

@@ -27,7 +27,7 @@ final class Fallback {
     static final String EMPTY_CLUSTER = "The store has none of the imported keys, and the fallback copy may be from another cluster."
             + " Load the configuration into the store, or delete the copy in " + SETTING + " and restart the application.";
 
-    /** A comment, so that earlier releases can read the file. Their own files have none. */
+    /** The copy's first line, which is a comment. A stored copy may lack it. */
     private static final Pattern HEADER = Pattern.compile("#cluster=(\\S*) profiles=(\\S*) nodes=(\\S*)");
 
     private final @Nullable Path folder;

@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * The keys of all imported locations at one revision.
  *
- * @param cluster the cluster's identity. Nodes of earlier releases report none
+ * @param cluster the cluster's identity, if it is known
  * @param texts the values by location and key
  */
 record Snapshot(Optional<String> cluster, Map<Location, Map<String, String>> texts) {

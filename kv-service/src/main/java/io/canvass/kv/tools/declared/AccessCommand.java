@@ -122,11 +122,6 @@ public final class AccessCommand {
                 if (answer.status() == HttpURLConnection.HTTP_OK) {
                     return answer.object();
                 }
-                if (answer.status() == HttpURLConnection.HTTP_NOT_FOUND) {
-                    // This ends by itself during a rolling upgrade, so the chart's Job must try again.
-                    throw new ToolException(uncertain ? ExitStatus.UNKNOWN : ExitStatus.UNAVAILABLE,
-                            "The server does not support declared access. Check --url, and upgrade all nodes first.");
-                }
                 throw new ToolException(uncertain ? ExitStatus.UNKNOWN : ExitStatus.REFUSED,
                         Printable.text(String.valueOf(ClusterClient.failure(answer).getMessage())));
             }

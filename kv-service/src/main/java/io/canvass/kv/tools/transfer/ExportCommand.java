@@ -2,7 +2,6 @@ package io.canvass.kv.tools.transfer;
 
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.net.http.HttpRequest;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -109,22 +108,18 @@ public final class ExportCommand implements Runnable {
         sink.write(line(ApiJson.object().put("end", true).put("count", count)).getBytes(UTF_8));
     }
 
-    /** A long key does not fit into a URL, and the oldest releases know no "after". The pages then start over. */
+    /** A long key does not fit into a URL, so the pages then start over. */
     private void writeRest(Session session, ExportStream.Receiver receiver) throws IOException {
         String path = "/v1/kv" + range.query() + "&revision=" + revision;
         String lastLine = new String(newestLines, UTF_8).lines().reduce((_, later) -> later).orElse("{}");
         byte[] last = ApiJson.bytes(ClusterClient.Answer.of(200, lastLine.getBytes(UTF_8)).json(), "key");
         String after = "&after64=" + ApiJson.base64url(last);
-        boolean continues = last.length > 0 && last.length <= MAX_KEY_BYTES_IN_URL && accepts(session, path + after);
+        boolean continues = last.length > 0 && last.length <= MAX_KEY_BYTES_IN_URL;
         long repeated = continues ? 0 : count;
         for (JsonNode page : session.pages(path + (continues ? after : "") + "&limit=" + Session.PAGE_ITEMS)) {
             write(page, repeated, receiver);
             repeated = Math.max(0, repeated - page.path("items").size());
         }
-    }
-
-    private static boolean accepts(Session session, String path) {
-        return session.send(path + "&limit=1", HttpRequest.Builder::GET, answer -> answer).status() == 200;
     }
 
     private static void write(JsonNode page, long skipped, ExportStream.Receiver receiver) throws IOException {

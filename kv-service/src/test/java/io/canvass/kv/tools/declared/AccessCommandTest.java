@@ -3,8 +3,6 @@ package io.canvass.kv.tools.declared;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,7 +14,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import com.sun.net.httpserver.HttpServer;
 import io.canvass.kv.api.LocalStore;
 import io.canvass.kv.api.Rights;
 import io.canvass.kv.api.TestServer;
@@ -315,25 +312,6 @@ class AccessCommandTest {
                 "cvt_other." + "a".repeat(43))) {
             write("web.token", token);
             refused(FILE, "The token 'web'");
-        }
-    }
-
-    @Test
-    void aNodeWithoutTheRouteIsWorthAnotherAttempt() throws IOException {
-        HttpServer old = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/", exchange -> {
-            try (exchange) {
-                exchange.getRequestBody().readAllBytes();
-                exchange.sendResponseHeaders(exchange.getRequestURI().getPath().equals("/v1/auth/whoami") ? 200 : 404, 0);
-                exchange.getResponseBody().write("{\"name\":\"admin\"}".getBytes(StandardCharsets.UTF_8));
-            }
-        });
-        old.start();
-        try {
-            write("access.yaml", FILE);
-            assertThat(runAt(old.getAddress().getPort())).as(output).isEqualTo(ExitStatus.UNAVAILABLE);
-            assertThat(output).contains("upgrade all nodes first");
-        } finally {
-            old.stop(0);
         }
     }
 

@@ -48,7 +48,6 @@ class BrokenExportTest extends ApiTest {
     private final StringWriter err = new StringWriter();
     private final List<String> asked = new CopyOnWriteArrayList<>();
     private UnaryOperator<String> change = stream -> stream;
-    private boolean knowsAfter = true;
     private boolean stalls;
 
     private void fill(String keySuffix) {
@@ -80,7 +79,7 @@ class BrokenExportTest extends ApiTest {
     private void forward(HttpExchange exchange) throws IOException {
         String target = exchange.getRequestURI().toString();
         asked.add(target);
-        Wire.Reply reply = http.get(knowsAfter ? target : target.replace("after64", "unknown"));
+        Wire.Reply reply = http.get(target);
         boolean streams = target.startsWith("/v1/export");
         exchange.sendResponseHeaders(reply.status(), 0);
         exchange.getResponseBody().write((streams ? change.apply(reply.text()) : reply.text()).getBytes(UTF_8));
@@ -118,10 +117,9 @@ class BrokenExportTest extends ApiTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"an error", "no last line", "a login page", "another revision", "a long line", "silence",
-        "long keys", "an old node"})
+        "long keys"})
     void pagesBringTheRestAfterAnyObstacle(String obstacle) throws IOException {
         fill(obstacle.equals("long keys") ? "k".repeat(1021) : "");
-        knowsAfter = !obstacle.equals("an old node");
         stalls = obstacle.equals("silence");
         change = stream -> switch (obstacle) {
             case "an error" -> stream.replace("{\"key\":\"2000", "{\"error\":{}}\n{\"key\":\"2000");
