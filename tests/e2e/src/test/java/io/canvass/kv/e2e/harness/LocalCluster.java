@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -46,6 +47,8 @@ public final class LocalCluster implements BeforeAllCallback, BeforeEachCallback
     private final Thread lastResort = new Thread(this::close);
     private Surroundings surroundings = (id, own) -> Map.of();
     private Path folder = Path.of("");
+    private IntUnaryOperator httpPorts = _ -> Ports.next();
+    private IntUnaryOperator peerPorts = _ -> Ports.next();
     private boolean ownSessions;
     private boolean etcdPorts;
     private boolean shared;
@@ -114,6 +117,13 @@ public final class LocalCluster implements BeforeAllCallback, BeforeEachCallback
         return this;
     }
 
+    /** For data that stores its addresses. Node N gets these ports plus N. */
+    public LocalCluster onPorts(int http, int peer) {
+        httpPorts = n -> http + n;
+        peerPorts = n -> peer + n;
+        return this;
+    }
+
     /** Gives each node a port for etcd's clients. */
     public LocalCluster withEtcdPorts() {
         etcdPorts = true;
@@ -138,7 +148,7 @@ public final class LocalCluster implements BeforeAllCallback, BeforeEachCallback
         folder = Files.createTempDirectory("canvass-cluster");
         Runtime.getRuntime().addShutdownHook(lastResort);
         List<NodeSettings.Voter> voters = IntStream.rangeClosed(1, size)
-                .mapToObj(n -> new NodeSettings.Voter("kv-" + n, Ports.next(), Ports.next()))
+                .mapToObj(n -> new NodeSettings.Voter("kv-" + n, httpPorts.applyAsInt(n), peerPorts.applyAsInt(n)))
                 .toList();
         for (NodeSettings.Voter voter : voters) {
             Path own = folder.resolve(voter.id());

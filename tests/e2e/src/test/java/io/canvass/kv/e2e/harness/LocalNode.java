@@ -81,7 +81,7 @@ public final class LocalNode implements AutoCloseable {
         launcher = List.of("setsid");
     }
 
-    /** Applies from the next start. 0 turns the port off, which a release without it requires. */
+    /** Applies from the next start. */
     public void serveEtcdOn(int port) {
         etcdPort = port;
     }
@@ -241,7 +241,7 @@ public final class LocalNode implements AutoCloseable {
         });
     }
 
-    void asksWith(Access other) {
+    public void asksWith(Access other) {
         http.close();
         probes.close();
         access = other;
