@@ -98,7 +98,7 @@ install_tools() {
     echo "JDK for the project: $JAVA_HOME."
 }
 
-# The upgrade tests build earlier releases from their commits.
+# The upgrade tests build the last release from its commit.
 fetch_history() {
     if [ "$(git rev-parse --is-shallow-repository)" = true ]; then
         git fetch --quiet --unshallow || echo "The history of this shallow clone could not be fetched. The upgrade tests need it." >&2

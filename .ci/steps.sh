@@ -152,17 +152,8 @@ long_module_tests() {
 
 long_e2e_tests() { tier -Plong,e2e,compiled -pl tests/e2e -am; }
 
-releases() { grep -v '^#' tests/releases.txt; }
-
 # The tests would do the next steps themselves, but several at once and within their time limits.
-build_last_release() { bin/lib/released-jar "$(releases | tail -n 1)"; }
-
-build_releases() {
-    local commit
-    for commit in $(releases); do
-        bin/lib/released-jar "$commit"
-    done
-}
+build_last_release() { bin/lib/released-jar "$(tail -n 1 tests/releases.txt)"; }
 
 train_aot_cache() {
     CANVASS_JAR=$PWD/kv-service/target/canvass-kv-service.jar CANVASS_TRAIN_SECONDS=0 bin/cluster command >/dev/null

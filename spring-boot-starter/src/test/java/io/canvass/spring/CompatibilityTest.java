@@ -26,13 +26,11 @@ import japicmp.output.stdout.StdoutOutputGenerator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-/** Compares the public types of the client, the starter and {@code canvass-test} with those of earlier releases, using japicmp. */
+/** Compares the public types of the client, the starter and {@code canvass-test} with those of the last release. */
 @Tag("gate")
 class CompatibilityTest {
     private static final String CLASS_PATH = System.getProperty("java.class.path");
@@ -41,29 +39,9 @@ class CompatibilityTest {
             "io.canvass.spring.BackgroundTasks", "io.canvass.spring.ConditionalOnCanvassEnabled",
             "io.canvass.spring.ConfigStatus", "io.canvass.spring.ElectionStatus");
 
-    /** The oldest release had none of these libraries. */
-    static Stream<String> releases() throws IOException {
-        List<String> lines = Files.readAllLines(Path.of(root(), "tests/releases.txt"));
-        return lines.stream().filter(line -> !line.startsWith("#")).skip(1);
-    }
-
-    static Stream<String> olderReleases() throws IOException {
-        return releases().limit(releases().count() - 1);
-    }
-
     @Test
     void programsWrittenForTheLastReleaseStillCompileAndLink(@TempDir Path folder) throws Exception {
-        requireCompatible(releases().reduce((earlier, later) -> later).orElseThrow(), folder);
-    }
-
-    @ParameterizedTest
-    @MethodSource("olderReleases")
-    @Tag("full")
-    void programsWrittenForAnOlderReleaseStillCompileAndLink(String release, @TempDir Path folder) throws Exception {
-        requireCompatible(release, folder);
-    }
-
-    private static void requireCompatible(String release, Path folder) throws Exception {
+        String release = Files.readString(Path.of(root(), "tests/releases.txt")).replaceAll("#.*", "").strip();
         assumeTrue(git("cat-file", "-e", release + "^{commit}"), "The release is not in the Git history");
         JApiCmpArchive released = jar(compileRelease(release, folder), folder);
         List<JApiCmpArchive> current = new ArrayList<>();

@@ -77,7 +77,7 @@ public final class Repository {
         return Prepared.APPLICATION;
     }
 
-    /** An earlier release starts only a few times, so no cache is trained for it. */
+    /** The last release starts only a few times, so no cache is trained for it. */
     public static List<String> application(Path jar) {
         return prepare(jar, List.of("env", "CANVASS_TRAIN_SECONDS=off"));
     }
@@ -98,21 +98,19 @@ public final class Repository {
                 "-XX:AOTCache=" + jar.resolveSibling("canvass.aot"), "-jar", jar.toString());
     }
 
-    /** The released commits, oldest first. */
-    public static List<String> releases() {
+    /** The commit of the last release. */
+    public static String lastRelease() {
         try {
-            return Files.readAllLines(root().resolve("tests/releases.txt")).stream()
-                    .filter(line -> !line.startsWith("#"))
-                    .toList();
+            return Files.readAllLines(root().resolve("tests/releases.txt")).getLast();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    /** The jar of an earlier release, built from the repository's history unless an earlier run has built it. */
-    public static Path releasedJar(String commit) {
-        Shell.Result built = Shell.run(
-                root(), Duration.ofMinutes(15), List.of(root().resolve("bin/lib/released-jar").toString(), commit));
+    /** The jar of the last release, built from the repository's history unless an earlier run has built it. */
+    public static Path releasedJar() {
+        List<String> command = List.of(root().resolve("bin/lib/released-jar").toString(), lastRelease());
+        Shell.Result built = Shell.run(root(), Duration.ofMinutes(15), command);
         assertThat(built.exitValue()).as("%s", built).isZero();
         return Path.of(built.out().strip());
     }

@@ -13,13 +13,13 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** The cluster has used only {@code /v1}, so its state does not show which protocol version it has agreed on. */
+/** A cluster of the newest protocol adds a member that is capped at 14. */
 @Timeout(600)
 @Tag("full")
 class AbsentMemberIT {
     private static final Duration LIMIT = LocalNode.START_LIMIT;
     private static final String REFUSAL =
-            "kv-2 supports protocol versions up to 11, but the cluster has agreed on version";
+            "kv-2 supports protocol versions up to 14, but the cluster has agreed on version";
 
     @RegisterExtension
     private final LocalCluster cluster = LocalCluster.of(1, "--kv.shutdown.lame-duck=0s");
@@ -27,31 +27,38 @@ class AbsentMemberIT {
     @Test
     void neitherAnAbsentNorAnOlderMemberLowersWhatTheClusterCanDo() {
         LocalNode leader = cluster.awaitLeader();
-        assertLeasesWork(leader);
-        LocalNode older = cluster.add("kv-2", "--kv.raft.protocol-version=11");
+        assertDeclarationsWork(leader);
+        LocalNode older = cluster.add("kv-2", "--kv.raft.protocol-version=14");
         String member = "{\"id\":\"kv-2\",\"address\":\"" + older.settings().peerAddress()
                 + "\",\"promote\":\"manual\"}";
         await().atMost(LIMIT).until(
                 () -> leader.http().send("POST", leader.url() + "/v1/cluster/members", member), Http.Reply::isSuccess);
-        assertLeasesWork(leader);
+        assertDeclarationsWork(leader);
 
         leader.kill();
         leader.start();
         leader.awaitReady();
-        assertLeasesWork(leader);
+        assertDeclarationsWork(leader);
 
         older.start();
         await("the reason on both sides").atMost(LIMIT)
                 .until(() -> leader.log().contains(REFUSAL) && older.log().contains(REFUSAL));
-        assertLeasesWork(leader);
+        assertDeclarationsWork(leader);
         assertThat(older.isReady()).isFalse();
         assertThat(await().atMost(LIMIT).ignoreExceptions().until(() -> older.logIndex("lastIndex"), _ -> true))
                 .isZero();
     }
 
-    private static void assertLeasesWork(LocalNode node) {
-        Http.Reply put = node.http().put(node.url() + "/v1/kv/short?ttl=200ms", "x");
-        assertThat(put.isSuccess()).as(put.body()).isTrue();
-        await("the expiry").atMost(LIMIT).until(() -> node.http().get(node.url() + "/v1/kv/short").status() == 404);
+    /** Only from protocol 15 on does a declaration delete the role that it no longer has. */
+    private static void assertDeclarationsWork(LocalNode node) {
+        declare(node, "{\"roles\":[{\"name\":\"app\",\"rights\":[{\"right\":\"monitor\"}]}]}");
+        assertThat(node.http().get(node.url() + "/v1/auth/roles/app").status()).isEqualTo(200);
+        declare(node, "{\"roles\":[]}");
+        assertThat(node.http().get(node.url() + "/v1/auth/roles/app").status()).isEqualTo(404);
+    }
+
+    private static void declare(LocalNode node, String access) {
+        Http.Reply reply = node.http().send("POST", node.url() + "/v1/auth/apply", access, "Kv-Declaration-Name", "a");
+        assertThat(reply.isSuccess()).as(reply.body()).isTrue();
     }
 }

@@ -14,9 +14,9 @@ import io.canvass.kv.e2e.harness.Access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** Checks that today's Java client takes the results and errors of an earlier release for those of Canvass. */
+/** Checks that today's Java client takes the results and errors of the last release for those of Canvass. */
 final class JavaClientOfRelease {
-    /** The first releases have no base64url form for such a name. */
+    /** The client sends such a name in base64url. */
     private static final String NAME = "java client;1";
 
     private JavaClientOfRelease() {}

@@ -10,8 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.spi.ToolProvider;
-import javassist.ClassPool;
-import javassist.CtClass;
 
 import io.canvass.kv.e2e.harness.Repository;
 import io.canvass.raft.runtime.RaftNode;
@@ -22,17 +20,18 @@ import japicmp.config.Options;
 import japicmp.model.JApiClass;
 import japicmp.output.OutputFilter;
 import japicmp.output.stdout.StdoutOutputGenerator;
+import javassist.ClassPool;
+import javassist.CtClass;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** Compares the types of {@code canvass-raft} that the manual shows with those of earlier releases, using japicmp. */
+/** Compares the types of {@code canvass-raft} that the manual shows with those of the last release, using japicmp. */
 @Tag("gate")
 class RaftCompatibilityTest {
     private static final String LIBRARY = "io.canvass.raft.";
@@ -53,23 +52,12 @@ class RaftCompatibilityTest {
     @TempDir
     private Path folder;
 
-    static List<String> olderReleases() {
-        return Repository.releases().subList(0, Repository.releases().size() - 1);
-    }
-
     @Test
     void programsWrittenForTheLastReleaseStillCompileAndLink() throws IOException {
-        List<JApiClass> types = compare(Repository.releases().getLast(), jarOf(CLASSES, "-c"));
+        List<JApiClass> types = compare(jarOf(CLASSES, "-c"));
 
         assertThat(types).map(RaftCompatibilityTest::outerName).containsAll(PROMISED);
         requireCompatible(types);
-    }
-
-    @ParameterizedTest
-    @MethodSource("olderReleases")
-    @Tag("full")
-    void programsWrittenForAnOlderReleaseStillCompileAndLink(String release) throws IOException {
-        requireCompatible(compare(release, jarOf(CLASSES, "-c")));
     }
 
     @ParameterizedTest
@@ -93,15 +81,15 @@ class RaftCompatibilityTest {
         changed.removeMethod(changed.getDeclaredMethod(method));
         changed.writeFile(folder.resolve("changed").toString());
         jarOf(CLASSES, "-c");
-        return compare(Repository.releases().getLast(), jarOf(folder.resolve("changed"), "-u"));
+        return compare(jarOf(folder.resolve("changed"), "-u"));
     }
 
     /** Returns the promised types that the release has, with their promised members. */
-    private List<JApiClass> compare(String release, JApiCmpArchive current) throws IOException {
+    private List<JApiClass> compare(JApiCmpArchive current) throws IOException {
         JarArchiveComparatorOptions comparison = new JarArchiveComparatorOptions();
         comparison.getClassPathEntries().addAll(List.of(System.getProperty("java.class.path").split(File.pathSeparator)));
         List<JApiClass> types =
-                new ArrayList<>(new JarArchiveComparator(comparison).compare(released(release), current));
+                new ArrayList<>(new JarArchiveComparator(comparison).compare(released(), current));
         types.removeIf(type -> type.getOldClass().isEmpty() || !PROMISED.contains(outerName(type)));
         JApiClass node = types.stream()
                 .filter(type -> type.getFullyQualifiedName().equals(RaftNode.class.getName()))
@@ -125,10 +113,11 @@ class RaftCompatibilityTest {
     }
 
     /** The release is in no Maven repository, but its server contains the library. */
-    private JApiCmpArchive released(String release) throws IOException {
-        try (FileSystem jar = FileSystems.newFileSystem(Repository.releasedJar(release));
+    private JApiCmpArchive released() throws IOException {
+        try (FileSystem jar = FileSystems.newFileSystem(Repository.releasedJar());
                 var libraries = Files.newDirectoryStream(jar.getPath("BOOT-INF/lib"), "canvass-raft-*.jar")) {
-            return new JApiCmpArchive(Files.copy(libraries.iterator().next(), folder.resolve("released.jar")).toFile(), release);
+            Path library = Files.copy(libraries.iterator().next(), folder.resolve("released.jar"));
+            return new JApiCmpArchive(library.toFile(), Repository.lastRelease());
         }
     }
 

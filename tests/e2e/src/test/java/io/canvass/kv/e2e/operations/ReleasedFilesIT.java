@@ -23,7 +23,10 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** A release sets up a secured node with scheduled backups, and the current code continues with all its files. */
+/**
+ * The last release sets up a secured node with scheduled backups, and the current code continues with all its files.
+ * The same files of older builds come from {@link OldFiles}.
+ */
 @Tag("gate")
 @Timeout(1200)
 class ReleasedFilesIT {
@@ -54,33 +57,7 @@ class ReleasedFilesIT {
 
     @Test
     void theFilesAndTheKvctlOfTheLastReleaseWorkWithACurrentNode() throws IOException {
-        continueWithATokenEndpoint(Repository.releases().getLast());
-    }
-
-    @Test
-    @Tag("full")
-    void theFirstSavedTokenEndpointKeepsWorking() throws IOException {
-        continueWithATokenEndpoint("3022bded");
-    }
-
-    private void continueWithATokenEndpoint(String release) throws IOException {
-        continueAfterASignIn(release, TOKEN_ORIGIN);
-        // Only the release's saved file names this origin.
-        String ca = folder.resolve("cluster/admin/ca.crt").toString();
-        Shell.Result console = Shell.run(folder, PATIENCE, List.of(
-                "curl", "-sSi", "--noproxy", "*", "--cacert", ca, "https://127.0.0.1:" + port + "/ui/"));
-        assertThat(console.out()).as("%s", console).containsPattern("connect-src [^;]* " + TOKEN_ORIGIN + ";");
-    }
-
-    @Test
-    @Tag("full")
-    void aLoginAndSavedKeysWithoutATokenEndpointKeepWorking() throws IOException {
-        continueAfterASignIn("10536fd5", "\"keys\"");
-    }
-
-    /** @param saved a text that the release saves with the issuer's keys */
-    private void continueAfterASignIn(String release, String saved) throws IOException {
-        List<String> released = Repository.application(Repository.releasedJar(release));
+        List<String> released = Repository.application(Repository.releasedJar());
         String recipient = init(released);
         String backup;
         try (TestIssuer issuer = new TestIssuer()) {
@@ -93,58 +70,47 @@ class ReleasedFilesIT {
             // The node may have read the issuer during the sign-in, which needs an endpoint that answers.
             issuer.announce(TOKEN_ORIGIN + "/token");
             await().atMost(PATIENCE).untilAsserted(
-                    () -> assertThat(folder.resolve("data/issuers/company")).content().contains(saved));
+                    () -> assertThat(folder.resolve("data/issuers/company")).content().contains(TOKEN_ORIGIN));
         }
         stopNodes();
 
-        kvctl(current, "init", "--renew");
-        start(current, recipient);
-
-        // The issuer is down, so this needs the saved login, the saved keys and the stored identity.
-        assertThat(kvctl(current, "whoami")).contains("company/alice");
-        kvctl(current, "logout");
-        requireData(backup);
-        requirePullContinues();
+        continueAfterASignIn(recipient, backup);
         requireClientWorks(released);
+        requireConsoleAllows(port, TOKEN_ORIGIN);
     }
 
     @Test
     @Tag("full")
-    void foldersContextsAccessFilesAndBackupsKeepWorking() throws IOException {
-        List<String> released = Repository.application(Repository.releasedJar("7f2bcf3d"));
-        String recipient = init(released);
-        startWithData(released, recipient);
-        String backup = awaitBackup();
-        stopNodes();
-
-        continueWithCurrent(recipient, backup);
+    void theFirstSavedTokenEndpointKeepsWorking() throws Exception {
+        continueAfterAnOldSignIn("3022bded");
+        requireConsoleAllows(OldFiles.PORT, OldFiles.TOKEN_ORIGIN);
     }
 
     @Test
     @Tag("full")
-    void aChangeOfTheCaAPulledFolderAndTheAlarmOfAnEmptyStartAlsoContinue() throws IOException {
-        List<String> released = Repository.application(Repository.releasedJar("89f52ec7"));
-        String recipient = init(released);
-        startWithData(released, recipient);
-        String backup = awaitBackup();
-        kvctl(released, "put", "app/lost", "with the disk");
-        kvctl(released, "pull", "app", "pulled");
+    void aLoginAndSavedKeysWithoutATokenEndpointKeepWorking() throws Exception {
+        continueAfterAnOldSignIn("10536fd5");
+    }
+
+    @Test
+    @Tag("full")
+    void foldersContextsAccessFilesAndBackupsKeepWorking() throws Exception {
+        String recipient = OldFiles.unpack("7f2bcf3d", folder);
+
+        continueWithCurrent(recipient, awaitBackup());
+    }
+
+    @Test
+    @Tag("full")
+    void aChangeOfTheCaAPulledFolderAndTheAlarmOfAnEmptyStartAlsoContinue() throws Exception {
+        String recipient = OldFiles.unpack("89f52ec7", folder);
         assertThat(folder.resolve("pulled/lost")).exists();
-        // The later release replaces the numbered copies with a mark.
-        kvctl(released, "pull", "app", "marked");
-        kvctl(Repository.application(Repository.releasedJar("3022bded")), "pull", "app", "marked");
+        assertThat(folder.resolve("pulled/.kvctl/1")).exists();
         assertThat(folder.resolve("marked/.kvctl/inside")).exists();
-        assertThat(folder.resolve("marked/.kvctl/1")).doesNotExist();
-        stopNodes();
-        Files.move(folder.resolve("data"), folder.resolve("lost-data"));
-        startWithData(released, recipient);
-        await("the release's alarm").atMost(PATIENCE).until(() -> log().contains("this cluster started empty"));
-        kvctl(released, "init", "--new-ca", "trust");
-        stopNodes();
 
         kvctl(current, "init", "--new-ca", "switch", "--unchecked");
         kvctl(current, "init", "--new-ca", "retire", "--unchecked");
-        continueWithCurrent(recipient, backup);
+        continueWithCurrent(recipient, awaitBackup());
         assertThat(run(current, "alarms").out()).contains("STARTED_EMPTY");
         // A pull replaces and deletes only the files that it knows from an earlier pull.
         kvctl(current, "put", "app/color", "blue");
@@ -157,6 +123,32 @@ class ReleasedFilesIT {
         kvctl(current, "pull", "app", "marked");
         assertThat(folder.resolve("marked/.kvctl/current/color")).hasContent("blue")
                 .startsWith(folder.resolve("marked"));
+    }
+
+    private void continueAfterAnOldSignIn(String build) throws Exception {
+        String recipient = OldFiles.unpack(build, folder);
+        settings.addAll(OldFiles.issuerSettings(folder));
+        assertThat(folder.resolve("pulled/.kvctl/undo")).exists();
+        continueAfterASignIn(recipient, awaitBackup());
+    }
+
+    private void continueAfterASignIn(String recipient, String backup) throws IOException {
+        kvctl(current, "init", "--renew");
+        start(current, recipient);
+
+        // The issuer is down, so this needs the saved login, the saved keys and the stored identity.
+        assertThat(kvctl(current, "whoami")).contains("company/alice");
+        kvctl(current, "logout");
+        requireData(backup);
+        requirePullContinues();
+    }
+
+    /** Only the release's saved file names this origin. */
+    private void requireConsoleAllows(int nodePort, String origin) {
+        String ca = folder.resolve("cluster/admin/ca.crt").toString();
+        Shell.Result console = Shell.run(folder, PATIENCE, List.of(
+                "curl", "-sSi", "--noproxy", "*", "--cacert", ca, "https://127.0.0.1:" + nodePort + "/ui/"));
+        assertThat(console.out()).as("%s", console).containsPattern("connect-src [^;]* " + origin + "[ ;]");
     }
 
     /** The command kills the pull, which leaves its record for the undo. */

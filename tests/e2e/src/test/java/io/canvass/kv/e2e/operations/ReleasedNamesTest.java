@@ -25,7 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 @Tag("gate")
 class ReleasedNamesTest {
-    private static final String RELEASE = Repository.releases().getLast();
+    private static final String RELEASE = Repository.lastRelease();
     /** The first quoted word of a table's row or a list's item. */
     private static final Pattern ENTRY = Pattern.compile("[|-] (?:[0-9]+ \\| )?`([^` ]+)");
     private static final Set<String> PROSE = Set.of("description", "summary", "example", "examples");

@@ -1,44 +1,104 @@
 package io.canvass.kv.e2e.operations;
 
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 
+import io.canvass.kv.e2e.harness.Access;
 import io.canvass.kv.e2e.harness.EtcdConnection;
+import io.canvass.kv.e2e.harness.Http;
+import io.canvass.kv.e2e.harness.LocalCluster;
 import io.canvass.kv.e2e.harness.LocalNode;
 import io.canvass.kv.e2e.harness.Repository;
+import io.canvass.kv.e2e.harness.Secured;
 import io.canvass.kv.e2e.harness.StoredStates;
+import io.canvass.kv.e2e.load.MixedLoad;
+import io.canvass.kv.tools.Kvctl;
 import io.canvass.proto.etcd.DefragmentRequest;
 import io.canvass.proto.etcd.MaintenanceGrpc;
 import io.canvass.raft.storage.TableFile;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDBException;
+import tools.jackson.databind.JsonNode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** The upgrade from the last release, or from the jar that {@code -Dcanvass.previous.jar} names. */
+/**
+ * Upgrades a cluster with TLS and tokens under {@link MixedLoad}, with a rollback halfway. Rollback works because new
+ * features stay off until all nodes support them. It begins with the last release, or {@code -Dcanvass.previous.jar}.
+ */
 @Tag("gate")
-class RollingUpgradeIT extends RollingUpgrade {
+@Timeout(1800)
+class RollingUpgradeIT {
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final String HOLDER = "{\"owner\":\"holder\",\"ttl\":\"1h\"}";
     private static final int VALUE_BYTES = 500_000;
     /** More than one memtable of the log. */
     private static final int VALUES_PER_FLUSH = 20;
     private static final int MAX_VALUES = 400;
 
+    private final List<String> older = Repository.application(olderJar());
+    private final Secured secured = new Secured();
+
+    @RegisterExtension
+    private final LocalCluster cluster = LocalCluster.ofRelease(
+            () -> older, secured, 3, "--kv.raft.election-timeout=3s", LocalCluster.RARE_HEARTBEATS,
+            "--kv.shutdown.lame-duck=0s", MixedLoad.QUICK_PROGRESS).withEtcdPorts();
+
     private int written;
 
-    @Override
-    Path olderJar() {
+    private static Path olderJar() {
         String named = System.getProperty("canvass.previous.jar", "");
-        return named.isEmpty() ? Repository.releasedJar(Repository.releases().getLast()) : Path.of(named);
+        return named.isEmpty() ? Repository.releasedJar() : Path.of(named);
     }
 
-    @Override
-    boolean olderServesEtcd() {
-        return true;
+    @Test
+    void aRollingUpgradeUnderLoadCanBeRolledBackBeforeNewFeaturesAreUsed(@TempDir Path folder) throws IOException {
+        List<String> newer = Repository.application();
+        LocalNode first = cluster.nodes().get(0);
+        LocalNode second = cluster.nodes().get(1);
+        LocalNode third = cluster.nodes().get(2);
+        Access access = Secured.application(cluster);
+        JavaClientOfRelease.checkCalls(cluster.urls(), access);
+        JavaClientOfRelease.checkWatches(cluster.urls(), access);
+        requirePreflightPasses(first, folder);
+        try (Http http = new Http(PATIENCE, access); MixedLoad load = new MixedLoad(cluster, access)) {
+            String lease = succeed(() -> http.send("POST", first.url() + "/v1/leases", "{\"ttl\":\"1h\"}")).path("id").asString();
+            succeed(() -> http.put(first.url() + "/v1/kv/leased?lease=" + lease, "v"));
+            JsonNode token = succeed(() -> http.send("PUT", first.url() + "/v1/locks/held", HOLDER)).required("token");
+
+            become(first, newer, load);
+            become(second, newer, load);
+            succeed(() -> http.put(first.url() + "/v1/kv/authored", "in a mixed cluster"));
+            // Both releases lead a mixed cluster.
+            cluster.transferTo(third);
+            load.awaitProgress();
+            crashAsLeader(first, older, load);
+            become(second, older, load);
+
+            become(third, newer, load);
+            crashAsLeader(second, newer, load);
+            become(first, newer, load);
+            awaitNewestProtocol();
+            load.awaitProgress();
+
+            assertThat(succeed(() -> http.send("PUT", second.url() + "/v1/locks/held", HOLDER)).path("token")).isEqualTo(token);
+            succeed(() -> http.post(second.url() + "/v1/leases/" + lease + "/keepalive"));
+            assertThat(succeed(() -> http.get(third.url() + "/v1/kv/leased?format=json")).path("lease").asString()).isEqualTo(lease);
+            requireAuthors(http, first);
+            load.verify();
+        }
     }
 
     @Test
@@ -84,6 +144,72 @@ class RollingUpgradeIT extends RollingUpgrade {
         assertThat(activeState(node)).as("the state, which no snapshot has replaced").isEqualTo(state);
         StoredStates.assertSame(cluster);
         System.out.println(node + " has rolled back, leads, and has all " + written + " keys");
+    }
+
+    /** Waits, because a new cluster first records its members' versions, which counts as a membership change. */
+    private void requirePreflightPasses(LocalNode node, Path folder) throws IOException {
+        Path ca = Files.writeString(folder.resolve("ca.crt"), secured.authority.pem());
+        Path token = Files.writeString(folder.resolve("token"), node.access().token());
+        await().atMost(PATIENCE).pollDelay(Duration.ZERO).untilAsserted(() -> {
+            StringWriter output = new StringWriter();
+            PrintWriter out = new PrintWriter(output, true);
+            Kvctl.run(out, out, "preflight", "--url=" + node.url(), "--ca=" + ca, "--token-file=" + token,
+                    "--replicas=3", "--version=1.0.0");
+            assertThat(output.toString()).containsPattern("OK +protocol").contains("The rollout may begin.");
+        });
+    }
+
+    /** Both releases record the author and time of a write. */
+    private void requireAuthors(Http http, LocalNode writer) {
+        String path = "/v1/kv/authored";
+        // A linearizable read brings the node's configuration up to date.
+        succeed(() -> http.get(writer.url() + path + "?format=json"));
+        succeed(() -> http.put(writer.url() + path, "upgraded"));
+        List<JsonNode> histories = cluster.urls().stream()
+                .map(url -> succeed(() -> http.get(url + path + "?history=true")).required("items"))
+                .toList();
+        assertThat(histories).containsOnly(histories.getFirst());
+        assertThat(histories.getFirst().values()).allMatch(version -> version.has("author") && version.has("time"));
+    }
+
+    private void become(LocalNode node, List<String> release, MixedLoad load) {
+        node.becomes(release);
+        load.awaitProgress();
+        System.out.println(node + " runs the " + (release.equals(older) ? "older" : "newer") + " release; "
+                + cluster.awaitLeader() + " leads");
+    }
+
+    /** The two followers run different releases, and must elect one of themselves. */
+    private void crashAsLeader(LocalNode node, List<String> nextRelease, MixedLoad load) {
+        cluster.transferTo(node);
+        load.awaitWrites();
+        node.kill();
+        cluster.awaitLeader();
+        load.awaitWrites();
+        become(node, nextRelease, load);
+    }
+
+    /**
+     * The upgrade is final when the log records the newest version for every member. A leader reports the recorded version
+     * only for itself, so each node leads in turn.
+     */
+    private void awaitNewestProtocol() {
+        for (LocalNode node : cluster.nodes()) {
+            cluster.transferTo(node);
+            int newest = newestProtocol(node);
+            await("the recorded protocol version of " + node).atMost(PATIENCE).until(
+                    () -> succeed(() -> node.http().get(node.url() + "/v1/cluster")).required("members").valueStream()
+                            .allMatch(member -> member.path("peerProtocol").path("max").asInt(0) == newest));
+        }
+    }
+
+    private static int newestProtocol(LocalNode node) {
+        return succeed(() -> node.http().get(node.url() + "/actuator/info")).requiredAt("/protocol/max").asInt();
+    }
+
+    /** Repeats the request until it succeeds, because an election can fail it. */
+    private static JsonNode succeed(Callable<Http.Reply> request) {
+        return await().atMost(PATIENCE).pollDelay(Duration.ZERO).until(request, Http.Reply::isSuccess).json();
     }
 
     private void write(LocalNode node) {
