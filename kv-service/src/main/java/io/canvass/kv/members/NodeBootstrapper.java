@@ -14,6 +14,7 @@ import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.config.InvalidSettingException;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.node.Bootstrapper;
+import io.canvass.kv.store.StateCopies;
 import io.canvass.kv.tasks.Systemd;
 import io.canvass.raft.bootstrap.Bootstrap;
 import io.canvass.raft.bootstrap.BootstrapDecision;
@@ -58,6 +59,7 @@ final class NodeBootstrapper implements Bootstrapper {
         new RemovedMarker(properties.removedFile()).requireMissing(plan.nodeId(), dataDirectory());
         copied.requireMissing(plan.nodeId(), dataDirectory());
         if (RocksRaftStore.isFormatted(properties.raftDirectory())) {
+            StateCopies.requireKnownFormat(properties.stateDirectory());
             return Formation.existing(plan.nodeId(), explicitId());
         }
         BootstrapSettings settings = plan.bootstrapSettings(properties.cluster());

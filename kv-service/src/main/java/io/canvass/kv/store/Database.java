@@ -211,6 +211,13 @@ final class Database implements AutoCloseable {
      * release's directory is not modified.
      */
     private static Optional<Long> format(Path directory) {
+        Optional<Long> format = storedFormat(directory);
+        format.ifPresent(found -> requireKnown(directory, found));
+        return format;
+    }
+
+    /** Like {@link #format}, but also returns one that this release does not know. */
+    static Optional<Long> storedFormat(Path directory) {
         if (Files.notExists(directory.resolve("CURRENT"))) {
             return Optional.empty();
         }
@@ -228,14 +235,16 @@ final class Database implements AutoCloseable {
         } catch (RocksDBException e) {
             throw cannotOpen(directory, e);
         }
-        Optional<Long> format = readFormat(directory);
-        if (format.isPresent() && (format.get() < Formats.FIRST || format.get() > Formats.NEWEST)) {
-            throw new StoreException("The state store in " + directory + " has format " + format.get()
+        return readFormat(directory);
+    }
+
+    static void requireKnown(Path directory, long format) {
+        if (format < Formats.FIRST || format > Formats.NEWEST) {
+            throw new StoreException("The state store in " + directory + " has format " + format
                     + "; this version of Canvass reads formats " + Formats.FIRST + " to "
                     + Formats.NEWEST + ". Nothing was changed. Start the version"
                     + " that wrote the store, or a newer one.");
         }
-        return format;
     }
 
     private static Optional<Long> readFormat(Path directory) {

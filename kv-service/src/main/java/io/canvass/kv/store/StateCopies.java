@@ -13,6 +13,7 @@ import io.canvass.kv.store.model.StoreLimits;
 import io.canvass.kv.store.model.StoreState;
 import io.canvass.proto.kv.v1.MigrationState;
 import io.canvass.raft.storage.Directories;
+import io.canvass.raft.storage.RocksLibrary;
 import org.rocksdb.ReadOptions;
 
 /**
@@ -107,6 +108,28 @@ public final class StateCopies {
                         .ifPresent(active -> Database.dropTornEnd(active, rocksOptions, logBase));
             }
         }
+    }
+
+    /**
+     * Changes nothing, so a node can check this before it opens its log.
+     *
+     * @throws StoreException if there is a store in a format that this release does not know
+     */
+    public static void requireKnownFormat(Path stateDirectory) {
+        if (!Files.isDirectory(stateDirectory)) {
+            return;
+        }
+        RocksLibrary.load();
+        Optional<Path> active;
+        Optional<Long> format;
+        try {
+            active = new StateDirectories(stateDirectory, StateDirectories.Trace.NONE).active();
+            format = active.flatMap(Database::storedFormat);
+        } catch (StoreException _) {
+            // Healing may replace an unreadable store. Otherwise opening it reports the problem.
+            return;
+        }
+        format.ifPresent(found -> Database.requireKnown(active.orElseThrow(), found));
     }
 
     /**

@@ -3,18 +3,23 @@ package io.canvass.kv.e2e.operations;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 import io.canvass.kv.Shell;
 import io.canvass.kv.e2e.harness.LocalNode;
 import io.canvass.kv.e2e.harness.NodeSettings;
 import io.canvass.kv.e2e.harness.Repository;
+import io.canvass.raft.storage.RocksLibrary;
 import io.canvass.raft.transport.Ports;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -25,7 +30,15 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.springframework.util.DigestUtils;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
@@ -150,6 +163,44 @@ class BadStartIT {
                 .containsPattern(setting + " is .*LC_ALL")
                 .doesNotContainPattern(STACK_FRAME);
         assertThat(folder.toFile().list()).containsExactly("application.yaml");
+    }
+
+    /** The log opens before the state, and must stay as it is too. */
+    @ParameterizedTest
+    @ValueSource(longs = {0, 1000})
+    void aStateInAnUnknownFormatIsRefusedBeforeAnyFileChanges(long format) throws Exception {
+        Fixtures.unpack("release-83dda8c7", folder);
+        setFormat(settings.dataDir().resolve("state/state-1").toString(), format);
+        Map<Path, String> before = hashes(settings.dataDir());
+
+        refused(settings, "has format " + format, "Nothing was changed");
+
+        assertThat(hashes(settings.dataDir())).containsExactlyInAnyOrderEntriesOf(before);
+    }
+
+    private static void setFormat(String state, long format) throws RocksDBException {
+        RocksLibrary.load();
+        List<ColumnFamilyHandle> handles = new ArrayList<>();
+        try (Options options = new Options()) {
+            List<byte[]> names = RocksDB.listColumnFamilies(options, state);
+            int meta = names.stream().map(name -> new String(name, US_ASCII)).toList().indexOf("meta");
+            try (RocksDB rocks = RocksDB.open(state, names.stream().map(ColumnFamilyDescriptor::new).toList(), handles);
+                    FlushOptions flush = new FlushOptions()) {
+                byte[] number = ByteBuffer.allocate(Long.BYTES).putLong(format).array();
+                rocks.put(handles.get(meta), "format".getBytes(US_ASCII), number);
+                rocks.flush(flush, handles.get(meta));
+            }
+        }
+    }
+
+    private static Map<Path, String> hashes(Path directory) throws IOException {
+        Map<Path, String> hashes = new HashMap<>();
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                hashes.put(directory.relativize(file), DigestUtils.md5DigestAsHex(Files.readAllBytes(file)));
+            }
+        }
+        return hashes;
     }
 
     /** Starts a node and expects it to exit, with one log line that contains all the words. */
