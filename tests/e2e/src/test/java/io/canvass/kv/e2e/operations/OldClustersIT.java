@@ -16,7 +16,6 @@ import io.canvass.kv.e2e.harness.LocalNode;
 import io.canvass.kv.e2e.harness.StoredStates;
 import io.canvass.kv.store.model.Commands;
 import io.canvass.proto.raft.v1.Frame;
-import io.canvass.proto.raft.v1.HelloAck;
 import io.canvass.raft.core.Configuration.Member;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.storage.RocksRaftStore;
@@ -43,7 +42,6 @@ import static org.awaitility.Awaitility.await;
 class OldClustersIT {
     private static final Duration LIMIT = LocalNode.START_LIMIT;
     private static final String ADMIN = "the-first-admin-of-this-fixture-0123456789";
-    private static final int FLOOR = 14;
     private static final int KEPT_ENTRIES = 20;
 
     @RegisterExtension
@@ -145,17 +143,17 @@ class OldClustersIT {
         LocalNode left = cluster.node("kv-3");
         List<LocalNode> upgraded = cluster.others(left).toList();
         List<ReplicaKey> keys = upgraded.stream().map(node -> inspect(node).identity().replica()).toList();
+        String reason = "kv-3 supports protocol versions up to " + protocol
+                + ", but the cluster has agreed on version 14";
         try (OldPeer old = new OldPeer(inspect(left).identity(), left.settings().peerAddress(), protocol)) {
             start(upgraded);
             long epoch = cluster.awaitLeader().health().epoch();
             for (int i = 0; i < upgraded.size(); i++) {
                 LocalNode node = upgraded.get(i);
                 assertThat(old.campaignAt(node.settings().peerAddress(), keys.get(i), epoch + 10))
-                        .extracting(frame -> frame.getHelloAck().getRefusal())
-                        .containsExactly(HelloAck.Refusal.UNSUPPORTED_VERSION);
+                        .singleElement().asString().contains(reason);
                 await("a stream from " + node).atMost(LIMIT).until(() -> old.wasLeftBy(node.id()));
-                await("the reason in the log").atMost(LIMIT).untilAsserted(() -> assertThat(node.log()).contains(
-                        "kv-3 supports protocol versions up to " + protocol, "agreed on version " + FLOOR));
+                await("the reason in the log").atMost(LIMIT).until(() -> node.log().contains(reason));
             }
             assertOldData(upgraded);
             assertWritesHaveAuthors(upgraded);

@@ -59,14 +59,14 @@ final class OldPeer extends PeerGrpc.PeerImplBase implements AutoCloseable {
         return leftBy.contains(nodeId);
     }
 
-    /** Greets a node and asks for its vote. Returns what it has sent when it ends the stream. */
-    List<Frame> campaignAt(String address, ReplicaKey node, long epoch) {
+    /** Greets a node and asks for its vote. Returns the kinds of its frames, and then why it ended the stream. */
+    List<String> campaignAt(String address, ReplicaKey node, long epoch) {
         ManagedChannel channel = NettyChannelBuilder.forTarget(address).proxyDetector(_ -> null).usePlaintext().build();
         try {
-            List<Frame> answers = new CopyOnWriteArrayList<>();
-            CompletableFuture<List<Frame>> ended = new CompletableFuture<>();
-            StreamObserver<Frame> out =
-                    PeerGrpc.newStub(channel).exchange(observer(answers::add, () -> ended.complete(answers)));
+            List<String> answers = new CopyOnWriteArrayList<>();
+            CompletableFuture<String> ended = new CompletableFuture<>();
+            StreamObserver<Frame> out = PeerGrpc.newStub(channel)
+                    .exchange(observer(frame -> answers.add(frame.getBodyCase().name()), ended::complete));
             out.onNext(Frame.newBuilder().setHello(Hello.newBuilder()
                     .setClusterId(bytes(identity.clusterId()))
                     .setFrom(key(identity.replica()))
@@ -81,7 +81,8 @@ final class OldPeer extends PeerGrpc.PeerImplBase implements AutoCloseable {
                     .setLastEpoch(epoch - 1)
                     .setLastIndex(1_000_000)
                     .setTransfer(true)).build());
-            return ended.orTimeout(1, TimeUnit.MINUTES).join();
+            answers.add(ended.orTimeout(1, TimeUnit.MINUTES).join());
+            return answers;
         } finally {
             channel.shutdownNow();
         }
@@ -99,7 +100,7 @@ final class OldPeer extends PeerGrpc.PeerImplBase implements AutoCloseable {
                         .setSession(frame.getHello().getSession())
                         .setMaxVersion(protocol)).build());
             }
-        }, () -> leftBy.add(caller.get()));
+        }, _ -> leftBy.add(caller.get()));
     }
 
     @Override
@@ -108,7 +109,7 @@ final class OldPeer extends PeerGrpc.PeerImplBase implements AutoCloseable {
         await().until(server::isTerminated);
     }
 
-    private static StreamObserver<Frame> observer(Consumer<Frame> frames, Runnable end) {
+    private static StreamObserver<Frame> observer(Consumer<Frame> frames, Consumer<String> end) {
         return new StreamObserver<>() {
             @Override
             public void onNext(Frame frame) {
@@ -117,12 +118,12 @@ final class OldPeer extends PeerGrpc.PeerImplBase implements AutoCloseable {
 
             @Override
             public void onError(Throwable failure) {
-                end.run();
+                end.accept(failure.toString());
             }
 
             @Override
             public void onCompleted() {
-                end.run();
+                end.accept("");
             }
         };
     }
