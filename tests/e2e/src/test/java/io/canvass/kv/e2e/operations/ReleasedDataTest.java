@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 
 import io.canvass.kv.e2e.harness.Http;
 import org.junit.jupiter.api.Tag;
@@ -15,8 +14,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 import org.springframework.context.ConfigurableApplicationContext;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ObjectNode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -30,26 +27,16 @@ class ReleasedDataTest {
     static final List<String> FIXTURES = List.of(
             "state-format-3", "state-format-5", "padded-log", "state-format-8", "state-format-9", "state-format-10",
             "state-format-11", "release-3022bded", "release-83dda8c7");
+    static final List<String> OLDEST_AND_NEWEST = List.of(FIXTURES.getFirst(), FIXTURES.getLast());
+    static final List<String> BETWEEN = FIXTURES.subList(1, FIXTURES.size() - 1);
 
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final String AUTHENTICATION = "--kv.security.authentication=true";
-    /** Fields that describe the request or the moment, not the stored data. */
-    private static final Set<String> NOT_STORED =
-            Set.of("expiresInMs", "requestId", "instance", "title", "detail", "node", "leader", "epoch");
     /** How far a restore raises the store's revision. */
     private static final long RAISE = 1_000_000_000L;
 
     @TempDir
     private Path folder;
-
-    /** A request, and the response of the release. */
-    private record Answer(String subject, String token, String method, String path, String body, String key, int status, JsonNode response) {
-        Http.Reply ask(String url) {
-            try (Http http = new Http(PATIENCE, token)) {
-                return key.isEmpty() ? http.send(method, url + path, body) : http.send(method, url + path, body, "Idempotency-Key", key);
-            }
-        }
-    }
 
     @ParameterizedTest
     @FieldSource("FIXTURES")
@@ -59,7 +46,7 @@ class ReleasedDataTest {
         for (int start = 1; start <= 2; start++) {
             try (ConfigurableApplicationContext node = Fixtures.start(folder.resolve("data"), AUTHENTICATION)) {
                 String url = ready(node);
-                answers.forEach(answer -> assertSame(answer, url));
+                answers.forEach(answer -> answer.assertSameAt(url));
                 assertThat(writeAndDelete(answers, url, start)).isEqualTo(revision(answers) + 2L * start);
                 assertAuthors(answers, url, 2 * start);
             }
@@ -67,7 +54,14 @@ class ReleasedDataTest {
     }
 
     @ParameterizedTest
-    @FieldSource("FIXTURES")
+    @FieldSource("BETWEEN")
+    @Tag("full")
+    void theBackupsOfTheOtherFormatsRestoreToo(String fixture) throws IOException {
+        aBackupRestoresWholeExceptForItsHistory(fixture);
+    }
+
+    @ParameterizedTest
+    @FieldSource("OLDEST_AND_NEWEST")
     void aBackupRestoresWholeExceptForItsHistory(String fixture) throws IOException {
         List<Answer> answers = unpack(fixture);
         Path restored = folder.resolve("restored");
@@ -76,7 +70,7 @@ class ReleasedDataTest {
         assertThat(io.canvass.kv.tools.Kvctl.run("restore", backup, "--data-dir", restored.toString(), "--node-id", "restored")).isZero();
         try (ConfigurableApplicationContext node = Fixtures.start(restored, AUTHENTICATION, "--kv.node.id=restored")) {
             String url = ready(node);
-            answers.stream().filter(answer -> !answer.subject().equals("history")).forEach(answer -> assertSame(answer, url));
+            answers.stream().filter(answer -> !answer.subject().equals("history")).forEach(answer -> answer.assertSameAt(url));
             assertThat(writeAndDelete(answers, url, 1)).isGreaterThan(revision(answers) + RAISE);
             assertAuthors(answers, url, 2);
         }
@@ -109,9 +103,7 @@ class ReleasedDataTest {
 
     private List<Answer> unpack(String fixture) throws IOException {
         Fixtures.unpack(fixture, folder);
-        List<Answer> answers = Files.readAllLines(folder.resolve("answers.ndjson")).stream()
-                .map(line -> JsonMapper.shared().readValue(line, Answer.class))
-                .toList();
+        List<Answer> answers = Answer.allIn(folder);
         assertThat(answers).extracting(Answer::subject).contains("keys", "history", "leases", "locks", "auth", "idempotency");
         return answers;
     }
@@ -150,34 +142,6 @@ class ReleasedDataTest {
             assertThat(http.get(url + "/v1/kv/app/many/01?history=true").json().required("items").values())
                     .isNotEmpty()
                     .allMatch(version -> version.has("author") == recorded && version.has("time") == recorded);
-        }
-    }
-
-    private static void assertSame(Answer answer, String url) {
-        Http.Reply reply = answer.ask(url);
-        String request = answer.method() + " " + answer.path();
-        assertThat(reply.status()).as("%s: %s", request, reply.body()).isEqualTo(answer.status());
-        JsonNode expected = answer.response().deepCopy();
-        // A read reports the store's current revision, which later writes and a restore raise.
-        if (answer.key().isEmpty() && expected instanceof ObjectNode fields) {
-            fields.remove("revision");
-        }
-        assertContains(reply.json(), expected, request);
-    }
-
-    /** A newer release may add fields. */
-    private static void assertContains(JsonNode found, JsonNode expected, String where) {
-        if (expected.isObject()) {
-            expected.properties().stream()
-                    .filter(field -> !NOT_STORED.contains(field.getKey()))
-                    .forEach(field -> assertContains(found.path(field.getKey()), field.getValue(), where + " ." + field.getKey()));
-        } else if (expected.isArray()) {
-            assertThat(found.size()).as("size of %s: %s", where, found).isEqualTo(expected.size());
-            for (int i = 0; i < expected.size(); i++) {
-                assertContains(found.path(i), expected.path(i), where + "[" + i + "]");
-            }
-        } else {
-            assertThat(found.toString()).as(where).isEqualTo(expected.toString());
         }
     }
 }
