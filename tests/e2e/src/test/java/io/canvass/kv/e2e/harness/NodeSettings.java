@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 
@@ -13,17 +14,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param voters the voter list, which may be invalid on purpose
  * @param clusterId null if unset
- * @param protocolVersion the highest peer protocol version
  * @param more extra arguments
  */
 public record NodeSettings(
-        String id, int httpPort, Path dataDir, List<Voter> voters, @Nullable UUID clusterId, int protocolVersion,
-        List<String> more) {
+        String id, int httpPort, Path dataDir, List<Voter> voters, @Nullable UUID clusterId, List<String> more) {
     static final String HTTPS_BUNDLE = "--server.ssl.bundle=";
 
     private static final String PEER_PORT = "--kv.peer.port=";
-    private static final int NEWEST = 2;
-    private static final int WITHOUT_PRE_VOTE = 0;
 
     public NodeSettings {
         voters = List.copyOf(voters);
@@ -31,35 +28,35 @@ public record NodeSettings(
     }
 
     public NodeSettings(String id, int httpPort, Path dataDir, List<Voter> voters, @Nullable UUID clusterId) {
-        this(id, httpPort, dataDir, voters, clusterId, NEWEST, List.of());
+        this(id, httpPort, dataDir, voters, clusterId, List.of());
     }
 
     public NodeSettings withId(String other) {
-        return new NodeSettings(other, httpPort, dataDir, voters, clusterId, protocolVersion, more);
+        return new NodeSettings(other, httpPort, dataDir, voters, clusterId, more);
     }
 
     public NodeSettings withHttpPort(int other) {
-        return new NodeSettings(id, other, dataDir, voters, clusterId, protocolVersion, more);
+        return new NodeSettings(id, other, dataDir, voters, clusterId, more);
     }
 
     public NodeSettings withDataDir(Path other) {
-        return new NodeSettings(id, httpPort, other, voters, clusterId, protocolVersion, more);
+        return new NodeSettings(id, httpPort, other, voters, clusterId, more);
     }
 
     public NodeSettings withVoters(Voter... others) {
-        return new NodeSettings(id, httpPort, dataDir, List.of(others), clusterId, protocolVersion, more);
+        return new NodeSettings(id, httpPort, dataDir, List.of(others), clusterId, more);
     }
 
     public NodeSettings withClusterId(UUID other) {
-        return new NodeSettings(id, httpPort, dataDir, voters, other, protocolVersion, more);
+        return new NodeSettings(id, httpPort, dataDir, voters, other, more);
     }
 
     NodeSettings withoutPreVote() {
-        return new NodeSettings(id, httpPort, dataDir, voters, clusterId, WITHOUT_PRE_VOTE, more);
+        return with(Stream.concat(more.stream(), Stream.of("--kv.raft.pre-vote=false")).toList());
     }
 
     public NodeSettings with(List<String> arguments) {
-        return new NodeSettings(id, httpPort, dataDir, voters, clusterId, protocolVersion, arguments);
+        return new NodeSettings(id, httpPort, dataDir, voters, clusterId, arguments);
     }
 
     String url() {
@@ -96,9 +93,6 @@ public record NodeSettings(
                 .collect(Collectors.joining(",")));
         if (clusterId != null) {
             arguments.add("--kv.cluster.id=" + clusterId);
-        }
-        if (protocolVersion != NEWEST) {
-            arguments.add("--kv.raft.protocol-version=" + protocolVersion);
         }
         arguments.addAll(more);
         return arguments;

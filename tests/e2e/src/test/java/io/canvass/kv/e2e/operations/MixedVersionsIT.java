@@ -16,7 +16,7 @@ import tools.jackson.databind.JsonNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** A half-finished rolling upgrade, in which one of three nodes does not support Pre-Vote. */
+/** One of three nodes has Pre-Vote turned off, and answers like a peer that does not support it. */
 @Timeout(600)
 class MixedVersionsIT {
     private static final Duration LIMIT = Duration.ofSeconds(30);
