@@ -1,6 +1,9 @@
 package io.canvass.spring;
 
 import io.canvass.client.CanvassClient;
+import io.canvass.spring.internal.ConditionalOnCanvassEnabled;
+import io.canvass.spring.internal.ConfigStatus;
+import io.canvass.spring.internal.ElectionStatus;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthIndicator;

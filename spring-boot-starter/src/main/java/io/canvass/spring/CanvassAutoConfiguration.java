@@ -2,6 +2,9 @@ package io.canvass.spring;
 
 import io.canvass.client.CanvassClient;
 import io.canvass.client.MicrometerObserver;
+import io.canvass.spring.internal.ConditionalOnCanvassEnabled;
+import io.canvass.spring.internal.ConfigStatus;
+import io.canvass.spring.internal.ElectionStatus;
 import io.micrometer.observation.ObservationRegistry;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;

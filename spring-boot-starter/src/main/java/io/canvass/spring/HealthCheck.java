@@ -11,6 +11,8 @@ import java.util.concurrent.TimeoutException;
 
 import io.canvass.client.CanvassClient;
 import io.canvass.client.DeniedException;
+import io.canvass.spring.internal.ConfigStatus;
+import io.canvass.spring.internal.ElectionStatus;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.util.Assert;

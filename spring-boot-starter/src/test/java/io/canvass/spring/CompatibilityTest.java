@@ -34,7 +34,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 @Tag("gate")
 class CompatibilityTest {
     private static final String CLASS_PATH = System.getProperty("java.class.path");
-    /** These are public only for the starter's other packages, and the manual does not show them. */
+    /** The release had these only for the starter's other packages, and its manual does not show them. */
     private static final List<String> INTERNAL = List.of(
             "io.canvass.spring.BackgroundTasks", "io.canvass.spring.ConditionalOnCanvassEnabled",
             "io.canvass.spring.ConfigStatus", "io.canvass.spring.ElectionStatus");
@@ -57,6 +57,8 @@ class CompatibilityTest {
         Options report = Options.newDefault();
         report.setOutputOnlyModifications(true);
         List<JApiClass> broken = new ArrayList<>(types);
+        // No released program uses a new type, but japicmp reports the interfaces that it implements.
+        broken.removeIf(type -> type.getOldClass().isEmpty());
         broken.removeIf(type -> INTERNAL.contains(type.getFullyQualifiedName().replaceFirst("\\$.*", "")));
         // Removes the members that are neither public nor protected.
         new OutputFilter(report).filter(broken);

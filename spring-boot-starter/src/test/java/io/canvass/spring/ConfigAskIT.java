@@ -20,6 +20,8 @@ import java.util.stream.Stream;
 import io.canvass.client.Entry;
 import io.canvass.client.WriteOption;
 import io.canvass.spring.config.LiveProperties;
+import io.canvass.spring.internal.BackgroundTasks;
+import io.canvass.spring.internal.ConfigStatus;
 import io.canvass.test.CanvassServer;
 import io.canvass.test.CanvassTest;
 import org.apache.commons.logging.LogFactory;

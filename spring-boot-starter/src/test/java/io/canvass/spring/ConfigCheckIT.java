@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import io.canvass.client.CanvassClient;
 import io.canvass.spring.config.ConfigChangedEvent;
 import io.canvass.spring.config.LiveProperties;
+import io.canvass.spring.internal.ConfigStatus;
 import io.canvass.test.CanvassServer;
 import io.canvass.test.CanvassTest;
 import jakarta.annotation.PostConstruct;

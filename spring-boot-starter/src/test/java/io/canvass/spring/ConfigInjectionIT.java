@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import io.canvass.client.CanvassClient;
 import io.canvass.spring.ConfigCheckIT.Journal;
 import io.canvass.spring.config.LiveProperties;
+import io.canvass.spring.internal.ConfigStatus;
 import io.canvass.test.CanvassServer;
 import io.canvass.test.CanvassTest;
 import jakarta.annotation.PostConstruct;

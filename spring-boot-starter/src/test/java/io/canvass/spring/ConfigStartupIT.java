@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 
 import io.canvass.client.CanvassClient;
 import io.canvass.spring.config.FixedConfigAutoConfiguration;
+import io.canvass.spring.internal.ConditionalOnCanvassEnabled;
 import io.canvass.spring.trials.Relay;
 import io.canvass.test.CanvassServer;
 import io.canvass.test.CanvassTest;

@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.Optional;
 
 import io.canvass.client.CanvassClient;
-import io.canvass.spring.BackgroundTasks;
 import io.canvass.spring.CanvassAutoConfiguration;
 import io.canvass.spring.CanvassConnectionDetails;
 import io.canvass.spring.CanvassProperties;
-import io.canvass.spring.ConditionalOnCanvassEnabled;
+import io.canvass.spring.internal.BackgroundTasks;
+import io.canvass.spring.internal.ConditionalOnCanvassEnabled;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import org.springframework.beans.factory.ObjectProvider;

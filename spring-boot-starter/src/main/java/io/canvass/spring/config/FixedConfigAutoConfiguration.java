@@ -1,6 +1,6 @@
 package io.canvass.spring.config;
 
-import io.canvass.spring.ConditionalOnCanvassEnabled;
+import io.canvass.spring.internal.ConditionalOnCanvassEnabled;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.canvass.client.CanvassClient;
 import io.canvass.client.CanvassException;
-import io.canvass.spring.ConfigStatus;
+import io.canvass.spring.internal.ConfigStatus;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;

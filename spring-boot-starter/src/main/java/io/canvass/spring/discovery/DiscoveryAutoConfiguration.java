@@ -4,7 +4,7 @@ import java.net.InetAddress;
 
 import io.canvass.client.CanvassClient;
 import io.canvass.spring.CanvassAutoConfiguration;
-import io.canvass.spring.ConditionalOnCanvassEnabled;
+import io.canvass.spring.internal.ConditionalOnCanvassEnabled;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;

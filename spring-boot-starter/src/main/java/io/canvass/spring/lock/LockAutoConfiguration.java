@@ -3,10 +3,10 @@ package io.canvass.spring.lock;
 import java.util.List;
 
 import io.canvass.client.CanvassClient;
-import io.canvass.spring.BackgroundTasks;
 import io.canvass.spring.CanvassAutoConfiguration;
-import io.canvass.spring.ConditionalOnCanvassEnabled;
-import io.canvass.spring.ElectionStatus;
+import io.canvass.spring.internal.BackgroundTasks;
+import io.canvass.spring.internal.ConditionalOnCanvassEnabled;
+import io.canvass.spring.internal.ElectionStatus;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;

@@ -1,4 +1,4 @@
-package io.canvass.spring;
+package io.canvass.spring.internal;
 
 import java.util.List;
 
@@ -8,7 +8,6 @@ import org.springframework.context.SmartLifecycle;
 
 /**
  * Runs each task on its own thread, restarts it if it throws, and interrupts it when the application context stops.
- * Internal to the starter.
  */
 public final class BackgroundTasks implements SmartLifecycle {
     private static final long STOP_MILLIS = 15_000;

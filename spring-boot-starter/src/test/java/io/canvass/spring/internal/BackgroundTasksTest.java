@@ -1,4 +1,4 @@
-package io.canvass.spring;
+package io.canvass.spring.internal;
 
 import java.util.List;
 import java.util.concurrent.CountDownLatch;

@@ -1,9 +1,9 @@
-package io.canvass.spring;
+package io.canvass.spring.internal;
 
 import java.time.Duration;
 import java.util.Optional;
 
-/** The state of the imported configuration, for the health indicator. Internal to the starter. */
+/** The state of the imported configuration, for the health indicator. */
 public interface ConfigStatus {
     /**
      * Why the application may not have the store's current values. The text contains no values.

@@ -1,4 +1,4 @@
-package io.canvass.spring;
+package io.canvass.spring.internal;
 
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.SpringBootCondition;

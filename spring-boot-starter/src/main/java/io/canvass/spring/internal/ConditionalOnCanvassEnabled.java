@@ -1,4 +1,4 @@
-package io.canvass.spring;
+package io.canvass.spring.internal;
 
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
