@@ -13,7 +13,7 @@ import org.springframework.context.annotation.Configuration;
 
 /** Creates what tells others about this node, also when its replica has halted. */
 @Configuration(proxyBeanMethods = false)
-public class AdminConfiguration {
+class AdminConfiguration {
     @Bean
     AlarmService alarmService(Host host) {
         return new AlarmService(host);

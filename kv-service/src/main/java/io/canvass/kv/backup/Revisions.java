@@ -7,7 +7,7 @@ import io.canvass.kv.store.model.Commands;
  * Limits for raising the revision after a restore or recovery. Clients may hold ETags of lost writes, so those
  * revisions must never be reused for other values.
  */
-public final class Revisions {
+final class Revisions {
     /** Every JSON parser keeps integers exact up to this value. */
     private static final long MAX_REVISION = 1L << 53;
 

@@ -5,7 +5,7 @@ package io.canvass.kv.health;
  *
  * @param reason a sentence without a full stop
  */
-public record Outage(Kind kind, String reason) {
+record Outage(Kind kind, String reason) {
 
     /** In lower case, these are the values of a metric's label. */
     public enum Kind {

@@ -11,7 +11,7 @@ import io.canvass.proto.kv.v1.EtcdUrlsResponse;
 import io.grpc.stub.StreamObserver;
 
 /** Reports the etcd URLs that this node knows to other nodes. */
-public final class EtcdUrlService extends EtcdUrlsGrpc.EtcdUrlsImplBase {
+final class EtcdUrlService extends EtcdUrlsGrpc.EtcdUrlsImplBase {
     private final ServiceGate<Supplier<Map<String, String>>> gate = new ServiceGate<>();
 
     EtcdUrlService() {}

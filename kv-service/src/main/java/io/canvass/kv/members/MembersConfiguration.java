@@ -9,7 +9,7 @@ import org.springframework.context.annotation.Configuration;
 
 /** Creates the beans that decide how the node starts. */
 @Configuration(proxyBeanMethods = false)
-public class MembersConfiguration {
+class MembersConfiguration {
     @Bean
     CopiedMarker copiedMarker(KvProperties properties) {
         return new CopiedMarker(properties.copiedFile());

@@ -31,7 +31,7 @@ import org.springframework.core.env.Environment;
 
 /** Puts the node's replica on real disks and ports. */
 @Configuration(proxyBeanMethods = false)
-public class ReplicaConfiguration {
+class ReplicaConfiguration {
     @Bean
     ReplicaOpener replicaOpener(
             Host host,

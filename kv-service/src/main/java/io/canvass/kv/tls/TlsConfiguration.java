@@ -19,7 +19,7 @@ import org.springframework.core.env.Environment;
 
 /** Sets up TLS from the configured bundles. */
 @Configuration(proxyBeanMethods = false)
-public class TlsConfiguration {
+class TlsConfiguration {
     @Bean
     PeerSecurity peerSecurity(ClusterPlan plan, KvProperties properties, SslBundles bundles) {
         KvProperties.Tls tls = properties.peer().tls();

@@ -27,7 +27,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 
 /** Reports this node's state hashes and disk status to the leader, and receives the leader's comparison results (findings). */
-public final class CheckService extends CheckGrpc.CheckImplBase {
+final class CheckService extends CheckGrpc.CheckImplBase {
     /** A finding expires unless a leader repeats it within this many check intervals. */
     private static final int REMEMBERED_ROUNDS = 3;
 

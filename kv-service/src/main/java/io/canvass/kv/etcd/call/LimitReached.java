@@ -1,7 +1,7 @@
 package io.canvass.kv.etcd.call;
 
 /** The cause of a status that a limit gave. A call that ends with it is counted and logged. The client never sees it. */
-public final class LimitReached extends Exception {
+final class LimitReached extends Exception {
     private static final long serialVersionUID = 1L;
 
     private final String limit;

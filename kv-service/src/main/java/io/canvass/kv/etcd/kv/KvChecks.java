@@ -17,7 +17,7 @@ import org.springframework.stereotype.Component;
 
 /** Checks the form of requests, in etcd's order and with its errors. Thread-safe. */
 @Component
-public final class KvChecks {
+final class KvChecks {
     private final int maxListed;
 
     KvChecks(KvProperties settings) {

@@ -4,7 +4,7 @@ import io.canvass.kv.http.request.KeyPath;
 import io.canvass.proto.kv.v1.LockSpace;
 
 /** Locks and elections use the same kind of queue, with different paths and field names. */
-public enum QueueKind {
+enum QueueKind {
     LOCK(KeyPath.LOCKS, "lock", "owner", LockSpace.LOCK),
     ELECTION(KeyPath.ELECTIONS, "election", "candidate", LockSpace.ELECTION);
 
