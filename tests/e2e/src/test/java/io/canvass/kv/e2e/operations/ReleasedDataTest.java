@@ -70,7 +70,8 @@ class ReleasedDataTest {
         assertThat(io.canvass.kv.tools.Kvctl.run("restore", backup, "--data-dir", restored.toString(), "--node-id", "restored")).isZero();
         try (ConfigurableApplicationContext node = Fixtures.start(restored, AUTHENTICATION, "--kv.node.id=restored")) {
             String url = ready(node);
-            answers.stream().filter(answer -> !answer.subject().equals("history")).forEach(answer -> answer.assertSameAt(url));
+            answers.stream().filter(answer -> !answer.subject().equals("history"))
+                    .forEach(answer -> answer.assertSameAt(url));
             assertThat(writeAndDelete(answers, url, 1)).isGreaterThan(revision(answers) + RAISE);
             assertAuthors(answers, url, 2);
         }
