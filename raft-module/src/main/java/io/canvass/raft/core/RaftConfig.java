@@ -38,33 +38,6 @@ public record RaftConfig(
     /** The protocol version that adds Pre-Vote. */
     public static final int PRE_VOTE_VERSION = 1;
 
-    /** The protocol version that adds the configuration format {@link Configuration#NEWEST_FORMAT}. */
-    public static final int MEMBERS_VERSION = 2;
-
-    /** The protocol version that adds transactions, leases, locks, counters, compaction and idempotency keys. */
-    public static final int TRANSACTIONS_VERSION = 3;
-
-    /** The protocol version that adds roles, principals, and commands that run on behalf of a principal. */
-    public static final int SECURITY_VERSION = 4;
-
-    /**
-     * From this protocol version on, one transaction may remove the last key of an anonymous lease and attach another
-     * key to that lease.
-     */
-    public static final int LEASE_REUSE_VERSION = 5;
-
-    /**
-     * The protocol version that adds per-principal idempotency keys, counters with a TTL and token rotation. It also
-     * keeps a new principal from inheriting the leases of an earlier one with the same name.
-     */
-    public static final int PRINCIPALS_VERSION = 6;
-
-    /**
-     * The protocol version that adds lock claims. They let a request stop waiting for a lock without affecting other
-     * requests from the same owner.
-     */
-    public static final int LOCK_CLAIMS_VERSION = 7;
-
     /**
      * The protocol version in which a follower commits what it and the leader have synced. A leader allows that only if
      * the configuration records this version for every member. Versions 8 to 12 do not change consensus.

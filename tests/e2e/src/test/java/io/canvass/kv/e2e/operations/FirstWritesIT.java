@@ -1,16 +1,15 @@
 package io.canvass.kv.e2e.operations;
 
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
 import io.canvass.kv.e2e.harness.Http;
 import io.canvass.kv.e2e.harness.LocalCluster;
 import io.canvass.kv.e2e.harness.LocalNode;
+import io.canvass.kv.e2e.harness.NodeSettings;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -26,10 +25,10 @@ class FirstWritesIT {
 
     @ParameterizedTest
     @CsvSource({"15, 200", "14, 501"})
-    void aNewClusterHasEveryFeatureThatAllItsVotersSupport(int version, int ofProtocol15, @TempDir Path folder) {
+    void aNewClusterHasEveryFeatureThatAllItsVotersSupport(int version, int ofProtocol15) {
         List<LocalNode> survivors = cluster.nodes().subList(0, 2);
-        List<String> cap = List.of("--kv.raft.protocol-version=" + version);
-        try (LocalNode third = new LocalNode(cluster.node("kv-3").settings().with(cap), folder)) {
+        NodeSettings capped = cluster.node("kv-3").settings().with(List.of("--kv.raft.protocol-version=" + version));
+        try (LocalNode third = new LocalNode(capped, capped.dataDir().getParent())) {
             survivors.forEach(LocalNode::start);
             third.start();
             await().atMost(LocalNode.START_LIMIT).pollInterval(Duration.ofMillis(20))
