@@ -139,10 +139,6 @@ final class Announcements implements Observer {
         if (members.members().stream().anyMatch(member -> member.maxVersion() < RaftConfig.FOLLOWER_COMMIT_VERSION)) {
             throw new InvariantViolation("AnnouncedOnceAllUnderstand", what + ", among " + members);
         }
-        if (simulation.replicas().stream().anyMatch(one -> one.isMemberOf(members)
-                && one.config().protocolVersion() < RaftConfig.FOLLOWER_COMMIT_VERSION)) {
-            simulation.tally().count(Tally.Count.ANNOUNCED_BESIDE_AN_EARLIER_RELEASE);
-        }
     }
 
     private void completes(SimulatedReplica replica, Effect.Complete complete) {

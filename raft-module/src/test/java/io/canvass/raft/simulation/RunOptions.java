@@ -38,7 +38,7 @@ record RunOptions(
 
     static final int MAX_VOTERS = 7;
 
-    /** The default of earlier releases. */
+    /** The commit delay of a replica without Pre-Vote. */
     private static final long OLD_COMMIT_DELAY_NANOS = TIMEOUT_NANOS / 500;
 
     private static final int PLENTY_BYTES = 1 << 20;
@@ -62,23 +62,7 @@ record RunOptions(
             Set<Integer> oldPeers,
             boolean leaseReads,
             Set<Integer> leaseless,
-            boolean knowsDirectories,
-            Releases releases) {
-        Cluster(
-                int voters,
-                int observers,
-                int spares,
-                Set<Integer> oldPeers,
-                boolean leaseReads,
-                Set<Integer> leaseless,
-                boolean knowsDirectories) {
-            this(voters, observers, spares, oldPeers, leaseReads, leaseless, knowsDirectories, Releases.NEWEST);
-        }
-
-        Cluster with(Releases other) {
-            return new Cluster(voters, observers, spares, oldPeers, leaseReads, leaseless, knowsDirectories, other);
-        }
-
+            boolean knowsDirectories) {
         int servers() {
             return voters + observers + spares;
         }
@@ -293,17 +277,16 @@ record RunOptions(
 
     /** The server as the configuration records it. */
     Configuration.Member memberOf(int number, ReplicaKey key) {
-        int version = cluster.releases().rolledBack() ? RaftConfig.NEWEST_VERSION : versionOf(number, 1);
+        int version = versionOf(number);
         return new Configuration.Member(
                 key, key.nodeId() + ":7000", "", Configuration.Promotion.AUTO, (short) 0, (short) version);
     }
 
-    private int versionOf(int number, long life) {
-        return isOld(number) ? 0 : cluster.releases().running(number, life);
+    private int versionOf(int number) {
+        return isOld(number) ? 0 : RaftConfig.NEWEST_VERSION;
     }
 
-    /** @param life the number of the server's start */
-    RaftConfig configOf(int number, ReplicaKey key, long life) {
+    RaftConfig configOf(int number, ReplicaKey key) {
         RaftConfig config = new RaftConfig(
                 CLUSTER,
                 key,
@@ -316,7 +299,7 @@ record RunOptions(
                 bounds.maxUncommittedBytes(),
                 bounds.maxPendingReads(),
                 bounds.maxTailBytes(),
-                versionOf(number, life),
+                versionOf(number),
                 false);
         return cluster.leaseReads() && !cluster.leaseless().contains(number) ? config.withLease(leaseNanos()) : config;
     }

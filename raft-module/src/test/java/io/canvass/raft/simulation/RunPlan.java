@@ -40,7 +40,6 @@ record RunPlan(long seed, int size, Set<Integer> leftOut, boolean calmWeather, b
     /** Draws the options. This must be the first use of the seed's generator. */
     RunOptions draw(SplittableRandom random) {
         RunOptions drawn = RunOptions.draw(random, size);
-        drawn = drawn.with(drawn.cluster().with(Releases.ofSeed(seed, drawn.servers())));
         if (seed % RUNS_PER_STEADY_LOAD == RUNS_PER_STEADY_LOAD - 1) {
             drawn = drawn.with(drawn.pace().withSteadyLoad());
         }

@@ -59,7 +59,7 @@ final class SimulatedReplica {
         this.application = new SimulatedApplication(simulation);
         this.random = random;
         this.bootstrap = bootstrap;
-        this.config = simulation.options().configOf(number, Simulation.keyOf(number, directory), life);
+        this.config = simulation.options().configOf(number, Simulation.keyOf(number, directory));
         this.disk = new SimulatedDisk(simulation, random, bootstrap);
         this.clock = new MachineClock(simulation.agenda(), simulation.options().drawClockRate(random));
     }
@@ -263,7 +263,7 @@ final class SimulatedReplica {
         // Threads that a repair has woken run first. The checks of their steps would ask for the new node's core too early.
         simulation.settle();
         life++;
-        config = simulation.options().configOf(number, key(), life);
+        config = simulation.options().configOf(number, key());
         version = config.protocolVersion();
         if (simulation.hasApplication()) {
             version = simulation.application().versionOf(number, isForeign());
@@ -336,7 +336,7 @@ final class SimulatedReplica {
         trace("loses its disk");
         lostLogs.put(key(), List.copyOf(afterCrash()));
         directory++;
-        config = simulation.options().configOf(number, Simulation.keyOf(number, directory), life);
+        config = simulation.options().configOf(number, Simulation.keyOf(number, directory));
         flushed = 0;
         lost = true;
     }

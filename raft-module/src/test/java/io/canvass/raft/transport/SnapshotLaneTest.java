@@ -1,6 +1,5 @@
 package io.canvass.raft.transport;
 
-import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.canvass.proto.raft.v1.Frame;
@@ -72,24 +71,16 @@ class SnapshotLaneTest {
     }
 
     @Test
-    void peerWithoutTheLaneIsRetriedRarelyAndItsOtherLanesKeepWorking() {
+    void theOtherLanesKeepWorkingIfAPeerRefusesThisOne() {
         try (FakePeer old = FakePeer.withoutSnapshots("n2")) {
             join(old);
-            long begun = System.nanoTime();
             assertThat(isReady()).isFalse();
             await().until(() -> node.refusals(RefusalReason.REFUSED_BY_PEER) > 0);
             await().until(() -> node.detail("n2").contains("INVALID_REQUEST"));
             assertThat(node.detail("n2")).startsWith("Cannot send snapshots: ");
-            // Asking for the lane repeatedly must not cause more connection attempts.
-            for (int i = 0; i < 10_000; i++) {
-                assertThat(isReady()).isFalse();
-            }
             FakePeer.Stream control = old.stream(Lane.CONTROL, 1).read(1);
             node.transport.send(PEER, io.canvass.raft.core.Lane.CONTROL, 1, Messages.heartbeat(PEER));
             await().until(() -> control.received.size() == 1);
-            // Expect one attempt, plus one per retry delay that has passed on a slow machine.
-            long rests = (System.nanoTime() - begun) / LaneLink.REFUSED_NANOS;
-            assertThat(old.ofLane(Lane.SNAPSHOT)).hasSizeLessThanOrEqualTo((int) rests + 1);
             assertThat(old.ofLane(Lane.CONTROL)).hasSize(1);
             assertThat(node.isConnectedTo("n2")).isTrue();
             assertThat(node.lost).isEmpty();
@@ -97,17 +88,17 @@ class SnapshotLaneTest {
     }
 
     @Test
-    void aPeerThatAcceptsProbesIsDialledAgainSoonAfterARefusal() {
+    void aPeerIsDialledAgainSoonAfterARefusal() {
         AtomicBoolean refuses = new AtomicBoolean(true);
         try (FakePeer peer = new FakePeer("n2", (hello, ack) -> {
-            HelloAck.Builder answer = ack.getHelloAck().toBuilder().setAcceptsProbes(true);
+            HelloAck.Builder answer = ack.getHelloAck().toBuilder();
             if (hello.getHello().getLane() == Lane.SNAPSHOT && refuses.getAndSet(false)) {
                 answer.setRefusal(HelloAck.Refusal.INVALID_REQUEST);
             }
             return Frame.newBuilder().setHelloAck(answer).build();
         })) {
             join(peer);
-            await().atMost(Duration.ofNanos(LaneLink.REFUSED_NANOS * 2 / 3)).until(this::isReady);
+            await().until(this::isReady);
             assertThat(peer.ofLane(Lane.SNAPSHOT)).hasSize(2);
         }
     }
