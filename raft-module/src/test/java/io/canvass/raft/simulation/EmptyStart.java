@@ -1,5 +1,6 @@
 package io.canvass.raft.simulation;
 
+import java.util.Map;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
@@ -57,10 +58,14 @@ final class EmptyStart {
                 replica.trace("joins " + join.known());
                 replica.joins(join.known());
             }
-            case BootstrapDecision.Wait _ -> again();
+            case BootstrapDecision.Wait(Map<String, NodeReport> nodes, long _) -> {
+                if (nodes.values().stream().anyMatch(NodeReport.Formatted.class::isInstance)) {
+                    simulation.tally().count(Tally.Count.EMPTY_START_WAITS_FOR_THE_FIRST_LEADER);
+                }
+                again();
+            }
             case BootstrapDecision.Refuse refusal -> {
                 replica.trace("refuses to start: " + refusal.reason());
-                simulation.tally().count(Tally.Count.EMPTY_START_REFUSED);
                 configureByHand();
                 again();
             }

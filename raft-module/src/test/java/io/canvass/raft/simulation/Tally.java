@@ -71,7 +71,7 @@ final class Tally implements Observer {
         PARTIAL_FAULT,
         OLD_PROCESS_DIALLED,
         DEPOSED_WHILE_READING,
-        EMPTY_START_REFUSED,
+        EMPTY_START_WAITS_FOR_THE_FIRST_LEADER,
         LOST,
         NO_STREAM,
         STREAM_REFUSED,
