@@ -116,6 +116,11 @@ public final class ZonedCluster {
 
     /** Does not wait for readiness. */
     public void start(NamespacedNode node, String... more) {
+        start(node, application, more);
+    }
+
+    /** @param release the JVM arguments that replace the cluster's, for this start */
+    public void start(NamespacedNode node, List<String> release, String... more) {
         Path folder = node.folder().toAbsolutePath();
         Map<String, String> environment = new HashMap<>(secured.prepare(node.id(), folder));
         if (launcher.isEmpty()) {
@@ -126,7 +131,7 @@ public final class ZonedCluster {
                 "--kv.etcd.port=" + ETCD_PORT, "--kv.memory.total=" + MEMORY_MEGABYTES * 9 / 10 + "MB", "--kv.shutdown.lame-duck=0s");
         node.start(
                 launcher,
-                application,
+                release,
                 Stream.of(own, secured.arguments(folder), tempo.settings(), settings, List.of(more)).flatMap(List::stream).toList(),
                 environment);
     }
