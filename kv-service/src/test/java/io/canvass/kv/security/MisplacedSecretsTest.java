@@ -198,7 +198,8 @@ class MisplacedSecretsTest {
         http.delete("/v1/auth/tokens/" + mistyped, AS_ADMIN);
         http.put(key, "a", AS_ADMIN);
         createToken(LONG_NAME);
-        http.post("/v1/auth/tokens/" + LONG_NAME + "/rotate", "application/json", "{}");
+        // The audit log merges the refusals of strangers, of which the other tests cause many.
+        http.json("/v1/auth/tokens/" + LONG_NAME + "/rotate", "{}", AS_ADMIN);
         assertThat(http.delete("/v1/auth/tokens/" + LONG_NAME, AS_ADMIN).status()).isEqualTo(200);
         assertThat(audited())
                 .contains(key, LONG_NAME + "/rotate", "DELETE, path=/v1/auth/tokens/" + LONG_NAME)

@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.spi.ToolProvider;
+import javassist.ClassPool;
+import javassist.CtClass;
 
 import io.canvass.kv.e2e.harness.Repository;
 import io.canvass.raft.runtime.RaftNode;
@@ -20,8 +22,6 @@ import japicmp.config.Options;
 import japicmp.model.JApiClass;
 import japicmp.output.OutputFilter;
 import japicmp.output.stdout.StdoutOutputGenerator;
-import javassist.ClassPool;
-import javassist.CtClass;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
