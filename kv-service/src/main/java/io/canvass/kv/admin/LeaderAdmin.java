@@ -316,8 +316,7 @@ final class LeaderAdmin {
      */
     ClusterDescription describe(Map<String, Fault> told) {
         RaftStatus status = raft.status();
-        Tolerance tolerance = health.tolerance(status, withImpairments(told)).withBroken(links.lasting());
-        return ClusterDescriptions.of(status, urls, tolerance);
+        return ClusterDescriptions.of(status, urls, health.toReport(raft, status, links, told));
     }
 
     /**

@@ -2,20 +2,28 @@ package io.canvass.kv.admin;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.overview.Tolerance;
 import io.canvass.kv.overview.Tolerance.Fault;
+import io.canvass.kv.overview.Tolerance.Link;
+import io.canvass.kv.replica.Impairments;
+import io.canvass.kv.replica.RaftAccess;
 import io.canvass.raft.core.ReplicaKey;
+import io.canvass.raft.progress.Vitals;
 import io.canvass.raft.runtime.RaftStatus;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Assesses the voters' health from the leader's status. A voter is current if it is connected, was heard from within an
- * election timeout and is not far behind.
+ * Assesses the voters' health from one replica's status. A voter is current if it is connected, was heard from within
+ * an election timeout and is not far behind.
  *
  * @param electionTimeout the replica's election timeout
  * @param maxLag the maximum lag of a current member, in entries
@@ -37,11 +45,48 @@ public record VoterHealth(Duration electionTimeout, long maxLag) {
                 faultOf(status, id).map(Fault::of).or(() -> Optional.ofNullable(reported.get(id))));
     }
 
+    /**
+     * The tolerance for health, the metrics and the cluster's description. The console builds on the leader's.
+     *
+     * <p>A leader needs each voter's answers itself. For another replica, a voter that it does not hear still counts if
+     * others reach it: then only links are broken.
+     *
+     * @param told the problems that members have reported when asked, by node ID
+     */
+    public Tolerance toReport(RaftAccess raft, RaftStatus status, BrokenLinks links, Map<String, Fault> told) {
+        Map<String, Fault> reported = new HashMap<>(told);
+        Impairments.ofMembers(raft).forEach((id, text) -> reported.putIfAbsent(id, Fault.of(text)));
+        Tolerance direct = tolerance(status, reported);
+        Map<String, Fault> faults = new HashMap<>(direct.faults());
+        Set<Link> broken = new HashSet<>(links.lasting());
+        Map<String, Vitals> reports = raft.links().reports();
+        for (RaftStatus.Peer peer : status.peers()) {
+            String id = peer.key().nodeId();
+            if (status.leads() || !peer.voter() || silence(peer).isEmpty() || reported.containsKey(id)
+                    || hasLostDisk(status, peer.key())) {
+                continue;
+            }
+            List<String> apart = direct.healthy().stream()
+                    .filter(other -> other.equals(status.self().nodeId()) || !reaches(reports.get(other), id))
+                    .toList();
+            if (apart.size() < direct.healthy().size()) {
+                faults.remove(id);
+                apart.forEach(other -> broken.add(new Link(other, id)));
+            }
+        }
+        return new Tolerance(direct.voters(), faults, broken);
+    }
+
+    private static boolean reaches(@Nullable Vitals report, String voter) {
+        return report != null && report.roundTrips().containsKey(voter);
+    }
+
     /** Whether the member's node runs on another data directory than the member's. */
     static boolean hasLostDisk(RaftStatus status, ReplicaKey member) {
         return Stream.concat(Stream.of(status.self()), status.peers().stream().map(RaftStatus.Peer::seen))
                 .anyMatch(seen -> seen.nodeId().equals(member.nodeId()) && !seen.matches(member));
     }
+
     /** Whether the cluster would stay available, and why. */
     record Judgement(boolean safe, String reason) {}
 

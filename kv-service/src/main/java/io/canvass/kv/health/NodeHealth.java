@@ -1,7 +1,6 @@
 package io.canvass.kv.health;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,7 +14,6 @@ import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.members.Members;
 import io.canvass.kv.overview.Tolerance;
 import io.canvass.kv.replica.Alarms;
-import io.canvass.kv.replica.Impairments;
 import io.canvass.kv.replica.NodeAlarms;
 import io.canvass.kv.replica.NodeGate;
 import io.canvass.kv.replica.RaftAccess;
@@ -144,9 +142,11 @@ public final class NodeHealth implements NodeAlarms, Outages, AutoCloseable {
 
     /** As far as this node knows without asking the others. */
     Tolerance tolerance(RaftStatus status) {
-        Map<String, Tolerance.Fault> impaired = new HashMap<>();
-        Impairments.ofMembers(raft).forEach((id, text) -> impaired.put(id, Tolerance.Fault.of(text)));
-        return voters.tolerance(status, impaired).withBroken(links.lasting());
+        return voters.toReport(raft, status, links, Map.of());
+    }
+
+    Host host() {
+        return thread.host();
     }
 
     public BrokenLinks links() {
