@@ -73,11 +73,12 @@ class HeldLogTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"4000,4"})
+    @CsvSource({"4000,4", "100000,15"})
     void aMemberThatIsSlowForAMomentNeedsNoSecondSnapshotIfThereIsSpace(int spareEntries, int seconds) {
         start(spareEntries);
         beginSnapshot();
-        run.congestLinks(member, 100_000, () -> 0);
+        // This takes long enough for the member to count as far behind. Only its catch-up keeps its entries then.
+        run.strike(member, ServerFault.APPENDS_LOST);
         write(seconds);
         run.repair(member);
         write(2);
