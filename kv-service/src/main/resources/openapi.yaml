@@ -2233,6 +2233,7 @@ components:
         cause: {type: string, examples: [LEADER_GONE]}
         reason: {type: string}
         leaderlessMs: {type: integer, format: int64}
+        unconfirmed: {type: boolean, description: Other members may have had a leader in that time}
         candidate: {type: string, description: The node whose pre-votes failed}
         rounds: {type: array, items: {type: object}, description: 'Each with candidate, phase, epoch, outcome, count and answers'}
     NodeId:

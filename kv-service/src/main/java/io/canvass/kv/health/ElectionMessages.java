@@ -7,17 +7,23 @@ import io.canvass.raft.core.RoundSummary;
 import io.canvass.raft.core.VoteRefusal;
 import io.canvass.raft.runtime.Election;
 import io.canvass.raft.runtime.ElectionStory;
+import io.canvass.raft.runtime.Lapse;
 import io.canvass.raft.runtime.VoteAnswer;
 
 /** Converts the replica's records of elections into the message that its peers merge. */
 final class ElectionMessages {
     private ElectionMessages() {}
 
-    static ElectionsReport.Builder of(List<Election> elections, List<VoteAnswer> answers) {
+    static ElectionsReport.Builder of(List<Election> elections, List<VoteAnswer> answers, List<Lapse> lapses) {
         ElectionsReport.Builder report = ElectionsReport.newBuilder();
         elections.forEach(election -> report.addElections(election(election)));
         answers.forEach(answer -> report.addAnswers(answer(answer)));
-        return report;
+        lapses.forEach(lapse -> report.addLapses(ElectionsReport.Lapse.newBuilder()
+                .setBegunMillis(lapse.begunAtMillis())
+                .setTookMillis(lapse.tookMillis())
+                .setEpoch(lapse.epoch())
+                .setLed(lapse.led())));
+        return report.setLapsesSinceMillis(lapses.size() < Lapse.MAX_KEPT ? 0 : lapses.getFirst().begunAtMillis());
     }
 
     private static ElectionsReport.Election election(Election election) {

@@ -71,9 +71,9 @@ final class NodeReporter implements Reporter {
 
     @Override
     public ElectionsReport elections() {
-        return ElectionMessages.of(raft.elections(), raft.voteAnswers())
+        return ElectionMessages.of(raft.elections(), raft.voteAnswers(), raft.lapses())
                 .setLeader(leader(health.nodeStatus()))
-                .setNowMillis(System.currentTimeMillis())
+                .setNowMillis(health.host().currentTimeMillis())
                 .build();
     }
 

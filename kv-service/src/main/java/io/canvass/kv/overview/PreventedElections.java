@@ -7,10 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
-import java.util.function.LongFunction;
 
 import io.canvass.kv.overview.Journals.Reply;
 import io.canvass.kv.overview.Journals.Sighting;
+import io.canvass.kv.overview.Journals.Term;
 import io.canvass.proto.kv.v1.ElectionsReport;
 import org.jspecify.annotations.Nullable;
 
@@ -23,20 +23,25 @@ final class PreventedElections {
 
     private final List<Series> parts = new ArrayList<>();
 
+    /** A time in which one leader served without a break. A series ends with its period. */
+    record Period(Term term, long gapsBefore) {}
+
     private static final class Series {
         final String candidate;
-        final long epoch;
+        final Period period;
         final String firstRound;
         final long firstMillis;
         final Rounds rounds = new Rounds();
+        /** By voter, the refused rounds that the candidate's records lack. */
+        final Map<String, Long> unrecorded = new TreeMap<>();
         long lastMillis;
         /** The candidate's first record; null if only voters saw the series. */
         @Nullable Sighting sighting;
         boolean campaigning;
 
-        Series(String candidate, long epoch, String firstRound, long firstMillis, long lastMillis) {
+        Series(String candidate, Period period, String firstRound, long firstMillis, long lastMillis) {
             this.candidate = candidate;
-            this.epoch = epoch;
+            this.period = period;
             this.firstRound = firstRound;
             this.firstMillis = firstMillis;
             this.lastMillis = lastMillis;
@@ -44,65 +49,78 @@ final class PreventedElections {
 
         void absorb(Series later) {
             rounds.addAll(later.rounds);
+            later.unrecorded.forEach((voter, count) -> unrecorded.merge(voter, count, Long::sum));
             lastMillis = Math.max(lastMillis, later.lastMillis);
             sighting = sighting == null ? later.sighting : sighting;
             campaigning |= later.campaigning;
         }
+
+        long count() {
+            return rounds.count() + unrecorded.values().stream().reduce(0L, Math::max);
+        }
     }
 
-    /** @param failed at least one round, oldest first */
-    void add(Sighting sighting, List<ElectionsReport.Round> failed, long omitted) {
-        ElectionsReport.Round first = failed.getFirst();
-        Series series = new Series(
-                sighting.node(), first.getEpoch(), first.getBoot() + "." + first.getSequence(), sighting.endOf(first), sighting.endOf(failed.getLast()));
-        series.sighting = sighting;
-        series.campaigning = !sighting.isOver();
-        failed.forEach(round -> series.rounds.add(sighting, round));
-        series.rounds.addOmitted(omitted);
+    void add(Period period, Sighting by, ElectionsReport.Round failed) {
+        String id = failed.getBoot() + "." + failed.getSequence();
+        begin(period, by, id, by.endOf(failed), by.endOf(failed)).rounds.add(by, failed);
+    }
+
+    void addOmitted(Period period, Sighting by, String firstRound, long firstMillis, long lastMillis, long count) {
+        begin(period, by, firstRound, firstMillis, lastMillis).rounds.addOmitted(count);
+    }
+
+    private Series begin(Period period, Sighting by, String firstRound, long firstMillis, long lastMillis) {
+        Series series = new Series(by.node(), period, firstRound, firstMillis, lastMillis);
+        series.sighting = by;
+        series.campaigning = !by.isOver();
         parts.add(series);
+        return series;
     }
 
-    void add(Reply refusal) {
+    /** @param recorded whether the candidate's own records count these rounds */
+    void add(Period period, Reply refusal, boolean recorded) {
         ElectionsReport.Answer answer = refusal.answer();
-        Series series = new Series(
-                answer.getCandidate(), answer.getEpoch(), answer.getBoot() + "." + answer.getFirstSequence(), refusal.firstMillis(), refusal.lastMillis());
+        Series series = new Series(answer.getCandidate(), period, answer.getBoot() + "." + answer.getFirstSequence(),
+                refusal.firstMillis(), refusal.lastMillis());
         series.rounds.add(refusal);
+        series.unrecorded.put(refusal.voter(), recorded ? 0 : answer.getCount());
         parts.add(series);
     }
 
-    /** @param leaderAt the winner of the last known election before a time */
-    List<Timeline.Item> items(Journals journals, LongFunction<Optional<String>> leaderAt) {
+    /** @param gaps the number of times without a leader until now */
+    List<Timeline.Item> items(Journals journals, long gaps) {
         parts.sort(Comparator.<Series, String>comparing(part -> part.candidate).thenComparingLong(part -> part.firstMillis));
         List<Series> joined = new ArrayList<>();
         for (Series part : parts) {
-            Series last = joined.isEmpty() ? null : joined.getLast();
-            if (last != null && last.candidate.equals(part.candidate) && continues(last, part)) {
-                last.absorb(part);
+            if (!joined.isEmpty() && continues(joined.getLast(), part)) {
+                joined.getLast().absorb(part);
             } else {
                 joined.add(part);
             }
         }
-        return joined.stream().map(series -> item(series, journals, leaderAt)).toList();
+        // A voter may also refuse a pre-vote that the candidate wins.
+        return joined.stream().filter(series -> series.count() > 0)
+                .map(series -> item(series, journals, gaps)).toList();
     }
 
     private static boolean continues(Series series, Series part) {
-        return part.firstMillis <= series.lastMillis + (series.epoch == part.epoch ? MAX_PAUSE_MILLIS : 0);
+        return series.candidate.equals(part.candidate) && series.period.equals(part.period)
+                && part.firstMillis <= series.lastMillis + MAX_PAUSE_MILLIS;
     }
 
-    private static Timeline.Item item(Series series, Journals journals, LongFunction<Optional<String>> leaderAt) {
-        boolean lasts = (series.campaigning && journals.hasLeader()) || journals.nowMillis() - series.lastMillis < QUIET_MILLIS;
-        String leader = leaderAt.apply(series.lastMillis).or(() -> journals.leaderOf(series.epoch)).orElse("");
+    private static Timeline.Item item(Series series, Journals journals, long gaps) {
+        boolean lasts = series.period.gapsBefore() == gaps
+                && ((series.campaigning && journals.hasLeader())
+                        || journals.nowMillis() - series.lastMillis < QUIET_MILLIS);
+        Term term = series.period.term();
         Rounds.Listed rounds = series.rounds.list(journals.replies(), _ -> false);
-        List<Timeline.Refusal> refusals = refusals(series.rounds.replies());
-        Map<String, Long> byVoter = new TreeMap<>();
-        refusals.forEach(refusal -> byVoter.merge(refusal.voter(), refusal.count(), Long::sum));
         return new Timeline.Prevented(
                 new Timeline.Course("prevented-" + series.candidate + "-" + series.firstRound, series.firstMillis,
-                        lasts ? OptionalLong.empty() : OptionalLong.of(series.lastMillis), series.epoch, leader,
+                        lasts ? OptionalLong.empty() : OptionalLong.of(series.lastMillis), term.epoch(), term.leader(),
                         Optional.ofNullable(series.sighting).flatMap(Sighting::cause), rounds.rounds(), rounds.omitted()),
                 series.candidate,
-                byVoter.values().stream().reduce(series.rounds.count(), Math::max),
-                refusals);
+                series.count(),
+                refusals(series.rounds.replies()));
     }
 
     private static List<Timeline.Refusal> refusals(List<Reply> replies) {

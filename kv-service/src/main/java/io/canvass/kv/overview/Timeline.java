@@ -15,16 +15,21 @@ public record Timeline(Survey survey, List<Item> items) {
         return new Timeline(survey, new TimelineMerge(new Journals(survey)).items());
     }
 
-    /** An election, or a series of pre-votes that led to none. */
+    /** A time without a leader, or a series of pre-votes that failed while one leader served. */
     public sealed interface Item {
         Course course();
     }
 
     /**
+     * A time without a leader. If the former leader has returned, the epoch is the same.
+     *
      * @param leaderlessMillis empty if the cluster had no leader before
      * @param seenBy the member whose cause and times are shown
+     * @param unconfirmed whether too few records are available to rule out that others had a leader in that time
      */
-    public record Election(Course course, String formerLeader, long formerEpoch, OptionalLong leaderlessMillis, String seenBy) implements Item {}
+    public record Election(
+            Course course, String formerLeader, long formerEpoch, OptionalLong leaderlessMillis, String seenBy,
+            boolean unconfirmed) implements Item {}
 
     /**
      * @param count the number of failed pre-vote rounds

@@ -16,6 +16,7 @@ import io.canvass.raft.progress.Impairment;
 import io.canvass.raft.progress.internal.Links;
 import io.canvass.raft.runtime.Applied;
 import io.canvass.raft.runtime.Election;
+import io.canvass.raft.runtime.Lapse;
 import io.canvass.raft.runtime.Leadership;
 import io.canvass.raft.runtime.RaftStatus;
 import io.canvass.raft.runtime.ReplicaQueues;
@@ -103,6 +104,11 @@ public interface RaftAccess extends AutoCloseable {
 
     /** The most recent answers to other nodes' vote requests, oldest first. */
     List<VoteAnswer> voteAnswers();
+
+    /** The most recent times out of contact that {@link #elections} lacks, oldest first. */
+    default List<Lapse> lapses() {
+        return List.of();
+    }
 
     /** The lengths of this replica's queues. */
     ReplicaQueues queues();

@@ -35,6 +35,13 @@ final class Reports {
         return ElectionsReport.newBuilder().setNowMillis(NOW).setLeader(leader);
     }
 
+    /** A member that has followed kv-1 in epoch 6 since its start. */
+    static ElectionsReport.Builder loyal() {
+        return following("kv-1").setLapsesSinceMillis(0).addElections(ElectionsReport.Election.newBuilder()
+                .setBegunMillis(100).setTookMillis(10).setCause("STARTED")
+                .setFormerEpoch(6).setLeader("kv-1").setEpoch(6));
+    }
+
     /** kv-1 led epoch 6, and was last heard a second before the election began. */
     static ElectionsReport.Election.Builder lost(long atMillis) {
         return ElectionsReport.Election.newBuilder().setBegunMillis(atMillis).setLeaderlessBeforeMillis(1000)

@@ -12,6 +12,7 @@ import static io.canvass.kv.overview.Reports.answer;
 import static io.canvass.kv.overview.Reports.down;
 import static io.canvass.kv.overview.Reports.following;
 import static io.canvass.kv.overview.Reports.lost;
+import static io.canvass.kv.overview.Reports.loyal;
 import static io.canvass.kv.overview.Reports.member;
 import static io.canvass.kv.overview.Reports.round;
 import static io.canvass.kv.overview.Reports.survey;
@@ -87,15 +88,18 @@ class TimelineTest {
         ElectionsReport.Election.Builder alone = lost(5000).setCause("QUORUM_LOST").setTookMillis(60_000).setLeader("kv-2").setEpoch(7)
                 .setOmittedRounds(30);
         for (int i = 1; i <= 12; i++) {
-            alone.addRounds(round(i, 5000 + 5000L * i, "TIMED_OUT").addGrantedBy("kv-1").addUnanswered("kv-2"));
+            alone.addRounds(round(i <= 4 ? i : i + 30, 5000 + 5000L * i, "TIMED_OUT")
+                    .addGrantedBy("kv-1").addUnanswered("kv-2"));
         }
 
-        List<Timeline.Item> items = items(member(1, following("kv-2").addElections(alone)), member(2, winner()));
+        List<Timeline.Item> items = items(member(1, following("kv-2").addElections(alone)),
+                member(2, winner().setLapsesSinceMillis(0)));
 
         assertThat(items).hasSize(2);
         assertThat(((Timeline.Election) items.getLast()).leaderlessMillis()).hasValue(1040);
         assertThat(((Timeline.Prevented) items.getFirst()).count()).isEqualTo(42);
         assertThat(items.getFirst().course().leader()).isEqualTo("kv-2");
+        assertThat(items.getFirst().course().epoch()).isEqualTo(7);
         assertThat(rounds(items.getFirst())).containsExactly("12x kv-1 pre TIMED_OUT, kv-1 GRANTED, kv-2 SILENT");
     }
 
@@ -121,7 +125,7 @@ class TimelineTest {
             candidate.addElections(lost(at).setTookMillis(2).setLeader("kv-1")
                     .addRounds(round(i, at, "LEADER_NAMED").putRefusedBy("kv-2", "LEADER_ALIVE")));
         }
-        ElectionsReport.Builder voter = following("kv-1").addAnswers(
+        ElectionsReport.Builder voter = loyal().addAnswers(
                 answer("kv-3", 1, NOW - 500_000).setRefusal("LEADER_ALIVE").setLastSequence(500).setCount(500).setLastMillis(NOW - 1000));
 
         List<Timeline.Item> items = items(member(2, voter), member(3, candidate));
@@ -136,7 +140,7 @@ class TimelineTest {
 
     @Test
     void refusalsRemainAfterTheCandidateIsGone() {
-        ElectionsReport.Builder voter = following("kv-1")
+        ElectionsReport.Builder voter = loyal()
                 .addAnswers(answer("kv-3", 1, 5000).setRefusal("LEADER_ALIVE"))
                 .addAnswers(answer("kv-3", 2, 500_000).setRefusal("LEADER_ALIVE"));
 
@@ -154,7 +158,7 @@ class TimelineTest {
         assertThat(election.course().endedMillis()).isEmpty();
         assertThat(election.leaderlessMillis()).hasValue(10_000);
 
-        assertThat(items(member(2, following("kv-1")), alone)).singleElement().isInstanceOf(Timeline.Prevented.class);
+        assertThat(items(member(2, loyal()), alone)).singleElement().isInstanceOf(Timeline.Prevented.class);
     }
 
     @Test

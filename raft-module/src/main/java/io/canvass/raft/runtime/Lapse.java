@@ -1,13 +1,14 @@
 package io.canvass.raft.runtime;
 
 /**
- * A time of more than an election timeout in which a leader had no contact with a majority, and after which it still
- * led. That happens if its process was paused while the others could not elect another leader.
+ * A time of more than an election timeout in which a replica was out of contact, and of which it has no
+ * {@link Election}. The usual reason is a pause of its process.
  *
- * @param begunAtMillis the last contact before it, in wall-clock milliseconds since 1970
- * @param tookMillis the time until the next contact
+ * @param led true if the replica led without contact with a majority, and still led afterwards. False if it did not
+ *     lead, and did not run
+ * @param begunAtMillis in wall-clock milliseconds since 1970
  */
-public record Lapse(long epoch, long begunAtMillis, long tookMillis) {
+public record Lapse(long epoch, boolean led, long begunAtMillis, long tookMillis) {
     /** A replica keeps this many. */
     public static final int MAX_KEPT = 64;
 }

@@ -67,7 +67,7 @@ final class StatusBoard {
     // ---- core thread
 
     void publishIfDue(RaftCore core, long now) {
-        loopNanos = now;
+        ran(now);
         Snapshot last = snapshot;
         if (last == null
                 || now - last.atNanos() >= PUBLISH_EVERY_NANOS
@@ -79,7 +79,7 @@ final class StatusBoard {
     }
 
     void publish(RaftCore core, long now) {
-        loopNanos = now;
+        ran(now);
         CoreStatus status = core.status();
         if (status.leaderContactNanos() != NEVER) {
             lastContactNanos = status.leaderContactNanos();
@@ -87,8 +87,10 @@ final class StatusBoard {
         Leadership leadership = new Leadership(
                 status.leader(), status.hardState().epoch(), status.role() == RoleName.LEADER);
         Snapshot last = snapshot;
-        if (last != null && leadership.here() && leadership.equals(last.leadership())) {
-            recordLapse(last.core(), status, now);
+        // A sole voter needs no contact.
+        if (last != null && leadership.here() && leadership.equals(last.leadership())
+                && last.core().configuration().majority() > 1) {
+            recordLapse(leadership, last.core().leaderContactNanos(), status.leaderContactNanos(), now);
         }
         snapshot = new Snapshot(status, core.configurations(), leadership, now);
         if (leadership.here()) {
@@ -96,14 +98,19 @@ final class StatusBoard {
         }
     }
 
-    /** A sole voter needs no contact. */
-    private void recordLapse(CoreStatus before, CoreStatus after, long now) {
-        long sinceNanos = before.leaderContactNanos();
-        long nanos = after.leaderContactNanos() - sinceNanos;
-        if (nanos > config.electionTimeoutNanos() && before.configuration().majority() > 1) {
+    private void ran(long now) {
+        Snapshot last = snapshot;
+        if (last != null && !last.leadership().here()) {
+            recordLapse(last.leadership(), loopNanos, now, now);
+        }
+        loopNanos = now;
+    }
+
+    private void recordLapse(Leadership during, long fromNanos, long toNanos, long now) {
+        if (toNanos - fromNanos > config.electionTimeoutNanos()) {
             List<Lapse> all = new ArrayList<>(lapses);
-            long begunAtMillis = host.currentTimeMillis() - ageMillis(now, sinceNanos);
-            all.add(new Lapse(after.hardState().epoch(), begunAtMillis, nanos / 1_000_000));
+            long begunAtMillis = host.currentTimeMillis() - ageMillis(now, fromNanos);
+            all.add(new Lapse(during.epoch(), during.here(), begunAtMillis, ageMillis(toNanos, fromNanos)));
             lapses = List.copyOf(all.subList(Math.max(0, all.size() - Lapse.MAX_KEPT), all.size()));
         }
     }

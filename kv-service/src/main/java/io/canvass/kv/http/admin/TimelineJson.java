@@ -40,6 +40,9 @@ final class TimelineJson {
                 json.writeNumberProperty("formerEpoch", election.formerEpoch());
                 election.leaderlessMillis().ifPresent(millis -> json.writeNumberProperty("leaderlessMs", millis));
                 json.writeStringProperty("seenBy", election.seenBy());
+                if (election.unconfirmed()) {
+                    json.writeBooleanProperty("unconfirmed", true);
+                }
                 refusals(json, List.of());
             }
             case Timeline.Prevented prevented -> {

@@ -113,7 +113,7 @@ function ballot({ voter, answer, detail, late }, candidate) {
  * @param {Election} election
  * @param {string} tone
  */
-function result({ kind, leader, candidate = '', epoch, startedAt, endedAt, refusals }, tone) {
+function result({ kind, leader, candidate = '', epoch, formerEpoch, startedAt, endedAt, refusals }, tone) {
     const offset = endedAt ? `+${duration(Date.parse(endedAt) - Date.parse(startedAt))}` : 'now';
     if (kind === 'prevented') {
         return step(offset, tone, html`
@@ -121,7 +121,8 @@ function result({ kind, leader, candidate = '', epoch, startedAt, endedAt, refus
             ${refusals.map(({ voter, count: times, detail }) => html`<p>${text(`${voter} refused ${count(times, 'time')}: ${detail}`)}</p>`)}
             <p>Without Pre-Vote, ${text(candidate)} would have raised the epoch and forced an election.</p>`);
     }
+    const verb = epoch === formerEpoch ? 'returned as' : 'became';
     return step(offset, tone, leader
-        ? html`<h3>${text(leader)} became the leader of epoch ${number(epoch)}</h3>`
+        ? html`<h3>${text(leader)} ${verb} the leader of epoch ${number(epoch)}</h3>`
         : html`<h3>Waiting for a majority</h3><p>A failed pre-vote changes nothing, so the nodes keep asking.</p>`);
 }

@@ -23,6 +23,8 @@ import { widestView } from '../core/servers.js';
  * @property {string} [formerLeader]
  * @property {number} [formerEpoch]
  * @property {number} [leaderlessMs]
+ * @property {string} [seenBy] the member whose times are shown
+ * @property {boolean} [unconfirmed] whether other members may have had a leader in that time
  * @property {string} [candidate] whose pre-votes failed, if the election was prevented
  * @property {number} [count] how many of them failed
  * @property {string} [cause]

@@ -58,14 +58,20 @@ export function outcome({ outcome: code }) {
  * @param {Election} election
  * @returns {{title: string, cost: string, tone: string, icon: import('../parts/icons.js').IconName}}
  */
-export function headline({ kind, leader, formerLeader, candidate, leaderlessMs, count: attempts = 1 }) {
+export function headline(election) {
+    const { kind, leader, formerLeader, candidate, leaderlessMs, seenBy, unconfirmed, count: attempts = 1 } = election;
     if (kind === 'prevented') {
         const title = `Election prevented${leader ? `: ${leader} stayed leader` : ''}`;
         return { title, cost: `${candidate} failed ${count(attempts, 'pre-vote')}`, tone: 'ok', icon: 'shield' };
     }
-    const cost = leaderlessMs === undefined ? '' : `${duration(leaderlessMs)} without a leader`;
+    const witness = unconfirmed ? `, as ${seenBy} saw it` : '';
+    const cost = leaderlessMs === undefined ? '' : `${duration(leaderlessMs)} without a leader${witness}`;
     if (!leader) {
         return { title: 'No leader elected yet', cost, tone: 'warn', icon: 'clock' };
+    }
+    if (election.epoch === election.formerEpoch) {
+        const title = unconfirmed ? `${seenBy} heard ${leader} again` : `Outage: ${leader} returned as leader`;
+        return { title, cost, tone: 'warn', icon: 'clock' };
     }
     const title = !formerLeader ? `${leader} was elected`
         : formerLeader === leader ? `${leader} was elected again`
