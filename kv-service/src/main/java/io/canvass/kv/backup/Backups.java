@@ -30,6 +30,7 @@ import io.canvass.kv.tasks.Progress;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.runtime.RateBound;
 import io.canvass.raft.runtime.StateCopy;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.util.FileSystemUtils;
@@ -53,6 +54,8 @@ public final class Backups {
     private final LongSupplier nanos;
     private final Semaphore making = new Semaphore(1);
     private final Semaphore checking = new Semaphore(1);
+    private volatile @Nullable TransferPause latest;
+    private volatile boolean comparing;
     private volatile boolean closed;
 
     /**
@@ -333,9 +336,14 @@ public final class Backups {
         public boolean matches(InputStream stored) throws IOException, InterruptedException {
             MessageDigest digest = SnapshotFormat.sha256();
             byte[] chunk = new byte[CHUNK_BYTES];
-            for (int read = stored.read(chunk); read >= 0; read = stored.read(chunk)) {
-                turn.await(read);
-                digest.update(chunk, 0, read);
+            comparing = true;
+            try {
+                for (int read = stored.read(chunk); read >= 0; read = stored.read(chunk)) {
+                    turn.await(read);
+                    digest.update(chunk, 0, read);
+                }
+            } finally {
+                comparing = false;
             }
             return Bytes.wrap(digest.digest()).equals(sha256.orElseThrow());
         }
@@ -357,10 +365,17 @@ public final class Backups {
     /** Enforces the rate and time limits of one snapshot. Not thread-safe. */
     private final class Turn {
         private final RateBound rate = new RateBound(limits.bytesPerSecond());
-        private final long startNanos = nanos.getAsLong();
+        private final TransferPause pause = new TransferPause(() -> !closed && source.pausesTransfers(), nanos);
+        private long startNanos = nanos.getAsLong();
         private boolean warned;
 
+        Turn() {
+            latest = pause;
+        }
+
         void await(int bytes) throws IOException, InterruptedException {
+            // The leader's pauses do not count against the time limit.
+            startNanos += pause.await(bytes);
             long now = nanos.getAsLong();
             long wait = rate.waitNanos(now, bytes);
             if (now + wait - startNanos > limits.maxDuration().toNanos()) {
@@ -416,6 +431,12 @@ public final class Backups {
         };
     }
 
+    /** Whether a snapshot may be on this node's link. Does not block. */
+    public boolean isSending() {
+        TransferPause pause = latest;
+        return (making.availablePermits() == 0 || comparing) && (pause == null || !pause.hasDrained());
+    }
+
     /** The time limit for one snapshot. */
     public Duration maxDuration() {
         return limits.maxDuration();
@@ -446,6 +467,11 @@ public final class Backups {
         /** The disk space that temporary files may still take; negative if they must give some back. */
         default long spareBytes() {
             return Long.MAX_VALUE;
+        }
+
+        /** Whether snapshots must wait, because the leader measures its link. */
+        default boolean pausesTransfers() {
+            return false;
         }
 
         /** Returns a check of whether the writes from now on are filling the disk. */

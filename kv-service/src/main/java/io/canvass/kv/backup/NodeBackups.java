@@ -40,6 +40,11 @@ public record NodeBackups(Backups requested, ScheduledBackups scheduled) impleme
         }
     }
 
+    /** Whether a backup or download may be on this node's link. Does not block. */
+    public boolean isSending() {
+        return requested.isSending() || scheduled.isSending();
+    }
+
     @Override
     public void close() {
         scheduled.close();
@@ -82,6 +87,11 @@ public record NodeBackups(Backups requested, ScheduledBackups scheduled) impleme
         @Override
         public BooleanSupplier watchWrites() {
             return replica.store().space().watchWrites();
+        }
+
+        @Override
+        public boolean pausesTransfers() {
+            return replica.pausesTransfers();
         }
 
         @Override

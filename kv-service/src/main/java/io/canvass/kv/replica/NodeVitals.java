@@ -2,7 +2,7 @@ package io.canvass.kv.replica;
 
 import java.time.Duration;
 import java.util.OptionalLong;
-import java.util.function.LongSupplier;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 import io.canvass.raft.runtime.ApplicationVitals;
@@ -13,11 +13,11 @@ public final class NodeVitals implements ApplicationVitals {
     private final ForwardProgress sending;
     private final ForwardService receiving;
     private final Supplier<OptionalLong> cpuNanos;
-    private final LongSupplier backupBytes;
+    private final BooleanSupplier sendsBackup;
 
     NodeVitals(SpaceGuard space, ForwardProgress sending, ForwardService receiving, Supplier<OptionalLong> cpuNanos,
-            LongSupplier backupBytes) {
-        this.backupBytes = backupBytes;
+            BooleanSupplier sendsBackup) {
+        this.sendsBackup = sendsBackup;
         this.cpuNanos = cpuNanos;
         this.space = space;
         this.sending = sending;
@@ -45,8 +45,8 @@ public final class NodeVitals implements ApplicationVitals {
     }
 
     @Override
-    public long transferBytes() {
-        return backupBytes.getAsLong();
+    public boolean isSending() {
+        return sendsBackup.getAsBoolean();
     }
 
     @Override

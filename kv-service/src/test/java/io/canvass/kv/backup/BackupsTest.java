@@ -13,7 +13,9 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 
 import io.canvass.kv.store.KvStore;
 import io.canvass.kv.tasks.Progress;
@@ -102,6 +104,38 @@ class BackupsTest {
                 assertThatThrownBy(() -> backup.writeTo(OutputStream.nullOutputStream()))
                         .hasMessageContaining("too little free space to keep a copy");
             }
+        }
+    }
+
+    @Test
+    void aDownloadWaitsForTheLeadersPauseWhichDoesNotCountAgainstItsTimeLimit() throws Exception {
+        try (KvStore store = KvStore.open(temporary.resolve("store"))) {
+            Random random = new Random(1);
+            String value = random.ints(1 << 20, '!', '~').mapToObj(Character::toString).collect(Collectors.joining());
+            store.apply(List.of(Copies.put(1, "large", value)));
+            AtomicLong now = new AtomicLong();
+            long pauseNanos = Duration.ofSeconds(8).toNanos();
+            Backups.Source source = new Backups.Source() {
+                @Override
+                public StateCopy copy() throws IOException, InterruptedException {
+                    return Copies.of(store, copies()).copy();
+                }
+
+                @Override
+                public boolean pausesTransfers() {
+                    return now.get() < pauseNanos && now.addAndGet(pauseNanos / 8) > 0;
+                }
+            };
+            Backups.Limits limits = new Backups.Limits(0, Duration.ofSeconds(3), 1);
+            Backups backups = new Backups(source, () -> Copies.CLUSTER, "kv-1", limits, temporary.resolve("unpacked"),
+                    Copies.CLOCK, now::get);
+            try (Backups.Backup backup = backups.beginWithoutDigest()) {
+                assertThat(backups.isSending()).isTrue();
+                backup.writeTo(OutputStream.nullOutputStream());
+            }
+
+            assertThat(now).hasValue(pauseNanos);
+            assertThat(backups.isSending()).isFalse();
         }
     }
 

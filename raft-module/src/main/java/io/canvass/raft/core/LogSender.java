@@ -1,6 +1,8 @@
 package io.canvass.raft.core;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Decides what the leader sends to each peer and when: probes, appends, heartbeats, commit notices and snapshots. An
@@ -10,6 +12,8 @@ final class LogSender {
     /** No entries are kept for a peer that is silent for so many election timeouts. A detour takes far fewer. */
     static final int SILENT_TIMEOUTS = 30;
 
+    private static final int SLICES_OF_HELD_APPEND = 8;
+
     private final ReplicaState state;
     private final ReplicaLog log;
     private final RaftConfig config;
@@ -18,6 +22,10 @@ final class LogSender {
     private long commitNoticeNanos = Outcome.NEVER;
     /** The same for the peers on which callers wait. */
     private long promptNoticeNanos = Outcome.NEVER;
+    /** See {@link Input.Throttle}. */
+    private long limitBytes = InFlight.NO_LIMIT;
+    /** The last entry that the limit may have held back. */
+    private long heldUpTo;
 
     LogSender(ReplicaState state, LeaderState leader) {
         this.state = state;
@@ -29,6 +37,24 @@ final class LogSender {
     /** When {@link #onTime} is next due. */
     long deadlineNanos() {
         return Math.min(commitNoticeNanos, promptNoticeNanos);
+    }
+
+    void throttle(long bytes) {
+        if (bytes != limitBytes) {
+            limitBytes = bytes;
+            heldUpTo = log.lastIndex();
+            pumpAll();
+        }
+    }
+
+    InFlight inFlight() {
+        Map<String, Long> bytes = new HashMap<>();
+        leader.peers().forEach(peer -> bytes.put(peer.key().nodeId(), peer.inflightBytes()));
+        boolean holdsWrites = limitBytes == 0
+                && log.commitIndex() < log.lastIndex()
+                && leader.reachedByMajority(peer -> peer.inflightBytes() > 0 ? peer.next() - 1 : 0, log.lastIndex())
+                        <= log.commitIndex();
+        return new InFlight(bytes, limitBytes, holdsWrites);
     }
 
     void pumpAll() {
@@ -57,7 +83,8 @@ final class LogSender {
             probe(peer);
             return;
         }
-        while (peer.next() <= log.lastIndex() && peer.hasRoom(config) && !peer.isReadingLog()) {
+        while (peer.next() <= log.lastIndex() && peer.hasRoom(config) && !peer.isReadingLog()
+                && peer.inflightBytes() < limitBytes) {
             if (!log.inMemory(peer.next())) {
                 peer.startedReadingLog();
                 long to = Math.min(log.durableIndex(), log.firstCachedIndex() - 1);
@@ -65,7 +92,10 @@ final class LogSender {
                         peer.key(), peer.session(), peer.next(), Math.max(peer.next(), to), config.maxAppendBytes()));
                 return;
             }
-            send(peer, log.slice(peer.next(), log.lastIndex(), config.maxAppendBytes()));
+            // On a narrow link, one large append of all held entries would look like a stall.
+            boolean held = limitBytes != InFlight.NO_LIMIT || peer.next() <= heldUpTo;
+            int maxBytes = Math.max(1, config.maxAppendBytes() / (held ? SLICES_OF_HELD_APPEND : 1));
+            send(peer, log.slice(peer.next(), log.lastIndex(), maxBytes));
         }
         if (lacksCommit(peer)) {
             noticeCommit(peer);
@@ -147,8 +177,9 @@ final class LogSender {
         if (peer.probeOutstanding()) {
             return;
         }
-        boolean bears =
-                peer.mayProbeWithEntries() && peer.next() <= log.lastIndex() && log.inMemory(peer.next());
+        // A probe's entries do not count as in flight, so they would escape the limit.
+        boolean bears = limitBytes == InFlight.NO_LIMIT
+                && peer.mayProbeWithEntries() && peer.next() <= log.lastIndex() && log.inMemory(peer.next());
         List<Entry> entries = bears ? log.slice(peer.next(), log.lastIndex(), config.maxAppendBytes()) : List.of();
         peer.probeSent(peer.next() - 1 + entries.size());
         append(peer, Lane.DATA, log.position(peer.next() - 1), entries);

@@ -242,6 +242,10 @@ final class Progress {
                 && (inflight.isEmpty() || inflightBytes < config.maxInflightBytes());
     }
 
+    long inflightBytes() {
+        return inflightBytes;
+    }
+
     boolean isStuckSince(long deadline) {
         return !inflight.isEmpty() && inflight.getFirst().sentAtNanos() <= deadline;
     }

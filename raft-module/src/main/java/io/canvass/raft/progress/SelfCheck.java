@@ -8,7 +8,6 @@ import java.util.function.Function;
 
 import io.canvass.raft.core.CoreStatus;
 import io.canvass.raft.core.RoleName;
-import io.canvass.raft.progress.internal.SpeedReport;
 
 /**
  * Turns a replica's measurements into its {@link Vitals}. A stall counts from the time at which another voter got further,
@@ -25,6 +24,7 @@ public final class SelfCheck {
      * @param readStalledNanos how long the application's reads of the state have been stalled
      * @param cpuNanos the CPU time of the process since its start
      * @param declared see {@link Impairment#DECLARED}
+     * @param holdsWrites whether the commits wait for a {@link Pause}
      */
     public record Measurements(
             long appliedIndex,
@@ -34,7 +34,8 @@ public final class SelfCheck {
             long unansweredNanos,
             long readStalledNanos,
             OptionalLong cpuNanos,
-            boolean declared) {}
+            boolean declared,
+            boolean holdsWrites) {}
 
     private final Timing timing;
     private final long starts;
@@ -81,10 +82,12 @@ public final class SelfCheck {
                 applying.observe(measured.appliedIndex(), applicable, now),
                 latency(batches, measured.applyNanos(), now));
         long unanswered = unansweredNanos(core, measured, now);
-        Optional<Impairment> impairment = impairment(core, log, state, unanswered, voters, now).or(() -> ofApplication(measured));
+        boolean commits = core.role() == RoleName.LEADER && !measured.holdsWrites() && couldStore(core, voters);
+        long uncommitted = committing.observe(replicated(core), commits ? core.end().index() : 0, now);
+        Optional<Impairment> impairment =
+                impairment(core, log, state, unanswered, uncommitted, voters, now).or(() -> ofApplication(measured));
         return new Vitals(starts, core.hardState().epoch(), priority, log, state, peers.roundTrips(now), unanswered,
-                cpuPermille(measured, realNanos), impairment, Optional.empty(), peers.observerRoundTrips(now),
-                SpeedReport.NONE);
+                cpuPermille(measured, realNanos), impairment, Optional.empty(), peers.observerRoundTrips(now));
     }
 
     /** How long any voter's calls to the leader, or this leader's entries, had been stuck at the last check. */
@@ -92,7 +95,8 @@ public final class SelfCheck {
         return waitedNanos;
     }
 
-    private Optional<Impairment> impairment(CoreStatus core, Vitals.Stage log, Vitals.Stage state, long unanswered, Voters voters, long now) {
+    private Optional<Impairment> impairment(CoreStatus core, Vitals.Stage log, Vitals.Stage state, long unanswered,
+            long uncommitted, Voters voters, long now) {
         boolean leads = core.role() == RoleName.LEADER;
         long logTrailed = logTrails.observe(log.index(), furthest(voters, Vitals::log), now);
         long furthestApplied = furthest(voters, Vitals::state);
@@ -100,7 +104,6 @@ public final class SelfCheck {
         highestAppliedByOthers = Math.max(highestAppliedByOthers, furthestApplied);
         appliedByOthers.add(highestAppliedByOthers, now);
         behind = !leads && state.index() < appliedByOthers.olderThan(allowedLagNanos(now), now);
-        long uncommitted = committing.observe(replicated(core), leads && couldStore(core, voters) ? core.end().index() : 0, now);
         long complaints = voters.count(voter -> voter.unansweredNanos() >= timing.stuckNanos());
         waitedNanos = voters.reports().values().stream()
                 .mapToLong(Vitals::unansweredNanos)

@@ -10,11 +10,13 @@ import java.util.function.ToLongFunction;
  * @param voters by node ID, the leader and the other voters that can store entries
  * @param mostCpuPermille the most CPU that any voter was seen to use
  * @param turnNanos how long the leader's busiest I/O thread usually needs to serve its sockets once
- * @param queueNanos the part of each round trip with the leader that never counts
+ * @param leaderLinks the most that a round trip with the leader counts for
  */
 record Speeds(
         String leader, Map<String, Vitals> voters, int majority, long mostCpuPermille, long turnNanos,
-        long queueNanos) {
+        Latency leaderLinks) {
+    static final Latency NO_LIMIT = new Latency(Long.MAX_VALUE, Long.MAX_VALUE);
+
     /** A probe can wait for one turn of the I/O thread to be written, one to be flushed, and one for its answer. */
     private static final int TURNS_PER_ROUND_TRIP = 3;
 
@@ -41,8 +43,13 @@ record Speeds(
         }
     }
 
-    Speeds withoutTheLeadersLinks() {
-        return new Speeds(leader, voters, majority, mostCpuPermille, turnNanos, Long.MAX_VALUE);
+    Speeds withTheLeadersLinksAtMost(Latency most) {
+        return new Speeds(leader, voters, majority, mostCpuPermille, turnNanos, most);
+    }
+
+    /** Whether the leader needs longer than this to reach a majority, and this voter far less. */
+    boolean isFarFrom(String voter, long nanos) {
+        return distanceNanos(leader) > nanos && Margin.FAR.separates(distanceNanos(leader), distanceNanos(voter));
     }
 
     /** Load raises the medians, and would follow the leadership. They therefore count only for a starved voter. */
@@ -104,7 +111,7 @@ record Speeds(
                 statistic.applyAsLong(of(one).roundTrips().getOrDefault(other, Latency.UNKNOWN)),
                 statistic.applyAsLong(of(other).roundTrips().getOrDefault(one, Latency.UNKNOWN)));
         boolean atLeader = one.equals(leader) || other.equals(leader);
-        return atLeader ? Math.max(0, nanos - Math.max(loadNanos, queueNanos)) : nanos;
+        return atLeader ? Math.max(0, Math.min(nanos, statistic.applyAsLong(leaderLinks)) - loadNanos) : nanos;
     }
 
     /** A disk that has finished no write recently is taken to be like the leader's. */

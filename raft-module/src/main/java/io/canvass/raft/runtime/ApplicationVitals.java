@@ -32,12 +32,11 @@ public interface ApplicationVitals {
     }
 
     /**
-     * The whole size of a transfer that the application is making because this replica leads, such as a backup;
-     * otherwise 0. Slow links are then no evidence against the leader, for about four times as long as another voter
-     * would need for it.
+     * Whether a large transfer, such as a backup, may be on this host's link. It should wait while
+     * {@link RaftNode#pausesTransfers}. A leader does not judge its link until then, or for a minute.
      */
-    default long transferBytes() {
-        return 0;
+    default boolean isSending() {
+        return false;
     }
 
     /** The CPU time of this process since its start. Without it, a leader that is starved of CPU is taken to be busy, and stays. */

@@ -245,6 +245,7 @@ final class ElectionJournal {
                     Input.LogReadFailed _,
                     Input.PeerLost _,
                     Input.Compact _,
+                    Input.Throttle _,
                     Input.SnapshotInstalled _,
                     Input.StorageFailed _ -> Election.Cause.LEADER_SILENT;
         };

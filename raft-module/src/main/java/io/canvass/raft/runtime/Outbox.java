@@ -6,12 +6,9 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 
-import io.canvass.raft.core.CoreStatus;
 import io.canvass.raft.core.Effect;
-import io.canvass.raft.core.Entry;
 import io.canvass.raft.core.Message;
 import io.canvass.raft.core.Token;
-import io.canvass.raft.progress.internal.OwnTraffic;
 import io.canvass.raft.transport.Transport;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +20,6 @@ final class Outbox {
     private final List<Effect.Send> sends = new ArrayList<>();
     private final Deque<Effect.Send> held = new ArrayDeque<>();
     private long durableToken;
-    private long entryBytes;
     private volatile int heldCount;
 
     Outbox(Transport transport, @Nullable Snapshots snapshots, RaftListener listener) {
@@ -71,26 +67,10 @@ final class Outbox {
         return heldCount;
     }
 
-    OwnTraffic traffic(CoreStatus core) {
-        long last = core.end().index();
-        long arrived = core.peers().stream()
-                .mapToLong(CoreStatus.Peer::matchIndex)
-                .filter(index -> index >= core.logBase())
-                .reduce(core.commitIndex(), Math::min);
-        return snapshots == null
-                ? new OwnTraffic(entryBytes, last, arrived, 0, 0)
-                : new OwnTraffic(entryBytes, last, arrived, snapshots.arrivedBytes(), snapshots.chunkBytes());
-    }
-
     private void transmit(Effect.Send send) {
         Message message = send.message() instanceof Message.SnapshotResponse response && snapshots != null
                 ? snapshots.completed(response)
                 : send.message();
-        if (message instanceof Message.AppendRequest append) {
-            for (Entry entry : append.entries()) {
-                entryBytes += entry.sizeBytes();
-            }
-        }
         transport.send(send.to(), send.lane(), send.correlation(), message);
         listener.messageSent();
     }

@@ -364,7 +364,7 @@ final class SnapshotSender {
         }
     }
 
-    long receivedByPeer() {
+    private long receivedByPeer() {
         synchronized (lock) {
             return received;
         }
@@ -373,6 +373,8 @@ final class SnapshotSender {
     private void awaitTurn(long bytes) throws EndedException, InterruptedException {
         while (line.isPaused()) {
             awaitAnswers(1, limits.answerTimeout());
+            // A stream that nobody asks for is closed.
+            awaitLine();
             pause(this::isOver, LINE_POLL_NANOS);
         }
         long due = clock.getAsLong();

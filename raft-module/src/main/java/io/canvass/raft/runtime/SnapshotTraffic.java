@@ -73,6 +73,10 @@ final class SnapshotTraffic {
         }
     }
 
+    boolean awaitsChunks() {
+        return snapshots != null && snapshots.awaitsChunks();
+    }
+
     /** Cancels all outgoing transfers when leadership ends. */
     void endAll() {
         if (snapshots != null) {

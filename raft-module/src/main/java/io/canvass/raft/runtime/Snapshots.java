@@ -58,7 +58,6 @@ final class Snapshots implements AutoCloseable {
     private final AtomicLong correlation = new AtomicLong();
     private final BooleanSupplier yields;
     private final String name;
-    private long arrivedBytes;
 
     /** The transfers in a row that a peer has refused. */
     private record Refusals(int count, long lastNanos) {}
@@ -246,10 +245,7 @@ final class Snapshots implements AutoCloseable {
     void answered(ReplicaKey from, Message.SnapshotResponse response) {
         SnapshotSender sender = senders.get(from.nodeId());
         if (sender != null) {
-            long before = sender.receivedByPeer();
             sender.answered(response);
-            // The first answer also counts what an earlier transfer has left.
-            arrivedBytes += Math.clamp(sender.receivedByPeer() - before, 0, limits.maxPartBytes());
         }
     }
 
@@ -317,13 +313,9 @@ final class Snapshots implements AutoCloseable {
         clear();
     }
 
-    long arrivedBytes() {
-        return arrivedBytes;
-    }
-
-    /** The most bytes that may have arrived besides, in unfinished chunks. */
-    long chunkBytes() {
-        return senders.values().stream().filter(SnapshotSender::awaitsChunks).count() * limits.maxPartBytes();
+    /** Whether chunks are on their way to any peer. */
+    boolean awaitsChunks() {
+        return senders.values().stream().anyMatch(SnapshotSender::awaitsChunks);
     }
 
     /** The number of outgoing transfers. May be called from any thread. */

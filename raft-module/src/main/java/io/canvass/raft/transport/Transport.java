@@ -59,11 +59,6 @@ public interface Transport extends AutoCloseable {
         return false;
     }
 
-    /** Like {@link #probeLarge(ReplicaKey, Vitals)}, with this many bytes. A follower measures its bandwidth so. */
-    default boolean probeLarge(ReplicaKey to, Vitals vitals, int bytes) {
-        return probeLarge(to, vitals);
-    }
-
     /**
      * Returns whether a request can be sent to this member on this lane now. The control and data lanes are always
      * connected. The snapshot lane connects only while this method is polled, and backs off for longer if the peer

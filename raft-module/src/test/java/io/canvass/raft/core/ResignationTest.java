@@ -67,6 +67,23 @@ class ResignationTest {
         assertThat(replica.hardState()).isEqualTo(hard(5, N1, N1));
     }
 
+    /** Each answer ends at one of the entries 4 to 6, and the ranking puts n5 first and n2 last. */
+    @ParameterizedTest
+    @CsvSource({"6, 5, 5, 5, n5", "6, 5, 5, 4, n4", "6, 6, 4, 4, n3", "6, 6, 6, 4, n4"})
+    void theRankingDecidesAmongTheVotersWhoseLogsCanWin(long n2, long n3, long n4, long n5, String first) {
+        CoreFixture replica = RoleFixtures.leaderOfFive();
+        replica.propose(1, "x");
+        replica.propose(2, "x");
+        replica.response(N2, follows(1, replica.now(), n2));
+        replica.response(N3, follows(2, replica.now(), n3));
+        replica.response(N4, follows(3, replica.now(), n4));
+        replica.response(N5, follows(4, replica.now(), n5));
+
+        replica.step(new Input.Resign(replica.now(), ResignReason.REQUESTED, List.of("n5", "n4", "n3", "n2")));
+
+        assertThat(((Role.Resigned) replica.role()).successors().getFirst().nodeId()).isEqualTo(first);
+    }
+
     @Test
     void unreachableVoterIsTheLastSuccessor() {
         CoreFixture replica = RoleFixtures.leader(voters(3));

@@ -1,11 +1,10 @@
 package io.canvass.raft.progress;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-import io.canvass.raft.progress.internal.OwnTraffic;
-import io.canvass.raft.progress.internal.SpeedReport;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -35,7 +34,8 @@ class HandoverPolicyTest {
         for (long now = 0; now < 60_000 * MILLI; now += TIMING.intervalNanos()) {
             Vitals leader = vitals("a", leaderCpu);
             policy.observe(leader, followers(followerCpu));
-            decided |= policy.review(leader, followers(followerCpu), 1, HandoverSettings.DEFAULT, now).isPresent();
+            decided |= policy.review(leader, followers(followerCpu), 1, idle(now), HandoverSettings.DEFAULT, now)
+                    .isPresent();
         }
 
         assertThat(decided).as(situation).isEqualTo(handsOver);
@@ -64,7 +64,7 @@ class HandoverPolicyTest {
         for (long now = 0; now < 60_000 * MILLI && decision.isEmpty(); now += TIMING.intervalNanos()) {
             policy.observe(leader, voters);
             policy.observeTurn(turnMillis * MILLI, now);
-            decision = policy.review(leader, voters, 1, HandoverSettings.DEFAULT, now);
+            decision = policy.review(leader, voters, 1, idle(now), HandoverSettings.DEFAULT, now);
         }
 
         assertThat(decision.map(made -> made.means().name()).orElse("NONE")).as(situation).isEqualTo(means);
@@ -73,15 +73,15 @@ class HandoverPolicyTest {
     @ParameterizedTest
     @CsvSource({
         " 300,    1, 60000, TRANSFER_OR_RESIGN",
-        " 600,    1,  1500, RESIGN",
-        "1500,  400,  1500, RESIGN",
+        " 600,    1,  1500, TRANSFER_OR_RESIGN",
+        "1500,  400,  1500, TRANSFER_OR_RESIGN",
         "5000,    1,  1500, RESIGN",
         "5000,    1,   900, NONE",
         " 700,  700, 60000, NONE",
         "5000, 5000, 60000, NONE",
         "5000, 1200, 60000, NONE",
     })
-    void aDistantLeaderResignsOnlyIfThatLastsAndTheOthersCanElectAFasterOne(
+    void aDistantLeaderGoesOnlyIfThatLastsAndTheOthersCanElectAFasterOne(
             long leaderMillis, long othersMillis, long lastsMillis, String means) {
         Latency far = new Latency(leaderMillis * MILLI, leaderMillis * MILLI);
         Latency between = new Latency(othersMillis * MILLI, othersMillis * MILLI);
@@ -93,66 +93,14 @@ class HandoverPolicyTest {
 
         Optional<HandoverPolicy.Decision> decision = Optional.empty();
         for (long now = 0; now < lastsMillis * MILLI && decision.isEmpty(); now += TIMING.intervalNanos()) {
-            decision = policy.review(leader, voters, 1, HandoverSettings.DEFAULT, now);
+            decision = policy.review(leader, voters, 1, idle(now), HandoverSettings.DEFAULT, now);
         }
 
         assertThat(decision.map(made -> made.means().name()).orElse("NONE")).isEqualTo(means);
     }
 
-    @ParameterizedTest(name = "{0}")
-    @CsvSource({
-        "a light load needs no test,         10000,       0, TRANSFER_OR_RESIGN",
-        "no follower has measured yet,     1000000,       0, NONE",
-        "the followers carry as much,      1000000, 1000000, NONE",
-        "the followers carry a bit more,   1000000, 1900000, NONE",
-        "the followers carry twice as much, 1000000, 2100000, TRANSFER_OR_RESIGN",
-    })
-    void longRoundTripsCountOnlyIfAnotherVoterCarriesTheLoad(String situation, long load, long carried, String means) {
-        Latency slow = new Latency(200 * MILLI, 200 * MILLI);
-        SpeedReport tested = new SpeedReport(0, carried, SpeedReport.Trial.NONE);
-        Vitals leader = vitals(Map.of("b", slow, "c", slow), 500);
-        Voters voters = new Voters(Map.of(
-                "b", vitals(Map.of("a", slow, "c", QUICK), 500).with(tested),
-                "c", vitals(Map.of("a", slow, "b", QUICK), 500).with(tested)), 3);
-        HandoverPolicy policy = new HandoverPolicy("a", TIMING);
-        policy.elected(0);
-
-        Optional<HandoverPolicy.Decision> decision = Optional.empty();
-        for (long now = 0; now < 60_000 * MILLI && decision.isEmpty(); now += TIMING.intervalNanos()) {
-            policy.observeTraffic(new OwnTraffic(now / MILLI * load / 1000, 1, 1, 0, 0), 0, now);
-            decision = policy.review(leader, voters, 1, HandoverSettings.DEFAULT, now);
-        }
-
-        assertThat(decision.map(made -> made.means().name()).orElse("NONE")).as(situation).isEqualTo(means);
-    }
-
-    @ParameterizedTest(name = "{0}")
-    @CsvSource({
-        "the snapshot fills a good link,    1, NONE",
-        "the link is slow without it too, 200, TRANSFER_OR_RESIGN",
-    })
-    void aPauseOfTheSnapshotShowsWhetherTheLinkIsSlow(String situation, long idleMillis, String means) {
-        SpeedReport tested = new SpeedReport(0, 1_000_000, SpeedReport.Trial.NONE);
-        HandoverPolicy policy = new HandoverPolicy("a", TIMING);
-        policy.elected(0);
-
-        long sentBytes = 0;
-        Optional<HandoverPolicy.Decision> decision = Optional.empty();
-        for (long now = 0; now < 60_000 * MILLI && decision.isEmpty(); now += TIMING.intervalNanos()) {
-            int chunkBytes = policy.pausesSnapshots() ? 0 : 230_000;
-            long nanos = (chunkBytes == 0 ? idleMillis : 200) * MILLI;
-            Latency trip = new Latency(nanos, nanos);
-            Voters voters = new Voters(Map.of(
-                    "b", vitals(Map.of("a", trip, "c", QUICK), 500).with(tested),
-                    "c", vitals(Map.of("a", trip, "b", QUICK), 500).with(tested)), 3);
-            policy.observeTraffic(new OwnTraffic(0, 1, 1, sentBytes, chunkBytes), 0, now);
-            sentBytes += chunkBytes;
-            Vitals leader = vitals(Map.of("b", trip, "c", trip), 500);
-            decision = policy.review(leader, voters, 1, HandoverSettings.DEFAULT, now);
-        }
-
-        assertThat(decision.map(made -> made.means().name()).orElse("NONE")).as(situation).isEqualTo(means);
-        assertThat(policy.pausesSnapshots()).as("the pause has ended").isFalse();
+    static Pause.Traffic idle(long now) {
+        return new Pause.Traffic(List.of(), false, false, now);
     }
 
     private static Voters followers(long cpuPermille) {
@@ -168,6 +116,6 @@ class HandoverPolicyTest {
     private static Vitals vitals(Map<String, Latency> roundTrips, long cpuPermille) {
         Vitals.Stage stage = new Vitals.Stage(1, 0, QUICK);
         return new Vitals(1, 1, 0, stage, stage, roundTrips, 0, cpuPermille, Optional.empty(), Optional.empty(),
-                Map.of(), SpeedReport.NONE);
+                Map.of());
     }
 }

@@ -6,7 +6,6 @@ import java.util.Optional;
 import java.util.Set;
 
 import io.canvass.raft.progress.internal.Links;
-import io.canvass.raft.progress.internal.SpeedReport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,7 +22,7 @@ class LinksTest {
     static Vitals report(Map<String, Integer> voters, Map<String, Integer> observers) {
         Vitals.Stage stage = new Vitals.Stage(1, 0, Latency.UNKNOWN);
         return new Vitals(1, 1, 0, stage, stage, trips(voters), 0, 0, Optional.empty(), Optional.empty(),
-                trips(observers), SpeedReport.NONE);
+                trips(observers));
     }
 
     private static Map<String, Latency> trips(Map<String, Integer> millis) {

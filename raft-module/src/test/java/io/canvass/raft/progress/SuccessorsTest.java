@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-import io.canvass.raft.progress.internal.SpeedReport;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -32,9 +31,10 @@ class SuccessorsTest {
         HandoverPolicy policy = new HandoverPolicy("a", new Timing(1000 * MILLI, 5000 * MILLI));
         policy.elected(0);
 
-        policy.review(vitals("a", 0, brokenLinks), new Voters(others, VOTERS.size()), 1, HandoverSettings.DEFAULT, 0);
+        policy.review(vitals("a", 0, brokenLinks), new Voters(others, VOTERS.size()), 1,
+                HandoverPolicyTest.idle(0), HandoverSettings.DEFAULT, 0);
 
-        assertThat(String.join("", policy.successors())).as(situation).isEqualTo(order);
+        assertThat(String.join("", policy.ranking())).as(situation).isEqualTo(order);
     }
 
     private static Vitals vitals(String id, int priority, String brokenLinks) {
@@ -46,7 +46,7 @@ class SuccessorsTest {
         Vitals.Stage log = new Vitals.Stage(1, 0, millis(1));
         Vitals.Stage state = new Vitals.Stage(1, 0, millis(1 + VOTERS.indexOf(id)));
         return new Vitals(1, 1, priority, log, state, roundTrips, 0, 500, Optional.empty(), Optional.empty(),
-                Map.of(), SpeedReport.NONE);
+                Map.of());
     }
 
     private static Latency millis(int count) {

@@ -6,7 +6,6 @@ import java.util.Optional;
 import io.canvass.raft.progress.Latency;
 import io.canvass.raft.progress.Vitals;
 import io.canvass.raft.progress.Voters;
-import io.canvass.raft.progress.internal.SpeedReport;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -16,7 +15,7 @@ class VotersTest {
         Vitals.Stage stage = new Vitals.Stage(0, 0, Latency.UNKNOWN);
         return new Vitals(
                 1, 1, 0, stage, stage, Map.of(), nanos, Vitals.UNKNOWN_CPU, Optional.empty(), Optional.empty(),
-                Map.of(), SpeedReport.NONE);
+                Map.of());
     }
 
     @Test

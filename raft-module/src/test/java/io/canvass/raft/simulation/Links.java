@@ -3,11 +3,14 @@ package io.canvass.raft.simulation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.ToLongBiFunction;
 import java.util.random.RandomGenerator;
 
 import io.canvass.raft.core.Entry;
@@ -25,7 +28,7 @@ final class Links {
     static final long DEAD_LINK_NANOS = 3 * RunOptions.TIMEOUT_NANOS;
     private static final int NARROW_BYTES = 1400;
     private static final int HEADER_BYTES = 100;
-    static final int LARGE_PROBE_BYTES = 9500;
+    private static final int LARGE_PROBE_BYTES = 9500;
 
     /** A link with one queue for each direction. */
     private final class Bottleneck {
@@ -54,7 +57,10 @@ final class Links {
     private final List<Predicate<Connection>> silenced = new ArrayList<>();
     private final Map<Integer, LongSupplier> delays = new HashMap<>();
     private final Map<Integer, Bottleneck> bottlenecks = new HashMap<>();
-    private final Map<SimulatedReplica, Uplink> uplinks = new HashMap<>();
+    /** By the hosts that share it. */
+    private final Map<List<SimulatedReplica>, Uplink> uplinks = new LinkedHashMap<>();
+    private final Map<SimulatedReplica, Uplink> downlinks = new HashMap<>();
+    private final List<ToLongBiFunction<SimulatedReplica, SimulatedReplica>> distances = new ArrayList<>();
     /** As on a real stream, only one large probe at a time is sent over an uplink. */
     private final Set<Connection> awaitingLarge = new HashSet<>();
 
@@ -81,9 +87,28 @@ final class Links {
         bottlenecks.put(server.number(), new Bottleneck(bytesPerSecond, foreignNanos));
     }
 
-    /** Returns this server's uplink, which gets this shape if it is new. */
+    /** Adds a delay to each message between two servers. A repair keeps it. */
+    void distance(ToLongBiFunction<SimulatedReplica, SimulatedReplica> oneWayNanos) {
+        distances.add(oneWayNanos);
+    }
+
     Uplink uplink(SimulatedReplica server, Uplink.Shape shape) {
-        return uplinks.computeIfAbsent(server, _ -> new Uplink(simulation.agenda(), random, shape));
+        return uplink(List.of(server), shape);
+    }
+
+    /** Returns the link from these servers to all others, which gets this shape if it is new. */
+    Uplink uplink(List<SimulatedReplica> servers, Uplink.Shape shape) {
+        return uplinks.computeIfAbsent(servers, _ -> new Uplink(simulation.agenda(), random, shape));
+    }
+
+    /** The uplink over which this server reaches hosts outside the cluster. */
+    Uplink wayOut(SimulatedReplica server) {
+        return uplinks.get(uplinks.keySet().stream().filter(hosts -> hosts.contains(server)).findFirst().orElseThrow());
+    }
+
+    /** Limits what this server receives. */
+    void downlink(SimulatedReplica server, Uplink.Shape shape) {
+        downlinks.put(server, new Uplink(simulation.agenda(), random, shape));
     }
 
     boolean hasUplinks() {
@@ -100,11 +125,23 @@ final class Links {
     }
 
     private void upload(Connection connection, SimulatedReplica from, long bytes, Runnable passed) {
-        Uplink uplink = uplinks.get(from);
-        if (uplink == null) {
+        SimulatedReplica to = from == connection.dialler() ? connection.acceptor() : connection.dialler();
+        List<Uplink> hops = new ArrayList<>();
+        uplinks.forEach((hosts, uplink) -> {
+            if (hosts.contains(from) && !hosts.contains(to)) {
+                hops.add(uplink);
+            }
+        });
+        Optional.ofNullable(downlinks.get(to)).ifPresent(hops::add);
+        pass(hops, connection, HEADER_BYTES + bytes, passed);
+    }
+
+    private static void pass(List<Uplink> hops, Connection connection, long bytes, Runnable passed) {
+        if (hops.isEmpty()) {
             passed.run();
         } else {
-            uplink.send(connection, HEADER_BYTES + bytes, passed);
+            List<Uplink> rest = hops.subList(1, hops.size());
+            hops.getFirst().send(connection, bytes, () -> pass(rest, connection, bytes, passed));
         }
     }
 
@@ -158,7 +195,12 @@ final class Links {
     }
 
     long delayNanos(SimulatedReplica from, SimulatedReplica to) {
-        return delays.getOrDefault(from.number(), () -> 0).getAsLong() + delays.getOrDefault(to.number(), () -> 0).getAsLong();
+        long nanos = delays.getOrDefault(from.number(), () -> 0).getAsLong()
+                + delays.getOrDefault(to.number(), () -> 0).getAsLong();
+        for (ToLongBiFunction<SimulatedReplica, SimulatedReplica> distance : distances) {
+            nanos += distance.applyAsLong(from, to);
+        }
+        return nanos;
     }
 
     /** A server without Pre-Vote stands for an earlier release, which neither sends nor answers probes. */
@@ -183,15 +225,15 @@ final class Links {
         carriesLargeProbes = true;
     }
 
-    boolean probeLarge(SimulatedReplica from, ReplicaKey key, int bytes) {
+    boolean probeLarge(SimulatedReplica from, ReplicaKey key) {
         if (carriesLargeProbes && !isTooLarge(from, simulation.replica(key.nodeId()), Long.MAX_VALUE)) {
             Connection connection = new Connection(from, simulation.replica(key.nodeId()), Lane.SNAPSHOT);
             SimulatedTransport asking = from.transport();
             if (hasUplinks() && (!connection.acceptor().isUp() || !awaitingLarge.add(connection))) {
                 return true;
             }
-            carry(connection, connection.acceptor(), bytes, drawDelay(connection),
-                    () -> carry(connection, from, bytes, drawDelay(connection), () -> {
+            carry(connection, connection.acceptor(), LARGE_PROBE_BYTES, drawDelay(connection),
+                    () -> carry(connection, from, LARGE_PROBE_BYTES, drawDelay(connection), () -> {
                         awaitingLarge.remove(connection);
                         asking.largeProbeAnswered(key);
                     }));

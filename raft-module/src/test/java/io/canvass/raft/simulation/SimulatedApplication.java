@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.OptionalLong;
 
 import io.canvass.raft.runtime.ApplicationVitals;
+import io.canvass.raft.runtime.RaftNode;
 
 /** What the application on one server reports to its replica. */
 final class SimulatedApplication implements ApplicationVitals {
@@ -16,7 +17,9 @@ final class SimulatedApplication implements ApplicationVitals {
     private long cpuPermille = 100;
     private long entryNanos;
     private long turnNanos;
-    private long transferBytes;
+    private long leftBytes;
+    private long bufferedBytes;
+    private long pausedNanos = NEVER;
 
     SimulatedApplication(Simulation simulation) {
         this.simulation = simulation;
@@ -61,14 +64,54 @@ final class SimulatedApplication implements ApplicationVitals {
         return entryNanos;
     }
 
-    void backUp(long bytes, Uplink over) {
-        transferBytes = bytes;
-        over.upload(bytes, () -> transferBytes = 0);
+    /** Uploads one large part after another, as to S3. */
+    void backUp(long bytes, Uplink over, RaftNode<?> node) {
+        leftBytes = bytes;
+        transfer(over, node, 8 << 20, 0);
     }
 
+    /** Writes small chunks into a socket's buffer. */
+    void serveDownload(long bytes, Uplink over, RaftNode<?> node) {
+        leftBytes = bytes;
+        transfer(over, node, 256 << 10, over.bufferedBytes());
+    }
+
+    boolean hasTransfer() {
+        return leftBytes > 0 || bufferedBytes > 0;
+    }
+
+    private void transfer(Uplink over, RaftNode<?> node, long partBytes, long bufferBytes) {
+        while (leftBytes > 0 && bufferedBytes <= bufferBytes) {
+            if (node.pausesTransfers()) {
+                if (pausedNanos == NEVER) {
+                    pausedNanos = simulation.now();
+                    resume(() -> transfer(over, node, partBytes, bufferBytes), node);
+                }
+                return;
+            }
+            long bytes = Math.min(leftBytes, partBytes);
+            leftBytes -= bytes;
+            bufferedBytes += bytes;
+            over.send(this, bytes, () -> {
+                bufferedBytes -= bytes;
+                transfer(over, node, partBytes, bufferBytes);
+            });
+        }
+    }
+
+    private void resume(Runnable transfer, RaftNode<?> node) {
+        if (node.pausesTransfers()) {
+            simulation.agenda().in(RunOptions.TIMEOUT_NANOS / 20, () -> resume(transfer, node));
+        } else {
+            pausedNanos = NEVER;
+            transfer.run();
+        }
+    }
+
+    /** As in production, it cannot see a socket's buffer, and allows it some seconds. */
     @Override
-    public long transferBytes() {
-        return transferBytes;
+    public boolean isSending() {
+        return hasTransfer() && simulation.now() - pausedNanos < 5 * RunOptions.TIMEOUT_NANOS;
     }
 
     void repair() {

@@ -80,12 +80,7 @@ final class SimulatedTransport extends TransportModel {
 
     @Override
     public boolean probeLarge(ReplicaKey to, Vitals vitals) {
-        return probeLarge(to, vitals, Links.LARGE_PROBE_BYTES);
-    }
-
-    @Override
-    public boolean probeLarge(ReplicaKey to, Vitals vitals, int bytes) {
-        return !isClosed() && simulation.links().probeLarge(replica, to, bytes);
+        return !isClosed() && simulation.links().probeLarge(replica, to);
     }
 
     @Override

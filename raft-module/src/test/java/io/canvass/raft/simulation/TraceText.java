@@ -26,6 +26,7 @@ public final class TraceText {
                     case Input.ChangeMembers c -> "is to change the members: " + c.change();
                     case Input.TransferTo t -> "is to hand over to " + t.target().nodeId();
                     case Input.Compact c -> "may drop entries up to " + c.upTo() + ", must up to " + c.must();
+                    case Input.Throttle t -> "may have " + t.limitBytes() + " bytes in flight";
                     case Input.SnapshotInstalled s -> "snapshot installed up to " + s.base().position();
                     case Input.StorageFailed f -> "storage failed";
                 };

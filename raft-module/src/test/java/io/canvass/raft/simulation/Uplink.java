@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
- * The link over which one host sends. As with TCP, its connections take turns to keep the router's queue full, a small
- * message waits only for that queue, and a loss delays the rest of its connection.
+ * The link over which one host or region sends. As with TCP, its connections take turns to keep the router's
+ * queue full, a small message waits only for that queue, and a loss delays the rest of its connection.
  */
 final class Uplink {
     /** @param loss the fraction of the packets that is lost */
@@ -37,7 +37,7 @@ final class Uplink {
 
     private final EventQueue agenda;
     private final RandomGenerator random;
-    private final Map<Links.Connection, Flow> flows = new HashMap<>();
+    private final Map<Object, Flow> flows = new HashMap<>();
     private final Deque<Flow> turns = new ArrayDeque<>();
     private Shape shape;
     private long busyUntilNanos;
@@ -60,12 +60,12 @@ final class Uplink {
         }
     }
 
-    /** Sends these bytes to a host outside the cluster. */
-    void upload(long bytes, Runnable passed) {
-        send(new Flow(), new Sending(bytes, passed));
+    /** The bytes that a connection which fills this link keeps in its socket's buffer. */
+    long bufferedBytes() {
+        return Math.min(4 << 20, 2 * shape.bytesPerSecond() * shape.queueNanos() / SECOND_NANOS);
     }
 
-    void send(Links.Connection connection, long bytes, Runnable passed) {
+    void send(Object connection, long bytes, Runnable passed) {
         send(flows.computeIfAbsent(connection, _ -> new Flow()), new Sending(bytes, passed));
     }
 

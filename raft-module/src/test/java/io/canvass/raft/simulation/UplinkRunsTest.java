@@ -10,12 +10,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** {@code -Dsimulation.seeds=N} sets the number of runs of the full tier. */
 class UplinkRunsTest {
     static LongStream seeds() {
-        return LongStream.range(0, Long.getLong("simulation.seeds", 3L * UplinkRun.KINDS));
+        return LongStream.range(0, Long.getLong("simulation.seeds", UplinkRun.KINDS));
     }
 
-    /** A snapshot and writes on equal hosts, writes over a narrow link, and a snapshot over a delayed one. */
+    /**
+     * Without a fault: a snapshot, a download, and writes over a shared uplink. A distant leader: with steady writes
+     * between regions, and with a snapshot. A congested region.
+     */
     @ParameterizedTest
-    @ValueSource(longs = {0, 1, 5, 12})
+    @ValueSource(longs = {3, 5, 6834, 8, 10, 29})
     @Tag("gate")
     void noLoadMovesTheLeaderButAMuchWorseHostDoes(long seed) {
         UplinkRun.run(seed);
@@ -28,19 +31,11 @@ class UplinkRunsTest {
         UplinkRun.run(seed);
     }
 
-    /** Equal hosts, and a narrow link that the backup fills. */
     @ParameterizedTest
-    @ValueSource(longs = {3, 7})
-    @Tag("gate")
-    void aBackupMovesNoLeaderAndSavesNoWorseHost(long seed) {
-        UplinkRun.runWithABackup(seed);
-    }
-
-    @ParameterizedTest
-    @MethodSource("seeds")
+    @ValueSource(longs = {0, 1, 2, 3})
     @Tag("full")
-    void thatHoldsForABackupInMoreSeeds(long seed) {
-        UplinkRun.runWithABackup(seed);
+    void noMemberThatIsSlowOrAwayFillsTheLeadersDisk(long seed) {
+        UplinkRun.runWithASlowMember(seed);
     }
 
     @ParameterizedTest

@@ -15,7 +15,6 @@ import io.canvass.raft.progress.HandoverSettings;
 import io.canvass.raft.progress.Impairment;
 import io.canvass.raft.progress.Latency;
 import io.canvass.raft.progress.Vitals;
-import io.canvass.raft.progress.internal.SpeedReport;
 import org.junit.jupiter.api.Test;
 
 import static io.canvass.proto.raft.v1.Lane.CONTROL;
@@ -28,7 +27,7 @@ class ProbesTest {
     private static final ReplicaKey PEER = TestNode.key("n2");
     private static final Vitals VITALS = new Vitals(1, 2, 3, new Vitals.Stage(4, 5, new Latency(6, 7)), new Vitals.Stage(8, 9, new Latency(10, 11)),
             Map.of("n3", new Latency(12, 13)), 14, Vitals.UNKNOWN_CPU, Optional.of(Impairment.CUT_OFF), Optional.of(HandoverReason.SLOW),
-            Map.of(), SpeedReport.NONE);
+            Map.of());
 
     @Test
     void probeArrivesWholeAndBeforeTheNextRequest() {
@@ -41,19 +40,18 @@ class ProbesTest {
     }
 
     @Test
-    void theReportOnSpeedArrivesEvenIfItIsEmpty() {
-        Vitals vitals = VITALS.with(new SpeedReport(1, 2, new SpeedReport.Trial("n1", 3)));
-        Probe probe = ProbeCodec.encode(0, vitals).getProbe();
+    void aMemberOfProtocol14ReadsThatNoLoadWasMeasured() {
+        Probe probe = ProbeCodec.encode(0, VITALS).getProbe();
 
-        assertThat(ProbeCodec.decode(probe)).isEqualTo(vitals);
-        assertThat(ProbeCodec.encode(0, VITALS).getProbe().hasSpeed()).isTrue();
+        assertThat(probe.hasSpeed()).as("without it, any load would move that member's leadership").isTrue();
+        assertThat(probe.getSpeed().getSerializedSize()).isZero();
     }
 
     @Test
     void observersStayOutOfTheRoundTripsToTheVoters() {
         for (Map<String, Latency> observers : List.of(Map.<String, Latency>of(), Map.of("n4", new Latency(1, 2)))) {
             Vitals vitals = new Vitals(1, 2, 3, VITALS.log(), VITALS.state(), VITALS.roundTrips(), 0, 0,
-                    Optional.empty(), Optional.empty(), observers, SpeedReport.NONE);
+                    Optional.empty(), Optional.empty(), observers);
             Probe probe = ProbeCodec.encode(0, vitals).getProbe();
 
             assertThat(probe.getRoundTripsMap()).containsOnlyKeys("n3");
@@ -110,14 +108,14 @@ class ProbesTest {
 
             await().until(() -> stream.received.size() == 2);
             assertThat(stream.received).containsExactly(
-                    ProbeCodec.encodeLarge(VITALS, ProbeCodec.LARGE_BYTES), IdentityChecks.ignored());
+                    ProbeCodec.encodeLarge(VITALS), IdentityChecks.ignored());
         }
     }
 
     /** Such a release takes it for an ordinary probe. */
     @Test
     void aLargeProbeHasTrueVitalsForAnEarlierRelease() {
-        assertThat(ProbeCodec.decode(ProbeCodec.encodeLarge(VITALS, ProbeCodec.LARGE_BYTES).getProbe()))
+        assertThat(ProbeCodec.decode(ProbeCodec.encodeLarge(VITALS).getProbe()))
                 .isEqualTo(VITALS);
     }
 

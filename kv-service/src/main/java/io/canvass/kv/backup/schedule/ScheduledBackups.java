@@ -73,7 +73,6 @@ public final class ScheduledBackups implements Alarms, AutoCloseable {
     /** When the work in progress counts as stuck. A call to a dead mount cannot be ended, but it can be reported. */
     private volatile Instant stuckAt = Instant.MAX;
     private volatile boolean running;
-    private volatile long transferBytes;
     private volatile Duration lastDuration = Duration.ZERO;
     // Used only by the thread.
     private Instant lastAttempt = Instant.EPOCH;
@@ -222,10 +221,7 @@ public final class ScheduledBackups implements Alarms, AutoCloseable {
         StoredBackup stored;
         try (Backups.Backup backup = backups.begin()) {
             backup.checkRows();
-            transferBytes = 2 * backup.header().totalBytes();
             stored = archive.save(backup, settings.recipients());
-        } finally {
-            transferBytes = 0;
         }
         needsProbe = false;
         lastDuration = Duration.between(begun, clock.instant());
@@ -236,9 +232,9 @@ public final class ScheduledBackups implements Alarms, AutoCloseable {
         return stored;
     }
 
-    /** The bytes that the backup in progress writes and then reads back; 0 without one. */
-    public long transferBytes() {
-        return transferBytes;
+    /** See {@link Backups#isSending}. */
+    public boolean isSending() {
+        return backups.isSending();
     }
 
     /** A former leader finishes its backup, so younger files may be in use. */

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 import io.canvass.kv.backup.Backups;
@@ -48,7 +48,6 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.withinPercentage;
 
 /** Drives the schedule by hand, with a real store and folder. */
 @Tag("gate")
@@ -187,21 +186,31 @@ class ScheduledBackupsTest {
     @Test
     void aBackupCountsAsTheLeadersLoadUntilItEndsOrFails() throws IOException {
         ScheduledBackups node = node();
-        long bytes = tick(node, Duration.ZERO).getFirst().bytes();
-        assertThat(node.transferBytes()).isZero();
-        AtomicLong whileReadBack = new AtomicLong();
+        tick(node, Duration.ZERO);
+        assertThat(node.isSending()).isFalse();
+        AtomicBoolean whileReadBack = new AtomicBoolean();
         fault = Optional.of(new FaultyDestination(folder) {
             @Override
             public InputStream read(String name) throws IOException {
-                whileReadBack.set(node.transferBytes());
-                throw new IOException("AccessDenied");
+                return new InputStream() {
+                    @Override
+                    public int read() throws IOException {
+                        whileReadBack.set(node.isSending());
+                        throw new IOException("AccessDenied");
+                    }
+
+                    @Override
+                    public int read(byte[] bytes, int offset, int length) throws IOException {
+                        return read();
+                    }
+                };
             }
         });
 
         tick(node, HOUR);
 
-        assertThat(whileReadBack.get()).isCloseTo(2 * bytes, withinPercentage(25));
-        assertThat(node.transferBytes()).isZero();
+        assertThat(whileReadBack.get()).isTrue();
+        assertThat(node.isSending()).isFalse();
     }
 
     @Test
