@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.function.LongSupplier;
 
 import io.canvass.raft.core.Effect;
 import io.canvass.raft.core.HardState;
@@ -42,6 +43,7 @@ final class ElectionJournal {
     private final Logger log;
     private final String self;
     private final RaftListener listener;
+    private final LongSupplier wallMillis;
     private final Deque<Election> over = new ArrayDeque<>();
     private final Map<RoundId, Answers> answers = new LinkedHashMap<>();
     private final VoteAnswers ownAnswers = new VoteAnswers();
@@ -113,11 +115,13 @@ final class ElectionJournal {
     }
 
     /** @param state the hard state at startup, when no leader is known yet */
-    ElectionJournal(String self, HardState state, long nowNanos, RaftListener listener) {
-        this(self, state, nowNanos, listener, LoggerFactory.getLogger(ElectionJournal.class));
+    ElectionJournal(String self, HardState state, long nowNanos, LongSupplier wallMillis, RaftListener listener) {
+        this(self, state, nowNanos, wallMillis, listener, LoggerFactory.getLogger(ElectionJournal.class));
     }
 
-    ElectionJournal(String self, HardState state, long nowNanos, RaftListener listener, Logger log) {
+    ElectionJournal(
+            String self, HardState state, long nowNanos, LongSupplier wallMillis, RaftListener listener, Logger log) {
+        this.wallMillis = wallMillis;
         this.log = log;
         this.self = self;
         this.listener = listener;
@@ -152,7 +156,7 @@ final class ElectionJournal {
         if (input instanceof Input.Received received && received.message() instanceof Message.VoteResponse response) {
             answered(received.from(), response);
         } else if (input instanceof Input.Received received && received.message() instanceof Message.VoteRequest request) {
-            ownAnswers.asked(received.from().nodeId(), request, effects, System.currentTimeMillis());
+            ownAnswers.asked(received.from().nodeId(), request, effects, wallMillis.getAsLong());
         }
         for (Effect effect : effects) {
             if (effect instanceof Effect.RoleChanged changed && open == null && isNews(changed)) {
@@ -297,7 +301,7 @@ final class ElectionJournal {
         Election beginning = new Election(
                 ++number,
                 self,
-                System.currentTimeMillis(),
+                wallMillis.getAsLong(),
                 -1,
                 cause,
                 by,

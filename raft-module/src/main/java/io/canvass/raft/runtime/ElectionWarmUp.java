@@ -102,7 +102,8 @@ public final class ElectionWarmUp {
             RaftConfig config = RaftConfig.of(new UUID(1, 0), key, TIMEOUT_NANOS);
             StoredState empty = new StoredState(1, HardState.INITIAL, new LogBase(LogPosition.ZERO, voters), List.of(), 0, List.of(), 0);
             core = new RaftCore(config, empty, new SplittableRandom(key.nodeId().hashCode()), now);
-            journal = new ElectionJournal(key.nodeId(), HardState.INITIAL, now, RaftListener.NONE, NOPLogger.NOP_LOGGER);
+            journal = new ElectionJournal(
+                    key.nodeId(), HardState.INITIAL, now, () -> 0, RaftListener.NONE, NOPLogger.NOP_LOGGER);
             board = new StatusBoard(config, Host.SYSTEM);
             carryOut(core.start(now));
         }

@@ -37,6 +37,7 @@ class ElectionJournalTest {
             "kv-2",
             new HardState(7, KV_1, ReplicaKey.NONE),
             0,
+            () -> 0,
             new RaftListener() {
                 @Override
                 public void electionBegan(Election election) {
@@ -266,7 +267,8 @@ class ElectionJournalTest {
     /** The cause recorded when this input ends the leadership established by {@code settled}. */
     private static Election.Cause lost(Effect settled, Input input, Effect change) {
         ElectionJournal other =
-                new ElectionJournal("kv-2", new HardState(7, ReplicaKey.NONE, ReplicaKey.NONE), 0, RaftListener.NONE);
+                new ElectionJournal("kv-2", new HardState(7, ReplicaKey.NONE, ReplicaKey.NONE), 0, () -> 0,
+                        RaftListener.NONE);
         other.stepped(new Input.TimeReached(ms(40)), List.of(settled), ms(40), -1);
         other.stepped(input, List.of(change), ms(900), ms(40));
         assertThat(other.elections().getLast().isOver()).isFalse();
