@@ -174,7 +174,7 @@ BeginRead(s) ==
 
 IsAsked(l, stage) == read.stage = stage /\ leads[l] /\ epoch[l] = read.epoch /\ commit[l] > 0
 
-\* An earlier release takes the index for committed, and gets no answer that is an announcement.
+\* The follower takes the index for committed, unless the answer is an announcement.
 Answer(index, isAnnouncement) ==
     read' = [stage |-> "answered", floor |-> read.floor, index |-> index, isAnnouncement |-> isAnnouncement]
 

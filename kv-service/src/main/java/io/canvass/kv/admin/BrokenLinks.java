@@ -84,7 +84,7 @@ public final class BrokenLinks implements Alarms {
     private final RaftAccess raft;
     private final long timeoutNanos;
     private final Map<Link, History> histories = new HashMap<>();
-    /** The peers that have reported on their current connection. Those of early releases never do. */
+    /** The peers that have reported on their current connection. */
     private final Set<String> reporters = ConcurrentHashMap.newKeySet();
 
     private volatile String self = "";

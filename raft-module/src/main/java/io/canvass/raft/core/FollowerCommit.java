@@ -16,7 +16,7 @@ final class FollowerCommit {
 
     /** Records an announcement from the leader of the current epoch. It may overtake the entries, or an earlier one. */
     void onAnnounced(long syncedIndex) {
-        if (syncedIndex > 0 && state.config.hasFollowerCommit()) {
+        if (syncedIndex > 0) {
             announcedIndex = announcedEpoch == state.epoch() ? Math.max(announcedIndex, syncedIndex) : syncedIndex;
             announcedEpoch = state.epoch();
         }

@@ -84,7 +84,7 @@ final class LeaderReads {
         boolean confirmed = leader.hasCommittedInOwnEpoch() && leader.isMajorityWith(from);
         if (confirmed && leader.readIndex() == state.log.commitIndex()) {
             answer(asker, true, state.log.commitIndex(), 0);
-        } else if (confirmed && request.takesAnnouncements() && leader.mayAnnounceTo(from)) {
+        } else if (confirmed && leader.mayAnnounceTo(from)) {
             answer(asker, true, state.log.commitIndex(), leader.readIndex());
         } else if (waiting >= state.config.maxPendingReads()) {
             fail(asker);

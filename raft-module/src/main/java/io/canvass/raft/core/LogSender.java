@@ -122,7 +122,7 @@ final class LogSender {
         long synced = Math.min(log.durableIndex(), peer.next() - 1);
         boolean useful = synced > log.commitIndex()
                 && peer.mode() == Progress.Mode.REPLICATE
-                && peer.takesAnnouncementsAt(state.now());
+                && peer.isPromptAt(state.now());
         return useful && leader.mayAnnounceTo(peer.key()) ? synced : 0;
     }
 
@@ -136,10 +136,10 @@ final class LogSender {
     }
 
     /** A read index request shows that callers wait on the peer. It gets commits without the delay for an election timeout. */
-    void onCallersWait(ReplicaKey on, Message.ReadIndexRequest request) {
+    void onCallersWait(ReplicaKey on) {
         Progress peer = leader.peer(on);
-        if (peer != null && (config.commitDelayNanos() > 0 || request.takesAnnouncements())) {
-            peer.promptUntil(state.now() + config.electionTimeoutNanos(), request);
+        if (peer != null) {
+            peer.promptUntil(state.now() + config.electionTimeoutNanos());
             if (lacksCommit(peer)) {
                 noticeCommit(peer);
             }

@@ -204,15 +204,8 @@ public sealed interface Message {
      * Asks the leader for the index that a linearizable read must wait for.
      *
      * @param readId an ID chosen by the requester
-     * @param takesAnnouncements whether the requester understands a {@code syncedIndex}
      */
-    record ReadIndexRequest(UUID clusterId, ReplicaKey to, long epoch, long readId, boolean takesAnnouncements)
-            implements Request {
-        /** Creates the request of a replica that takes no announcements. */
-        public ReadIndexRequest(UUID clusterId, ReplicaKey to, long epoch, long readId) {
-            this(clusterId, to, epoch, readId, false);
-        }
-    }
+    record ReadIndexRequest(UUID clusterId, ReplicaKey to, long epoch, long readId) implements Request {}
 
     /**
      * @param readIndex the committed index to wait for, or 0 unless {@code confirmed}

@@ -75,8 +75,6 @@ final class Progress {
     private long readAcknowledged;
     /** Until this time, the peer gets a new commit index without the commit delay. */
     private long promptUntilNanos;
-    /** As of the peer's latest read index request. */
-    private boolean takesAnnouncements;
 
     Progress(Configuration.Member member, boolean voter, long next, long session, long now) {
         this.member = member;
@@ -208,13 +206,8 @@ final class Progress {
         return nanos < promptUntilNanos;
     }
 
-    boolean takesAnnouncementsAt(long nanos) {
-        return takesAnnouncements && isPromptAt(nanos);
-    }
-
-    void promptUntil(long nanos, Message.ReadIndexRequest request) {
+    void promptUntil(long nanos) {
         promptUntilNanos = nanos;
-        takesAnnouncements = request.takesAnnouncements();
     }
 
     long commitSent() {

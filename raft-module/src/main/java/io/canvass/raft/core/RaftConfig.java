@@ -15,7 +15,7 @@ import java.util.UUID;
  * @param maxUncommittedBytes size of uncommitted entries at which proposals get {@link Effect.Result.Overloaded}
  * @param maxPendingReads maximum number of reads waiting for confirmation
  * @param maxTailBytes size of the in-memory cache of the newest entries
- * @param protocolVersion the highest protocol version to use, up to {@link #NEWEST_VERSION}; 0 disables Pre-Vote
+ * @param preVote whether this replica asks for pre-votes and answers them
  * @param leaseReads whether to refuse votes for T after hearing from a leader, as lease reads require
  * @param leaseNanos how long the leader serves reads without confirmation, measured from when it sent the last request
  *     that a majority answered; 0 disables the lease. It must be below T and requires {@code leaseReads}
@@ -32,53 +32,9 @@ public record RaftConfig(
         int maxUncommittedBytes,
         int maxPendingReads,
         int maxTailBytes,
-        int protocolVersion,
+        boolean preVote,
         boolean leaseReads,
         long leaseNanos) {
-    /** The protocol version that adds Pre-Vote. */
-    public static final int PRE_VOTE_VERSION = 1;
-
-    /**
-     * The protocol version in which a follower commits what it and the leader have synced. A leader allows that only if
-     * the configuration records this version for every member. Versions 8 to 12 do not change consensus.
-     */
-    public static final int FOLLOWER_COMMIT_VERSION = 13;
-
-    /** The newest version that this library names. An application passes a later version of its own to the transport. */
-    public static final int NEWEST_VERSION = FOLLOWER_COMMIT_VERSION;
-
-    /** Creates settings without a leader lease. */
-    public RaftConfig(
-            UUID clusterId,
-            ReplicaKey self,
-            long electionTimeoutNanos,
-            long heartbeatNanos,
-            long commitDelayNanos,
-            int maxAppendBytes,
-            int maxInflightAppends,
-            int maxInflightBytes,
-            int maxUncommittedBytes,
-            int maxPendingReads,
-            int maxTailBytes,
-            int protocolVersion,
-            boolean leaseReads) {
-        this(
-                clusterId,
-                self,
-                electionTimeoutNanos,
-                heartbeatNanos,
-                commitDelayNanos,
-                maxAppendBytes,
-                maxInflightAppends,
-                maxInflightBytes,
-                maxUncommittedBytes,
-                maxPendingReads,
-                maxTailBytes,
-                protocolVersion,
-                leaseReads,
-                0);
-    }
-
     public RaftConfig {
         if (self.isNone() || self.directoryId().equals(ReplicaKey.UNASSIGNED)) {
             throw new IllegalArgumentException("A replica must have both a node id and a directory id, but got " + self);
@@ -98,9 +54,6 @@ public record RaftConfig(
                 || maxTailBytes <= 0) {
             throw new IllegalArgumentException("maxAppendBytes, maxInflightAppends, maxInflightBytes, maxUncommittedBytes,"
                     + " maxPendingReads and maxTailBytes must all be above zero");
-        }
-        if (protocolVersion < 0 || protocolVersion > NEWEST_VERSION) {
-            throw new IllegalArgumentException("Unknown protocol version: " + protocolVersion);
         }
         if (leaseNanos < 0 || leaseNanos >= electionTimeoutNanos || (leaseNanos > 0 && !leaseReads)) {
             throw new IllegalArgumentException("The lease (" + leaseNanos + " ns) must be at least 0 and below the"
@@ -122,8 +75,9 @@ public record RaftConfig(
                 64 << 20,
                 10_000,
                 8 << 20,
-                NEWEST_VERSION,
-                false);
+                true,
+                false,
+                0);
     }
 
     /** Returns a copy with lease reads enabled and the given lease duration. */
@@ -140,7 +94,7 @@ public record RaftConfig(
                 maxUncommittedBytes,
                 maxPendingReads,
                 maxTailBytes,
-                protocolVersion,
+                preVote,
                 true,
                 nanos);
     }
@@ -150,11 +104,7 @@ public record RaftConfig(
         return leaseReads ? electionTimeoutNanos : 0;
     }
 
-    boolean hasFollowerCommit() {
-        return protocolVersion >= FOLLOWER_COMMIT_VERSION;
-    }
-
     boolean capped() {
-        return protocolVersion < PRE_VOTE_VERSION;
+        return !preVote;
     }
 }

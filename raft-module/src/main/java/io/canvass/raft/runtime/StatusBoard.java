@@ -245,7 +245,7 @@ final class StatusBoard {
     private RaftStatus.PreVote preVote(CoreStatus core, long now) {
         Ended ended = lastPreVote;
         return new RaftStatus.PreVote(
-                config.protocolVersion() >= RaftConfig.PRE_VOTE_VERSION,
+                config.preVote(),
                 core.role() == RoleName.PROSPECTIVE || core.role() == RoleName.CANDIDATE,
                 core.preVoteRounds(),
                 Optional.ofNullable(ended).map(e -> new RaftStatus.LastRound(e.round(), ageMillis(now, e.atNanos()))));

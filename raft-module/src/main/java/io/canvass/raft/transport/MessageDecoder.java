@@ -200,8 +200,7 @@ final class MessageDecoder {
                 WireValues.uuid(m.getClusterId(), CLUSTER_ID),
                 WireValues.key(m.getTo(), TO),
                 natural(m.getEpoch(), EPOCH),
-                natural(m.getReadId(), "read id"),
-                m.getTakesAnnouncements());
+                natural(m.getReadId(), "read id"));
     }
 
     private static Message readIndexResponse(ReadIndexResponse m) throws MalformedFrameException {

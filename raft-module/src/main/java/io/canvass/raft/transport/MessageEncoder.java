@@ -54,7 +54,7 @@ final class MessageEncoder {
                     .setTo(WireValues.key(m.to()))
                     .setEpoch(m.epoch())
                     .setReadId(m.readId())
-                    .setTakesAnnouncements(m.takesAnnouncements()));
+                    .setTakesAnnouncements(true));
             case Message.ReadIndexResponse m -> frame.setReadIndexResponse(ReadIndexResponse.newBuilder()
                     .setEpoch(m.epoch())
                     .setLeader(WireValues.key(m.leader()))

@@ -61,8 +61,7 @@ public interface Transport extends AutoCloseable {
 
     /**
      * Returns whether a request can be sent to this member on this lane now. The control and data lanes are always
-     * connected. The snapshot lane connects only while this method is polled, and backs off for longer if the peer
-     * refuses it, as an older release does. May be called from any thread.
+     * connected. The snapshot lane connects only while this method is polled. May be called from any thread.
      */
     boolean prepare(ReplicaKey to, Lane lane);
 

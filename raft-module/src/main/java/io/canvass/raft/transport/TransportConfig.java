@@ -3,7 +3,6 @@ package io.canvass.raft.transport;
 import java.time.Duration;
 import java.util.UUID;
 
-import io.canvass.raft.core.RaftConfig;
 import io.canvass.raft.core.ReplicaKey;
 
 /**
@@ -19,8 +18,8 @@ import io.canvass.raft.core.ReplicaKey;
  * @param keepAliveInterval how long a peer may be silent before it is sent an HTTP/2 ping
  * @param keepAliveTimeout how long a ping (on Linux, any data) may go unacknowledged before the connection is closed.
  *     A ping may get up to 10 s instead, so that a slow peer keeps its connections
- * @param protocolVersion the highest protocol version to announce, up to 32,767; 0 disables Pre-Vote. An application may
- *     number the versions of its own commands above {@link RaftConfig#NEWEST_VERSION}
+ * @param protocolVersion the highest protocol version to announce, up to 32,767. An application may number the
+ *     versions of its own commands above {@link #PROTOCOL_VERSION}
  */
 public record TransportConfig(
         UUID clusterId,
@@ -49,7 +48,10 @@ public record TransportConfig(
 
     public static final int MAX_NODE_ID_LENGTH = 255;
 
-    /** The oldest protocol version that this code still speaks. */
+    /** The protocol version of this library. A peer below it is refused. */
+    public static final int PROTOCOL_VERSION = 13;
+
+    /** The lower end of the range that a replica announces. So an older peer is told why it is refused. */
     public static final int OLDEST_PROTOCOL_VERSION = 0;
 
     private static final int MAX_PORT = 65_535;
@@ -84,7 +86,7 @@ public record TransportConfig(
                 DEFAULT_CONNECT_TIMEOUT,
                 MIN_KEEP_ALIVE_INTERVAL,
                 DEFAULT_KEEP_ALIVE_TIMEOUT,
-                RaftConfig.NEWEST_VERSION);
+                PROTOCOL_VERSION);
     }
 
     ServerSettings listening() {

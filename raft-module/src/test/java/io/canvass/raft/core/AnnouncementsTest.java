@@ -24,11 +24,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** When a leader announces its synced index, and what its reads then wait for. n1 leads epoch 5 from entry 4. */
 class AnnouncementsTest {
     private static final long ELECTED = RoleFixtures.FIRST_TIMEOUT;
-    private static final int NEW = RaftConfig.FOLLOWER_COMMIT_VERSION;
-    private static final Configs SETTINGS = Configs.of().version(NEW).commitDelay(10);
+    private static final Configs SETTINGS = Configs.of().commitDelay(10);
 
     private static CoreFixture.Builder cluster() {
-        return voters(3).configured(SETTINGS).recorded(_ -> NEW);
+        return voters(3).configured(SETTINGS);
     }
 
     /** n2 and n3 have entry 4, and callers wait on n2. */
@@ -48,7 +47,7 @@ class AnnouncementsTest {
     }
 
     private static List<Effect> asks(CoreFixture leader, ReplicaKey from) {
-        return leader.request(from, new Message.ReadIndexRequest(CLUSTER, N1, 5, 1, true));
+        return leader.request(from, new Message.ReadIndexRequest(CLUSTER, N1, 5, 1));
     }
 
     private static List<Effect> written(CoreFixture leader) {
@@ -138,7 +137,7 @@ class AnnouncementsTest {
     @Test
     void nothingIsAnnouncedWhileAChangeOfMembersIsUncommitted() {
         CoreFixture leader = established(cluster());
-        leader.change(7, new MemberChange.Add(member(N4, NEW)));
+        leader.change(7, new MemberChange.Add(member(N4)));
 
         assertThat(announcedTo(N2, written(leader))).isEmpty();
         assertThat(announcedTo(N2, leader.response(N3, follows(2, ELECTED, 5)))).containsExactly(6L);
@@ -152,26 +151,6 @@ class AnnouncementsTest {
 
         leader.response(N2, follows(1, ELECTED, 4));
         assertThat(state.mayAnnounceTo(N2)).isTrue();
-    }
-
-    @Test
-    void nothingIsAnnouncedWhileAnyMemberIsOlderOrTheLeaderIsCapped() {
-        for (ReplicaKey older : List.of(N1, N2, N3, N4)) {
-            CoreFixture.Builder mixed = cluster().observers(N4).recorded(key -> key.equals(older) ? NEW - 1 : NEW);
-            assertThat(announcedTo(N2, written(established(mixed)))).isEmpty();
-        }
-        assertThat(announcedTo(N2, written(established(cluster().configured(SETTINGS.version(NEW - 1)))))).isEmpty();
-    }
-
-    @Test
-    void aFollowerThatIsRolledBackGetsNoAnnouncementAndOnlyACommittedReadIndex() {
-        CoreFixture leader = announced(cluster());
-
-        assertThat(answers(N3, leader.request(N3, new Message.ReadIndexRequest(CLUSTER, N1, 5, 1)))).isEmpty();
-        assertThat(answers(N3, leader.response(N3, confirmsRound(2)))).isEmpty();
-        assertThat(answers(N3, leader.response(N3, follows(2, ELECTED, 5))))
-                .containsExactly(new Message.ReadIndexResponse(5, N1, 1, true, 5, 0));
-        assertThat(announcedTo(N3, written(leader))).isEmpty();
     }
 
     @Test

@@ -5,7 +5,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Function;
-import java.util.function.ToIntFunction;
 
 /**
  * One replica, n1, whose disk, clock and random source the test controls. The election timeout is 1000 time units.
@@ -102,11 +101,6 @@ final class CoreFixture {
 
     static Configuration.Member member(ReplicaKey key) {
         return new Configuration.Member(key, key.nodeId() + ":7000");
-    }
-
-    static Configuration.Member member(ReplicaKey key, int version) {
-        return new Configuration.Member(
-                key, key.nodeId() + ":7000", "", Configuration.Promotion.AUTO, (short) 0, (short) version);
     }
 
     // ---- inputs
@@ -340,14 +334,8 @@ final class CoreFixture {
             return this;
         }
 
-        /** Sets the protocol version that the configuration records for each member. */
-        Builder recorded(ToIntFunction<ReplicaKey> versions) {
-            members = key -> member(key, versions.applyAsInt(key));
-            return this;
-        }
-
         Builder capped() {
-            return configured(Configs.of().version(0));
+            return configured(Configs.of().withoutPreVote());
         }
 
         Builder leaseReads() {
@@ -394,65 +382,65 @@ final class CoreFixture {
             int uncommittedBytes,
             int pendingReads,
             int tailBytes,
-            int protocolVersion,
+            boolean preVote,
             boolean leaseReads,
             long commitDelay) {
         static Configs of() {
-            return new Configs(1 << 20, 64, 16 << 20, 64 << 20, 10_000, 32 << 20, 1, false, 0);
+            return new Configs(1 << 20, 64, 16 << 20, 64 << 20, 10_000, 32 << 20, true, false, 0);
         }
 
-        Configs version(int version) {
+        Configs withoutPreVote() {
             return new Configs(
-                    appendBytes, inflightAppends, inflightBytes, uncommittedBytes, pendingReads, tailBytes, version,
+                    appendBytes, inflightAppends, inflightBytes, uncommittedBytes, pendingReads, tailBytes, false,
                     leaseReads, commitDelay);
         }
 
         Configs leases() {
             return new Configs(
                     appendBytes, inflightAppends, inflightBytes, uncommittedBytes, pendingReads, tailBytes,
-                    protocolVersion, true, commitDelay);
+                    preVote, true, commitDelay);
         }
 
         Configs inflight(int appends, int bytes) {
             return new Configs(
-                    appendBytes, appends, bytes, uncommittedBytes, pendingReads, tailBytes, protocolVersion,
+                    appendBytes, appends, bytes, uncommittedBytes, pendingReads, tailBytes, preVote,
                     leaseReads, commitDelay);
         }
 
         Configs append(int bytes) {
             return new Configs(
-                    bytes, inflightAppends, inflightBytes, uncommittedBytes, pendingReads, tailBytes, protocolVersion,
+                    bytes, inflightAppends, inflightBytes, uncommittedBytes, pendingReads, tailBytes, preVote,
                     leaseReads, commitDelay);
         }
 
         Configs uncommitted(int bytes) {
             return new Configs(
-                    appendBytes, inflightAppends, inflightBytes, bytes, pendingReads, tailBytes, protocolVersion,
+                    appendBytes, inflightAppends, inflightBytes, bytes, pendingReads, tailBytes, preVote,
                     leaseReads, commitDelay);
         }
 
         Configs reads(int pending) {
             return new Configs(
-                    appendBytes, inflightAppends, inflightBytes, uncommittedBytes, pending, tailBytes, protocolVersion,
+                    appendBytes, inflightAppends, inflightBytes, uncommittedBytes, pending, tailBytes, preVote,
                     leaseReads, commitDelay);
         }
 
         Configs tail(int bytes) {
             return new Configs(
-                    appendBytes, inflightAppends, inflightBytes, uncommittedBytes, pendingReads, bytes, protocolVersion,
+                    appendBytes, inflightAppends, inflightBytes, uncommittedBytes, pendingReads, bytes, preVote,
                     leaseReads, commitDelay);
         }
 
         Configs commitDelay(long nanos) {
             return new Configs(
                     appendBytes, inflightAppends, inflightBytes, uncommittedBytes, pendingReads, tailBytes,
-                    protocolVersion, leaseReads, nanos);
+                    preVote, leaseReads, nanos);
         }
 
         RaftConfig build() {
             return new RaftConfig(
                     CLUSTER, N1, T, HEARTBEAT, commitDelay, appendBytes, inflightAppends, inflightBytes, uncommittedBytes,
-                    pendingReads, tailBytes, protocolVersion, leaseReads);
+                    pendingReads, tailBytes, preVote, leaseReads, 0);
         }
     }
 }

@@ -25,18 +25,17 @@ import static io.canvass.raft.core.Messages.heartbeat;
 import static io.canvass.raft.core.Messages.lastPart;
 import static io.canvass.raft.core.Messages.matched;
 import static io.canvass.raft.core.Messages.snapshot;
-import static io.canvass.raft.core.RaftConfig.FOLLOWER_COMMIT_VERSION;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** What a follower does with announcements. It follows n2 in epoch 5, and its log is 1@0 2@1 3@2. */
 class FollowerCommitTest {
-    private static CoreFixture follower(int version) {
-        return RoleFixtures.followerThatHeard(voters(3).configured(Configs.of().version(version).reads(2)));
+    private static CoreFixture follower() {
+        return RoleFixtures.followerThatHeard(voters(3).configured(Configs.of().reads(2)));
     }
 
     /** It has received the entries 4 and 5, and not synced them. */
     private static CoreFixture receiving() {
-        CoreFixture replica = follower(FOLLOWER_COMMIT_VERSION);
+        CoreFixture replica = follower();
         replica.request(N2, append(5, at(3, 2), 0, command(4, 5), command(5, 5)));
         return replica;
     }
@@ -50,7 +49,7 @@ class FollowerCommitTest {
     private static CoreFixture reading() {
         CoreFixture replica = receiving();
         assertThat(sentTo(N2, Message.ReadIndexRequest.class, replica.read(11L)))
-                .containsExactly(new Message.ReadIndexRequest(CLUSTER, N2, 5, 1, true));
+                .containsExactly(new Message.ReadIndexRequest(CLUSTER, N2, 5, 1));
         assertThat(replica.response(N2, 1, new Message.ReadIndexResponse(5, N2, 1, true, 4, 5)))
                 .containsExactly(new Effect.Apply(1, 3));
         return replica;
@@ -76,7 +75,7 @@ class FollowerCommitTest {
 
     @Test
     void anAnnouncementMayOvertakeItsEntriesAndAnEarlierAnnouncement() {
-        CoreFixture replica = follower(FOLLOWER_COMMIT_VERSION);
+        CoreFixture replica = follower();
         replica.request(N2, announcement(5, 5));
         replica.request(N2, announcement(5, 4));
         replica.request(N2, append(5, at(3, 2), 0, command(4, 5), command(5, 5)));
@@ -86,7 +85,7 @@ class FollowerCommitTest {
 
     @Test
     void anEntryOfAnotherEpochIsNotCommitted() {
-        CoreFixture replica = follower(FOLLOWER_COMMIT_VERSION);
+        CoreFixture replica = follower();
 
         replica.request(N2, announcement(5, 4));
 
@@ -96,7 +95,7 @@ class FollowerCommitTest {
     /** Figure 8 of the Raft paper: the leader of epoch 6 may have another entry 4, and can still be elected. */
     @Test
     void anAnnouncementEndsWithItsEpoch() {
-        CoreFixture replica = follower(FOLLOWER_COMMIT_VERSION);
+        CoreFixture replica = follower();
         replica.request(N2, announcement(5, 4));
 
         replica.request(N2, append(7, at(3, 2), 0, command(4, 5)));
@@ -107,7 +106,7 @@ class FollowerCommitTest {
 
     @Test
     void anAnnouncementOfAFormerLeaderCountsForNoLaterEpoch() {
-        CoreFixture replica = follower(FOLLOWER_COMMIT_VERSION);
+        CoreFixture replica = follower();
         replica.request(N2, announcement(5, 9));
         replica.request(N3, append(6, at(3, 2), 0, command(4, 6), command(5, 6)));
         replica.persisted();
@@ -116,19 +115,6 @@ class FollowerCommitTest {
         assertThat(replica.commitIndex()).isZero();
         replica.request(N3, announcement(6, 4));
         assertThat(replica.commitIndex()).isEqualTo(4);
-    }
-
-    @Test
-    void aCappedFollowerNeitherAsksForAnnouncementsNorUsesThem() {
-        CoreFixture replica = follower(FOLLOWER_COMMIT_VERSION - 1);
-        replica.request(N2, append(5, at(3, 2), 0, command(4, 5)));
-        replica.persisted();
-
-        replica.request(N2, announcement(5, 4));
-
-        assertThat(replica.commitIndex()).isZero();
-        assertThat(sentTo(N2, Message.ReadIndexRequest.class, replica.read(11L)))
-                .containsExactly(new Message.ReadIndexRequest(CLUSTER, N2, 5, 1, false));
     }
 
     @Test

@@ -100,10 +100,14 @@ class LeaderReplicationTest {
 
     @Test
     void whileMoreEntriesCanCommitOnlyThePeerWithWaitersGetsANoticeInTheSamePass() {
-        CoreFixture replica = RoleFixtures.leader(voters(3).configured(Configs.of().commitDelay(HEARTBEAT / 5)));
+        // The callers wait on an observer, because a voter would get an announcement instead.
+        ReplicaKey observer = CoreFixture.N4;
+        CoreFixture replica =
+                RoleFixtures.leader(voters(3).observers(observer).configured(Configs.of().commitDelay(HEARTBEAT / 5)));
         replica.response(N2, follows(1, ELECTED, 4));
         replica.response(N3, follows(2, ELECTED, 4));
-        replica.request(N2, new Message.ReadIndexRequest(CoreFixture.CLUSTER, CoreFixture.N1, 5, 70));
+        replica.response(observer, follows(3, ELECTED, 4));
+        replica.request(observer, new Message.ReadIndexRequest(CoreFixture.CLUSTER, CoreFixture.N1, 5, 70));
         replica.propose(1, "x");
         replica.propose(2, "x");
         replica.persisted();
@@ -112,7 +116,9 @@ class LeaderReplicationTest {
         assertThat(replica.deadline()).isEqualTo(ELECTED);
         var notices = replica.timeReached(ELECTED);
         assertThat(notices).hasSize(1);
-        assertThat(sentTo(N2, Message.AppendRequest.class, notices)).containsExactly(leads(N2, 1, at(5, 5), 5, ELECTED));
+        assertThat(sentTo(observer, Message.AppendRequest.class, notices))
+                .extracting(Message.AppendRequest::commitIndex)
+                .containsExactly(5L);
         assertThat(replica.deadline()).isEqualTo(ELECTED + HEARTBEAT / 5);
     }
 

@@ -13,16 +13,17 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 /** Validation and production defaults of the core's settings. */
 class RaftConfigTest {
     private static RaftConfig timed(long electionTimeout, long heartbeat, long commitDelay) {
-        return new RaftConfig(CLUSTER, N1, electionTimeout, heartbeat, commitDelay, 1, 1, 1, 1, 1, 1, 1, false);
+        return new RaftConfig(CLUSTER, N1, electionTimeout, heartbeat, commitDelay, 1, 1, 1, 1, 1, 1, true, false, 0);
     }
 
     private static RaftConfig bounded(int... bounds) {
         return new RaftConfig(
-                CLUSTER, N1, 1000, 100, 0, bounds[0], bounds[1], bounds[2], bounds[3], bounds[4], bounds[5], 1, false);
+                CLUSTER, N1, 1000, 100, 0, bounds[0], bounds[1], bounds[2], bounds[3], bounds[4], bounds[5], true,
+                false, 0);
     }
 
-    private static RaftConfig of(ReplicaKey self, int version) {
-        return new RaftConfig(CLUSTER, self, 1000, 100, 0, 1, 1, 1, 1, 1, 1, version, false);
+    private static RaftConfig of(ReplicaKey self) {
+        return new RaftConfig(CLUSTER, self, 1000, 100, 0, 1, 1, 1, 1, 1, 1, true, false, 0);
     }
 
     @Test
@@ -61,19 +62,9 @@ class RaftConfigTest {
     }
 
     @Test
-    void replicaNeedsANodeIdADirectoryIdAndAKnownProtocolVersion() {
-        assertThat(of(N1, RaftConfig.NEWEST_VERSION).capped()).isFalse();
-        assertThat(of(N1, 4).capped()).isFalse();
-        assertThat(of(N1, 3).capped()).isFalse();
-        assertThat(of(N1, 2).capped()).isFalse();
-        assertThat(of(N1, 1).capped()).isFalse();
-        assertThat(of(N1, 0).capped()).isTrue();
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> of(N1, RaftConfig.NEWEST_VERSION + 1))
-                .withMessageStartingWith("Unknown protocol version: ");
-        assertThatIllegalArgumentException().isThrownBy(() -> of(N1, -1)).withMessage("Unknown protocol version: -1");
-        assertThatIllegalArgumentException().isThrownBy(() -> of(ReplicaKey.NONE, 1));
-        assertThatIllegalArgumentException().isThrownBy(() -> of(ReplicaKey.ofNode("n1"), 1));
+    void replicaNeedsANodeIdAndADirectoryId() {
+        assertThatIllegalArgumentException().isThrownBy(() -> of(ReplicaKey.NONE));
+        assertThatIllegalArgumentException().isThrownBy(() -> of(ReplicaKey.ofNode("n1")));
     }
 
     @Test
@@ -81,6 +72,6 @@ class RaftConfigTest {
         assertThat(RaftConfig.of(CLUSTER, N1, 1_000_000_000))
                 .isEqualTo(new RaftConfig(
                         CLUSTER, N1, 1_000_000_000, 100_000_000, 0, 1 << 20, 64, 16 << 20, 64 << 20, 10_000,
-                        8 << 20, RaftConfig.NEWEST_VERSION, false));
+                        8 << 20, true, false, 0));
     }
 }

@@ -23,7 +23,6 @@ enum Bound {
     LED(0, "1: begins with n1 leading epoch 1, followed by all; 0: with all Unattached in epoch 0, T after the start"),
     LEASE_READS(0, "1: turn lease reads on"),
     OLD_PEER(0, "1: n3 has no Pre-Vote"),
-    FOLLOWER_COMMIT(0, "1: the configuration records the newest protocol for all, even for an old peer"),
     SYMMETRY(1, "1: states that differ only by a rotation of the replicas' names are one state");
 
     final int usual;

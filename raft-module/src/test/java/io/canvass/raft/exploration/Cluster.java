@@ -66,8 +66,9 @@ final class Cluster {
                 usual.maxUncommittedBytes(),
                 usual.maxPendingReads(),
                 usual.maxTailBytes(),
-                isCapped(number) ? 0 : RaftConfig.NEWEST_VERSION,
-                bounds.has(Bound.LEASE_READS));
+                !isCapped(number),
+                bounds.has(Bound.LEASE_READS),
+                0);
     }
 
     boolean isCapped(int number) {
@@ -76,11 +77,9 @@ final class Cluster {
 
     Entry bootstrap() {
         List<Configuration.Member> voters = new ArrayList<>();
-        short recorded = (short) (bounds.has(Bound.FOLLOWER_COMMIT) ? RaftConfig.NEWEST_VERSION : 0);
         for (int number = 0; number < VOTERS; number++) {
             ReplicaKey key = keyOf(number);
-            voters.add(new Configuration.Member(
-                    key, key.nodeId() + ":7000", "", Configuration.Promotion.AUTO, (short) 0, recorded));
+            voters.add(new Configuration.Member(key, key.nodeId() + ":7000"));
         }
         return new Entry(1, 0, EntryKind.CONFIGURATION, 0, Configuration.ofVoters(voters).encode());
     }

@@ -13,7 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("full")
 class ExplorationTest {
     private static final String FOLLOWERS_COMMIT =
-            "--led 1 --follower-commit 1 --proposals 1 --heartbeats 0 --in-flight 3";
+            "--led 1 --proposals 1 --heartbeats 0 --in-flight 3";
 
     private static Report explore(String options) {
         Report report = new Exploration(Bounds.parse(List.of(options.split(" ", -1))), line -> {}).run();

@@ -35,7 +35,7 @@ class MergingTest {
         WIDE + " --pauses 2 --slow-writes 2 --old-peer 1",
         WIDE + " --led 1 --evidence 4 --turns 7 --pauses 2 --restarts 1",
         WIDE + " --led 1 --evidence 3 --turns 4 --pauses 2 --old-peer 1",
-        WIDE + " --led 1 --follower-commit 1 --reads 4 --proposals 3 --slow-writes 2 --restarts 1 --demotions 1"
+        WIDE + " --led 1 --reads 4 --proposals 3 --slow-writes 2 --restarts 1 --demotions 1"
     })
     @Tag("long")
     void pathThroughMergedStatesMatchesRealCores(String options) {

@@ -192,14 +192,7 @@ record Naming(
             case Message.SnapshotResponse m -> throw new IllegalStateException("The model has no snapshots: " + m);
             case Message.ReadIndexRequest m ->
                 flight.with(
-                        new Message.ReadIndexRequest(
-                                m.clusterId(),
-                                m.to(),
-                                m.epoch(),
-                                readId(m.readId()),
-                                m.takesAnnouncements()),
-                        0,
-                        until);
+                        new Message.ReadIndexRequest(m.clusterId(), m.to(), m.epoch(), readId(m.readId())), 0, until);
             case Message.ReadIndexResponse m ->
                 flight.with(
                         new Message.ReadIndexResponse(

@@ -16,6 +16,7 @@ import io.canvass.proto.raft.v1.PeerGrpc;
 import io.canvass.proto.raft.v1.ReplicaKey;
 import io.canvass.proto.raft.v1.VoteRequest;
 import io.canvass.proto.raft.v1.VoteResponse;
+import io.canvass.raft.transport.TransportConfig;
 import io.grpc.Server;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -88,7 +89,8 @@ final class AnsweringPeer extends PeerGrpc.PeerImplBase implements AutoCloseable
 
     private Frame greeting(Hello hello) {
         return Frame.newBuilder()
-                .setHelloAck(HelloAck.newBuilder().setFrom(key).setSession(hello.getSession()).setMaxVersion(1))
+                .setHelloAck(HelloAck.newBuilder().setFrom(key).setSession(hello.getSession())
+                        .setMaxVersion(TransportConfig.PROTOCOL_VERSION))
                 .build();
     }
 

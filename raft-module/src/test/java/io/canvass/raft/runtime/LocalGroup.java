@@ -145,7 +145,7 @@ final class LocalGroup implements AutoCloseable {
                 usual.connectTimeout(),
                 usual.keepAliveInterval(),
                 usual.keepAliveTimeout(),
-                config.raft().protocolVersion()));
+                usual.protocolVersion()));
         RaftNode<Integer> node = RaftNode.start(config, store, transport, machine, listener, host);
         nodes.put(id, node);
         transports.put(id, transport);

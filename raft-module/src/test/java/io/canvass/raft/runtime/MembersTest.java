@@ -18,9 +18,9 @@ import io.canvass.raft.core.Configuration.Promotion;
 import io.canvass.raft.core.Effect.Result.TransferFailed.Why;
 import io.canvass.raft.core.MemberChange;
 import io.canvass.raft.core.MemberChange.Refusal;
-import io.canvass.raft.core.RaftConfig;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.transport.Ports;
+import io.canvass.raft.transport.TransportConfig;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -172,7 +172,7 @@ class MembersTest {
             assertThat(peer.key()).isEqualTo(old);
             assertThat(peer.connected()).isFalse();
             assertThat(peer.detail()).contains("different data directory");
-            assertThat(peer.maxVersion()).isEqualTo(RaftConfig.NEWEST_VERSION);
+            assertThat(peer.maxVersion()).isEqualTo(TransportConfig.PROTOCOL_VERSION);
         });
         group.propose(group.awaitLeading(), "without it");
         assertThat(group.machine(lost).commands()).isEmpty();
@@ -449,7 +449,7 @@ class MembersTest {
 
         Member self = configuration().voters().getFirst();
         change(new MemberChange.Update(new Member(
-                self.key(), self.address(), "", Promotion.AUTO, (short) 0, (short) RaftConfig.NEWEST_VERSION)));
+                self.key(), self.address(), "", Promotion.AUTO, (short) 0, (short) TransportConfig.PROTOCOL_VERSION)));
 
         assertThat(configuration().format()).isEqualTo(Configuration.NEWEST_FORMAT);
     }

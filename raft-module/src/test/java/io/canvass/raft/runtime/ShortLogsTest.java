@@ -127,21 +127,21 @@ class ShortLogsTest {
             Path exported = directory.resolve("snapshots-" + follower).resolve("exported");
 
             long applied = group.node(follower).readIndex().get(LocalGroup.PATIENCE.toSeconds(), TimeUnit.SECONDS);
-            StateCopy copy = group.node(follower).copyState(() -> false);
+            StateCopy copy = group.node(follower).copyStateUnverified();
             assertThat(copy.base().position().index()).isGreaterThanOrEqualTo(applied);
             assertThat(copy.base().configuration()).isEqualTo(group.configuration());
             assertThat(copy.files()).singleElement().satisfies(file -> assertThat(file.path()).isEqualTo("commands"));
             write(group, leader, 30, 60, commands);
             awaitSame(group, commands);
             assertThat(copy.directory().resolve("commands")).content().doesNotContain("c30");
-            try (StateCopy second = group.node(follower).copyState(() -> false)) {
+            try (StateCopy second = group.node(follower).copyStateUnverified()) {
                 assertThat(second.directory().resolve("commands")).content().contains("c59");
             }
             copy.close();
             copy.close();
             assertThat(exported).isEmptyDirectory();
 
-            StateCopy left = group.node(follower).copyState(() -> false);
+            StateCopy left = group.node(follower).copyStateUnverified();
             assertThat(left.directory()).exists();
             group.stopKeepingState(follower);
             start(group, follower);
@@ -155,7 +155,7 @@ class ShortLogsTest {
             group.ids().forEach(id -> start(group, id));
             RaftNode<Integer> node = group.node(group.awaitLeader());
             group.stop("n1");
-            assertThatThrownBy(() -> node.copyState(() -> false)).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> node.copyStateUnverified()).isInstanceOf(IOException.class);
             assertThat(directory.resolve("snapshots-n1").resolve("exported")).isEmptyDirectory();
         }
     }

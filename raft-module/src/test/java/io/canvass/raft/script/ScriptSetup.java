@@ -78,9 +78,8 @@ record ScriptSetup(
     }
 
     RaftConfig config(UUID cluster, ReplicaKey self, long electionTimeout, long heartbeat) {
-        int version = old.contains(self.nodeId()) ? 0 : RaftConfig.PRE_VOTE_VERSION;
         return new RaftConfig(
                 cluster, self, electionTimeout, heartbeat, 0, PLENTY, underWay, PLENTY, uncommitted, 1000, PLENTY,
-                version, leases);
+                !old.contains(self.nodeId()), leases, 0);
     }
 }

@@ -57,7 +57,7 @@ final class ScriptedReplica {
         RaftConfig other = new RaftConfig(
                 c.clusterId(), key, c.electionTimeoutNanos(), c.heartbeatNanos(), c.commitDelayNanos(),
                 c.maxAppendBytes(), c.maxInflightAppends(), c.maxInflightBytes(), c.maxUncommittedBytes(),
-                c.maxPendingReads(), c.maxTailBytes(), c.protocolVersion(), c.leaseReads(), c.leaseNanos());
+                c.maxPendingReads(), c.maxTailBytes(), c.preVote(), c.leaseReads(), c.leaseNanos());
         ScriptedReplica again =
                 new ScriptedReplica(cluster, other, random, new DiskModel(cluster::snapshot, told()));
         again.life = life;

@@ -6,6 +6,7 @@ import io.canvass.raft.core.Lane;
 import io.canvass.raft.core.Message;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.simulation.TransportModel;
+import io.canvass.raft.transport.TransportConfig;
 
 /** Passes a node's messages to the transcript and the {@link ScriptedNetwork}. */
 final class ScriptedTransport extends TransportModel {
@@ -35,6 +36,6 @@ final class ScriptedTransport extends TransportModel {
     @Override
     protected PeerConnection connectionTo(Configuration.Member member) {
         ScriptedReplica peer = cluster.replica(member.key().nodeId());
-        return connection(member, peer.isUp(), peer.config().self(), peer.config().protocolVersion());
+        return connection(member, peer.isUp(), peer.config().self(), TransportConfig.PROTOCOL_VERSION);
     }
 }

@@ -10,7 +10,6 @@ import io.canvass.raft.core.Entry;
 import io.canvass.raft.core.EntryKind;
 import io.canvass.raft.core.Input;
 import io.canvass.raft.core.Message;
-import io.canvass.raft.core.RaftConfig;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.core.Role;
 
@@ -109,12 +108,6 @@ final class Announcements implements Observer {
         if (index > 0) {
             announces(leader, send.to(), index, commit);
             if (send.message() instanceof Message.ReadIndexResponse) {
-                if (!(step.input() instanceof Input.Received received
-                        && received.message() instanceof Message.ReadIndexRequest request
-                        && request.takesAnnouncements())) {
-                    throw new InvariantViolation("LinearizableReads",
-                            send.to() + " did not ask for an announcement, and would ignore that in " + send.message());
-                }
                 simulation.tally().count(Tally.Count.ANNOUNCED_READ_INDEX);
             }
         }
@@ -135,9 +128,6 @@ final class Announcements implements Observer {
         }
         if (log.subList((int) commit, log.size()).stream().anyMatch(entry -> entry.kind() != EntryKind.COMMAND)) {
             throw new InvariantViolation("LeaderCommitsChangesFirst", what);
-        }
-        if (members.members().stream().anyMatch(member -> member.maxVersion() < RaftConfig.FOLLOWER_COMMIT_VERSION)) {
-            throw new InvariantViolation("AnnouncedOnceAllUnderstand", what + ", among " + members);
         }
     }
 

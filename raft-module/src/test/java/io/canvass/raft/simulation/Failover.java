@@ -85,7 +85,7 @@ final class Failover implements Observer {
             return;
         }
         boolean old = gone.seenAtNanos() <= contact.atClock();
-        if (old || replica.config().leaseReads() || replica.config().protocolVersion() == 0) {
+        if (old || replica.config().leaseReads() || !replica.config().preVote()) {
             tally.count(old ? Tally.Count.EVIDENCE_OLDER_THAN_CONTACT : Tally.Count.EVIDENCE_IGNORED_BY_SETTINGS);
             require(step.before().equals(step.after()), "EvidenceCounts", step, "acts on evidence that must not count");
             return;
@@ -146,7 +146,7 @@ final class Failover implements Observer {
         boolean keepsMembers = received.message() instanceof Message.AppendRequest append && append.entries().isEmpty();
         Configuration configuration = replica.core().configuration();
         if (keepsMembers
-                && replica.config().protocolVersion() > 0
+                && replica.config().preVote()
                 && replica.isVoterIn(configuration)
                 && step.after().electionTimer() instanceof ElectionTimer.At at) {
             long afterTimeout = at.deadlineNanos() - received.nowNanos() - T;

@@ -54,8 +54,5 @@ final class FollowerReads implements Observer {
         if (leader.core().configurationAt().index() > leader.core().status().commitIndex()) {
             simulation.tally().count(Tally.Count.READ_WITHOUT_A_ROUND_DURING_A_CHANGE);
         }
-        if (leader.config().protocolVersion() != asker.config().protocolVersion()) {
-            simulation.tally().count(Tally.Count.READ_WITHOUT_A_ROUND_ACROSS_VERSIONS);
-        }
     }
 }

@@ -61,7 +61,7 @@ final class Promotions implements Observer {
 
     /** Classifies the promotion without checking that it is valid. */
     static Cause causeOf(Step step) {
-        if (step.replica().config().protocolVersion() == 0) {
+        if (!step.replica().config().preVote()) {
             return Cause.CAPPED;
         }
         if (step.replica().core().configuration().voters().size() == 1) {
@@ -216,7 +216,7 @@ final class Promotions implements Observer {
     private void judgeOldPeer(Step step) {
         requireOpenRound(step);
         if (step.input() instanceof Input.Received received
-                && simulation.replica(received.from().nodeId()).config().protocolVersion() > 0) {
+                && simulation.replica(received.from().nodeId()).config().preVote()) {
             throw violation(step, "takes " + received.from() + " for an old peer");
         }
     }

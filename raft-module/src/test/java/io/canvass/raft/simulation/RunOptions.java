@@ -277,13 +277,7 @@ record RunOptions(
 
     /** The server as the configuration records it. */
     Configuration.Member memberOf(int number, ReplicaKey key) {
-        int version = versionOf(number);
-        return new Configuration.Member(
-                key, key.nodeId() + ":7000", "", Configuration.Promotion.AUTO, (short) 0, (short) version);
-    }
-
-    private int versionOf(int number) {
-        return isOld(number) ? 0 : RaftConfig.NEWEST_VERSION;
+        return new Configuration.Member(key, key.nodeId() + ":7000");
     }
 
     RaftConfig configOf(int number, ReplicaKey key) {
@@ -299,17 +293,10 @@ record RunOptions(
                 bounds.maxUncommittedBytes(),
                 bounds.maxPendingReads(),
                 bounds.maxTailBytes(),
-                versionOf(number),
-                false);
+                !isOld(number),
+                false,
+                0);
         return cluster.leaseReads() && !cluster.leaseless().contains(number) ? config.withLease(leaseNanos()) : config;
-    }
-
-    static RaftConfig withVersion(RaftConfig config, int version) {
-        return new RaftConfig(
-                config.clusterId(), config.self(), config.electionTimeoutNanos(), config.heartbeatNanos(),
-                config.commitDelayNanos(), config.maxAppendBytes(), config.maxInflightAppends(), config.maxInflightBytes(),
-                config.maxUncommittedBytes(), config.maxPendingReads(), config.maxTailBytes(), version, config.leaseReads(),
-                config.leaseNanos());
     }
 
     /** The longest lease that the clock drift allows. Runs with clock jumps have no leases. */

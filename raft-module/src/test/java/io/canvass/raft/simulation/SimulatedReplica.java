@@ -20,6 +20,7 @@ import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.core.Role;
 import io.canvass.raft.core.RoleName;
 import io.canvass.raft.runtime.RaftNode;
+import io.canvass.raft.transport.TransportConfig;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -264,11 +265,9 @@ final class SimulatedReplica {
         simulation.settle();
         life++;
         config = simulation.options().configOf(number, key());
-        version = config.protocolVersion();
-        if (simulation.hasApplication()) {
-            version = simulation.application().versionOf(number, isForeign());
-            config = RunOptions.withVersion(config, Math.min(version, RaftConfig.NEWEST_VERSION));
-        }
+        version = simulation.hasApplication()
+                ? simulation.application().versionOf(number, isForeign())
+                : TransportConfig.PROTOCOL_VERSION;
         clock.boot(random);
         List<Entry> log = afterCrash();
         trace("starts, life " + life + ", holds " + log.size() + " entries, " + disk.hardState());

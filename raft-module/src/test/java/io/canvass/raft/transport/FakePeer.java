@@ -158,7 +158,7 @@ final class FakePeer extends PeerGrpc.PeerImplBase implements AutoCloseable {
                     .setHelloAck(HelloAck.newBuilder()
                             .setFrom(WireValues.key(key))
                             .setSession(frame.getHello().getSession())
-                            .setMaxVersion(1))
+                            .setMaxVersion(TransportConfig.PROTOCOL_VERSION))
                     .build());
             if (!reply.equals(Frame.getDefaultInstance())) {
                 send(reply);

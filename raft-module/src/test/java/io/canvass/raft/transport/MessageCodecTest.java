@@ -242,8 +242,7 @@ class MessageCodecTest {
                 Combinators.combine(uuids(), keys(), naturals(), naturals()).as(Message.TransferRequest::new),
                 Combinators.combine(naturals(), leaders(), Arbitraries.of(true, false))
                         .as(Message.TransferResponse::new),
-                Combinators.combine(uuids(), keys(), naturals(), naturals(), Arbitraries.of(true, false))
-                        .as(Message.ReadIndexRequest::new),
+                Combinators.combine(uuids(), keys(), naturals(), naturals()).as(Message.ReadIndexRequest::new),
                 Combinators.combine(naturals(), leaders(), naturals(), Arbitraries.of(true, false), naturals(), naturals())
                         .as(Message.ReadIndexResponse::new));
     }

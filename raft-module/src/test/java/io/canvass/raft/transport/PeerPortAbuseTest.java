@@ -13,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 
 import io.canvass.proto.raft.v1.Frame;
 import io.canvass.proto.raft.v1.Lane;
-import io.canvass.raft.core.RaftConfig;
 import io.grpc.BindableService;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -47,7 +46,7 @@ class PeerPortAbuseTest {
             TransportConfig.DEFAULT_CONNECT_TIMEOUT,
             TransportConfig.MIN_KEEP_ALIVE_INTERVAL,
             TransportConfig.DEFAULT_KEEP_ALIVE_TIMEOUT,
-            RaftConfig.PRE_VOTE_VERSION));
+            TransportConfig.PROTOCOL_VERSION));
 
     @AfterEach
     void stillServesOthers() {

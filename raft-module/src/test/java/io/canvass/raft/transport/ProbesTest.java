@@ -31,7 +31,7 @@ class ProbesTest {
 
     @Test
     void probeArrivesWholeAndBeforeTheNextRequest() {
-        try (FakePeer peer = acceptingProbes()) {
+        try (FakePeer peer = FakePeer.sound("n2")) {
             Probe probe = firstFrameAfterAProbeAndARequest(peer).getProbe();
 
             assertThat(probe.getSentAtNanos()).isEqualTo(42);
@@ -57,13 +57,6 @@ class ProbesTest {
             assertThat(probe.getRoundTripsMap()).containsOnlyKeys("n3");
             assertThat(probe.hasObservers()).isTrue();
             assertThat(ProbeCodec.decode(probe)).isEqualTo(vitals);
-        }
-    }
-
-    @Test
-    void anEarlierReleaseGetsNoProbe() {
-        try (FakePeer peer = FakePeer.sound("n2")) {
-            assertThat(firstFrameAfterAProbeAndARequest(peer).getBodyCase()).isEqualTo(Frame.BodyCase.VOTE_REQUEST);
         }
     }
 
@@ -97,7 +90,7 @@ class ProbesTest {
     /** Only a packet shows that the peer's kernel has dropped the connection. */
     @Test
     void anUnansweredLargeProbeIsFollowedBySmallFramesThatThePeerIgnores() {
-        try (FakePeer mute = acceptingProbes();
+        try (FakePeer mute = FakePeer.sound("n2");
                 TestNode one = TestNode.start("n1")) {
             one.dial(mute.member());
             await().until(() -> one.transport.prepare(PEER, Lane.SNAPSHOT));
@@ -112,9 +105,8 @@ class ProbesTest {
         }
     }
 
-    /** Such a release takes it for an ordinary probe. */
     @Test
-    void aLargeProbeHasTrueVitalsForAnEarlierRelease() {
+    void aLargeProbeHasTrueVitals() {
         assertThat(ProbeCodec.decode(ProbeCodec.encodeLarge(VITALS).getProbe()))
                 .isEqualTo(VITALS);
     }
@@ -126,12 +118,6 @@ class ProbesTest {
         assertThat(vitals.impairment()).contains(Impairment.DECLARED);
         assertThat(vitals.priority()).isEqualTo(HandoverSettings.MAX_PRIORITY);
         assertThat(vitals.unansweredNanos()).isZero();
-    }
-
-    private static FakePeer acceptingProbes() {
-        return new FakePeer("n2", ack -> ack.toBuilder()
-                .setHelloAck(ack.getHelloAck().toBuilder().setAcceptsProbes(true))
-                .build());
     }
 
     private static Frame firstFrameAfterAProbeAndARequest(FakePeer peer) {

@@ -47,7 +47,7 @@ final class RawPeer implements StreamObserver<Frame>, AutoCloseable {
                 .setTo(WireValues.key(ReplicaKey.ofNode(to.key.nodeId())))
                 .setLane(Lane.CONTROL)
                 .setSession(1)
-                .setMaxVersion(1);
+                .setMaxVersion(TransportConfig.PROTOCOL_VERSION);
     }
 
     static Frame frame(Hello.Builder hello) {

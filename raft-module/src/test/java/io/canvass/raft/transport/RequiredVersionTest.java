@@ -3,7 +3,6 @@ package io.canvass.raft.transport;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.canvass.raft.core.Lane;
-import io.canvass.raft.core.RaftConfig;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -11,7 +10,7 @@ import static io.canvass.raft.transport.TestNode.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class RequiredVersionTest {
-    private static final int OLD = RaftConfig.NEWEST_VERSION;
+    private static final int OLD = TransportConfig.PROTOCOL_VERSION;
     private static final String WHY = "n2 supports protocol versions up to " + OLD
             + ", but the cluster has agreed on version " + (OLD + 1) + ". Upgrade n2";
 
@@ -36,6 +35,22 @@ class RequiredVersionTest {
         awaitRefusals();
         assertThat(strict.transport.peers().values()).anyMatch(peer -> peer.seen().orElseThrow().maxVersion() == OLD);
         assertThat(strict.refusals(RefusalReason.UNSUPPORTED_VERSION)).isPositive();
+    }
+
+    @Test
+    void byDefaultOnlyAPeerBelowTheLibrarysVersionIsRefused() {
+        try (TestNode library = TestNode.start("n3");
+                FakePeer older = new FakePeer("n4", ack -> ack.toBuilder()
+                        .setHelloAck(ack.getHelloAck().toBuilder().setMaxVersion(12))
+                        .build());
+                FakePeer released = new FakePeer("n5", ack -> ack.toBuilder()
+                        .setHelloAck(ack.getHelloAck().toBuilder().setMaxVersion(13))
+                        .build())) {
+            library.dial(older.member(), released.member());
+            await().until(() -> library.isConnectedTo("n5"));
+            await().until(() -> library.detail("n4").contains("stop all nodes, and start all on the new release"));
+            assertThat(library.isConnectedTo("n4")).isFalse();
+        }
     }
 
     @Test
