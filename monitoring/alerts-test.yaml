@@ -784,6 +784,26 @@ tests:
       - expr: count(ALERTS{alertname="CanvassLinkBroken", alertstate="firing"})
         eval_time: 100m
         exp_samples: []
+  - name: CanvassLeaderSlow fires
+    interval: 1m
+    input_series:
+      - series: "kv_alarms{kind=\"leader_slow\", job=\"canvass\", instance=\"a:8080\"}"
+        values: 1+0x120
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="CanvassLeaderSlow", alertstate="firing"})
+        eval_time: 100m
+        exp_samples:
+          - labels: "{}"
+            value: 1
+  - name: CanvassLeaderSlow does not fire
+    interval: 1m
+    input_series:
+      - series: "kv_alarms{kind=\"leader_slow\", job=\"canvass\", instance=\"a:8080\"}"
+        values: 0+0x120
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="CanvassLeaderSlow", alertstate="firing"})
+        eval_time: 100m
+        exp_samples: []
   - name: CanvassPeersRefused fires
     interval: 1m
     input_series:

@@ -2203,6 +2203,7 @@ components:
         state: {type: string, examples: [reporting, not-reporting, unreachable]}
         detail: {type: string, description: Why there is no report}
         fault: {type: string, description: Why this voter does not count towards the failure tolerance}
+        slow: {type: string, description: 'For how long this leader has been slow, and why it stays'}
         lag: {type: integer, format: int64}
         role: {type: string, examples: [LEADER, FOLLOWER, PROSPECTIVE]}
         epoch: {type: integer, format: int64}

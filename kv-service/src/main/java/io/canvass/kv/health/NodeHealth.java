@@ -176,6 +176,9 @@ public final class NodeHealth implements NodeAlarms, Outages, AutoCloseable {
         long compactRevision = store.compactRevision();
         List<String> alarms = alarms(nodeStatus).stream().map(AlarmList::text).toList();
         Map<String, Object> report = RaftReport.of(nodeStatus, urls, store.revision(), compactRevision, alarms, tolerance(nodeStatus.status()));
+        if (nodeStatus.status().leads()) {
+            report.put("speed", SlowLeaderReport.of(raft.slowLeader()));
+        }
         Map<String, String> relays = raft.relays();
         if (!relays.isEmpty()) {
             report.put("relays", new TreeMap<>(relays));
@@ -203,6 +206,7 @@ public final class NodeHealth implements NodeAlarms, Outages, AutoCloseable {
         if (isStallShared(nodeStatus.status())) {
             alarms.add(Alarms.of("DISK_SLOW", "No voter is applying entries, because of a very long command or of storage that all share"));
         }
+        raft.slowLeader().flatMap(SlowLeaderReport::alarm).ifPresent(alarms::add);
         alarms.addAll(links.current());
         alarms.addAll(remembered());
         return alarms;

@@ -63,6 +63,7 @@ final class NodeReporter implements Reporter {
         if (status.leads()) {
             tolerance.faults().forEach((id, fault) -> report.putVoterFaults(id, fault.text()));
         }
+        raft.slowLeader().map(SlowLeaderReport::describe).ifPresent(report::setSlowLeader);
         disk().ifPresent(report::setDisk);
         backups.flatMap(ScheduledBackups::report).ifPresent(report::setBackup);
         status.peers().forEach(peer -> report.addLinks(link(status, peer)));

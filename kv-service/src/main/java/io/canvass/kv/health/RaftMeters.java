@@ -27,7 +27,7 @@ final class RaftMeters implements MeterBinder {
 
     private static final String OTHER_ALARM = "other";
     private static final List<String> ALARMS = List.of("corrupt", "states_differ", "disk_low", "not_serving",
-            "backup_failed", "started_empty", "link_broken", OTHER_ALARM);
+            "backup_failed", "started_empty", "link_broken", "leader_slow", OTHER_ALARM);
 
     private final RaftAccess raft;
     private final NodeHealth node;

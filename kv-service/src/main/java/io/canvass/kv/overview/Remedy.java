@@ -25,6 +25,8 @@ public record Remedy(String text, String runbook) {
                     + " If the empty cluster is intended, run kvctl alarms --confirm-empty.", "backup-and-restore");
             case "LINK_BROKEN" -> runbook("Check the network between the two peer ports, in both directions."
                     + " Ask kvctl safe-to-stop before you stop any node.", "alerts");
+            case "LEADER_SLOW" -> runbook("If another voter has a better link, disk or CPU, run kvctl leader transfer."
+                    + " Otherwise add bandwidth, or limit the load.", "alerts");
             case "STUCK" -> runbook("Keep the node's log, fix the cause that it names, and restart the node.", "alerts");
             case "CORRUPT" -> runbook("Check the disk, stop the node, run kvctl heal, and start it again.", "corrupt-replica");
             case "STATES_DIFFER" -> runbook("Take a snapshot of each replica, and then choose the one to keep.", "corrupt-replica");

@@ -13,6 +13,7 @@ import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.MemberChange;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.progress.Impairment;
+import io.canvass.raft.progress.SlowLeader;
 import io.canvass.raft.progress.internal.Links;
 import io.canvass.raft.runtime.Applied;
 import io.canvass.raft.runtime.Election;
@@ -84,6 +85,11 @@ public interface RaftAccess extends AutoCloseable {
     /** What the other members have recently reported about themselves, by node ID. Does no I/O. */
     default Map<String, Impairment> impairments() {
         return Map.of();
+    }
+
+    /** Present if this replica leads and counts as slow. Cheap. */
+    default Optional<SlowLeader> slowLeader() {
+        return Optional.empty();
     }
 
     /** Who reaches whom. Cheap. */

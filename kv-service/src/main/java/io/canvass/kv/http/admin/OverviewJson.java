@@ -67,6 +67,7 @@ final class OverviewJson {
         json.writeNumberProperty("epoch", report.getEpoch());
         ReportFields.known(json, "leader", report.getLeader());
         ReportFields.known(json, "noLeader", ReportFields.ended(report.getNoLeader()));
+        ReportFields.known(json, "slow", ReportFields.ended(report.getSlowLeader()));
         json.writeStringProperty("version", report.getVersion());
         ReportFields.time(json, "startedAt", report.getStartedMillis());
         json.writeNumberProperty("lastIndex", report.getLastIndex());

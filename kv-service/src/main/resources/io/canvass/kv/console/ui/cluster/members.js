@@ -42,7 +42,7 @@ export function membersTable(status) {
  */
 function row(member, status) {
     const role = roleOf(member, status);
-    const problem = member.state === 'unreachable' ? undefined : member.notReady ?? member.fault;
+    const problem = member.state === 'unreachable' ? undefined : member.notReady ?? member.fault ?? member.slow;
     const url = isThisNode(member, status) ? undefined : consoleUrl(member);
     return html`
         <tr>

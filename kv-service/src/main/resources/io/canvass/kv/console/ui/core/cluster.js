@@ -43,6 +43,7 @@ import { State } from './state.js';
  * @property {number} [epoch]
  * @property {string} [notReady]
  * @property {string} [fault] why this voter does not count towards the tolerance
+ * @property {string} [slow] for how long this leader has been slow, and why it stays
  * @property {string} [version]
  * @property {string} [startedAt]
  * @property {{freeBytes: number, totalBytes: number, usedBytes: number, low: boolean}} [disk]
