@@ -1509,6 +1509,16 @@ spec:
             summary: "Two running members of {{ $labels.job }} cannot reach each other"
             description: "The cluster may survive fewer failures. kvctl alarms names both ends."
             runbook: docs/runbooks/alerts.md#canvasslinkbroken
+        - alert: CanvassLeaderSlow
+          expr: >-
+            max by (namespace, job) (kv_alarms{kind="leader_slow"}) > 0
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: "The leader of {{ $labels.job }} is slow, and has not handed over"
+            description: "Writes take far longer than they would with another voter. kvctl alarms says why it stays."
+            runbook: docs/runbooks/alerts.md#canvassleaderslow
         # The first term names a cluster whose metrics disappeared within the last day. The second fires if there is no
         # cluster at all. absent() alone would not fire while another cluster is scraped.
         - alert: CanvassNoMetrics
