@@ -103,7 +103,8 @@ final class Links {
 
     /** The uplink over which this server reaches hosts outside the cluster. */
     Uplink wayOut(SimulatedReplica server) {
-        return uplinks.get(uplinks.keySet().stream().filter(hosts -> hosts.contains(server)).findFirst().orElseThrow());
+        return uplinks.entrySet().stream().filter(hosts -> hosts.getKey().contains(server)).findFirst().orElseThrow()
+                .getValue();
     }
 
     /** Limits what this server receives. */

@@ -173,7 +173,7 @@ final class UplinkRun {
             cluster.requireCalm(T, List.of());
             CoreStatus status = leader.core().status();
             long entries = status.end().index() - status.logBase();
-            require(entries < 60 * perSecond, "DiskStaysFree", "the leader keeps " + entries + " entries");
+            require(entries < 60L * perSecond, "DiskStaysFree", "the leader keeps " + entries + " entries");
         }
     }
 

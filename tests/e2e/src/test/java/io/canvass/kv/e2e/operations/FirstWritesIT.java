@@ -13,6 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -28,7 +29,7 @@ class FirstWritesIT {
     void aNewClusterHasEveryFeatureThatAllItsVotersSupport(int version, int ofProtocol15) {
         List<LocalNode> survivors = cluster.nodes().subList(0, 2);
         NodeSettings capped = cluster.node("kv-3").settings().with(List.of("--kv.raft.protocol-version=" + version));
-        try (LocalNode third = new LocalNode(capped, capped.dataDir().getParent())) {
+        try (LocalNode third = new LocalNode(capped, requireNonNull(capped.dataDir().getParent()))) {
             survivors.forEach(LocalNode::start);
             third.start();
             await().atMost(LocalNode.START_LIMIT).pollInterval(Duration.ofMillis(20))
