@@ -110,8 +110,9 @@ class WatchStreamsTest {
                 + ",\"changes\":[{\"type\":\"put\",\"key\":\"sse/color\",\"value\":\"blue\",\"createRevision\":" + before
                 + ",\"version\":2}]}");
         long gone = delete("sse/color");
-        assertThat(stream.next().text()).isEqualTo(
-                "change " + gone + " {\"revision\":" + gone + ",\"changes\":[{\"type\":\"delete\",\"key\":\"sse/color\"}]}");
+        assertThat(stream.next().text().replaceFirst("\"time\":\"[^\"]+", "\"time\":\"T")).isEqualTo("change " + gone
+                + " {\"revision\":" + gone + ",\"time\":\"T\","
+                + "\"changes\":[{\"type\":\"delete\",\"key\":\"sse/color\"}]}");
     }
 
     @Test

@@ -16,6 +16,7 @@ import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
 import io.canvass.kv.replica.ReplicationException;
 import io.canvass.kv.store.model.Right;
+import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.transport.TestAuthority;
@@ -87,9 +88,17 @@ class FastPathTest {
             before += reused ? 1 : 0;
             assertThat(exchange(fast, reused, sent, split)).as("round %d: %.600s", round, sent).isEqualTo(exchange(tomcat, reused, sent, split));
         }
-        assertThat(fast.store().commands()).isEqualTo(tomcat.store().commands());
+        assertThat(commandsWithoutTime(fast)).isEqualTo(commandsWithoutTime(tomcat));
         assertThat(fast.bean(FastPath.class).requests() - before).isGreaterThan(rounds / 10);
         assertThat(tomcat.bean(FastPath.class).requests()).isZero();
+    }
+
+    private static List<Command> commandsWithoutTime(TestServer server) {
+        return server.store().commands().stream()
+                .map(command -> command.toBuilder()
+                        .setAuthorship(command.getAuthorship().toBuilder().clearTimeMillis())
+                        .build())
+                .toList();
     }
 
     @ParameterizedTest
