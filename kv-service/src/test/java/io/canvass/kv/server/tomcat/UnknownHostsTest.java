@@ -41,7 +41,6 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** A web page whose DNS name points at a node without authentication gets nothing from it. */
 @Timeout(180)
@@ -125,11 +124,11 @@ class UnknownHostsTest {
         assertThat(reads(host)).containsOnly(200);
     }
 
+    /** Only a name with a dot needs a rule of its own. */
     @Test
     @EnabledOnOs(OS.LINUX)
     void theMachinesNameIsServed() throws IOException {
         String name = Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
-        assumeTrue(name.contains("."), "Every name without a dot is served");
 
         assertThat(reads(name)).containsOnly(200);
     }
