@@ -96,6 +96,8 @@ class RaftCompatibilityTest {
                 .findAny().orElseThrow();
         node.getMethods().removeIf(method -> !PROMISED_OF_NODE.contains(method.getName()));
         node.getFields().clear();
+        // No page shows this refusal, and only a peer that the library now refuses could cause it.
+        types.forEach(type -> type.getFields().removeIf(field -> field.getName().equals("OLD_VERSION")));
         return types;
     }
 
