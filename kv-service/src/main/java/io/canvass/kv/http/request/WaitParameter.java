@@ -8,7 +8,7 @@ import io.canvass.kv.http.problem.ProblemException;
 public final class WaitParameter {
     private WaitParameter() {}
 
-    /** @throws ProblemException 400 {@code invalid-request} with {@code maxWaitMs}, so that a client can adapt */
+    /** @throws ProblemException 400 {@code invalid-request} with the limit in a field, so that a client can adapt */
     public static Duration parse(String text, Duration maxWait) {
         try {
             return Durations.parse("The query parameter 'wait'", text, Duration.ZERO, maxWait);
