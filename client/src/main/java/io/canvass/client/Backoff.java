@@ -3,6 +3,7 @@ package io.canvass.client;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -12,6 +13,8 @@ import java.util.concurrent.TimeUnit;
 final class Backoff {
     static final long FIRST_PAUSE_MILLIS = 50;
     private static final long MAX_PAUSE_MILLIS = 1000;
+    /** The longest Retry-After of a node. A proxy may ask for hours, although its outage ends sooner. */
+    private static final long MAX_ASKED_MILLIS = 5000;
 
     private final Calls calls;
     private final Request request;
@@ -22,6 +25,18 @@ final class Backoff {
         this.calls = calls;
         this.request = request;
         this.attempts = attempts;
+    }
+
+    /** Between half and one and a half times the pause, so that clients that failed together do not return together. */
+    static long withJitter(long millis) {
+        return millis / 2 + ThreadLocalRandom.current().nextLong(millis + 1);
+    }
+
+    /** The pause after so many failed rounds, without jitter. */
+    static long millis(int rounds, Optional<Reply> refusal) {
+        long asked = refusal.flatMap(Reply::retryAfter).map(Duration::toMillis).orElse(0L);
+        long growing = Math.min(FIRST_PAUSE_MILLIS << Math.min(rounds, 10), MAX_PAUSE_MILLIS);
+        return Math.max(growing, Math.min(asked, MAX_ASKED_MILLIS));
     }
 
     /** A slow attempt counts towards the round, but needs no pause. */
@@ -43,10 +58,11 @@ final class Backoff {
             return OptionalLong.empty();
         }
         attempts.paused();
-        long growing = FIRST_PAUSE_MILLIS << Math.min(rounds, 10);
-        long asked = refusal.flatMap(Reply::retryAfter).map(Duration::toMillis).orElse(0L);
-        long longest = request.isUrgent() ? Math.max(FIRST_PAUSE_MILLIS, attempts.patience().toMillis()) : MAX_PAUSE_MILLIS;
-        long millis = Math.min(Math.max(growing, asked), Math.min(longest, MAX_PAUSE_MILLIS));
+        // A call must have time for further attempts, even with the most jitter.
+        long longest = request.isUrgent()
+                ? Math.max(FIRST_PAUSE_MILLIS, Math.min(attempts.patience().toMillis(), MAX_PAUSE_MILLIS) * 2 / 3)
+                : Math.max(MAX_PAUSE_MILLIS, calls.timeout().toMillis() / 4);
+        long millis = Math.min(millis(rounds, refusal), longest);
         return OptionalLong.of(TimeUnit.MILLISECONDS.toNanos(calls.pauseMillis(millis)));
     }
 }

@@ -46,7 +46,7 @@ final class Calls implements AutoCloseable {
      * @param timeout the time limit of a request, including all attempts
      */
     Calls(HttpClient.Builder http, Nodes nodes, Supplier<String> token, Duration timeout, CallObserver observer) {
-        this(http, nodes, token, timeout, observer, LongUnaryOperator.identity());
+        this(http, nodes, token, timeout, observer, Backoff::withJitter);
     }
 
     /** @param pauses sees each pause between attempts, in milliseconds, and returns its actual length */
@@ -96,6 +96,7 @@ final class Calls implements AutoCloseable {
             // Ensures that a retried write is applied only once, on any node.
             request.header("Idempotency-Key", UUID.randomUUID().toString());
         }
+        nodes.spread().check(this);
         Consumer<String> observed = observer.started(request.method(), request.resource(), request.headers());
         Call call = new Call(this, request, within);
         inFlight.add(call);
@@ -179,7 +180,7 @@ final class Calls implements AutoCloseable {
         return timeout;
     }
 
-    /** Every pause between attempts takes its length from here, so that tests can count pauses instead of timing them. */
+    /** Every pause takes its length from here, with jitter. Tests count the pauses instead of timing them. */
     long pauseMillis(long wanted) {
         return pauses.applyAsLong(wanted);
     }

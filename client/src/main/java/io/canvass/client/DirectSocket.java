@@ -83,7 +83,7 @@ final class DirectSocket {
                 parameters.setServerNames(List.of(new SNIHostName(address.getHostString().replaceFirst("\\.$", ""))));
             }
             socket.setSSLParameters(parameters);
-            socket.setSoTimeout(CONNECT_MILLIS);
+            socket.setSoTimeout((int) Patience.LIMIT.toMillis());
             socket.startHandshake();
             socket.setSoTimeout(0);
             return socket;

@@ -65,7 +65,12 @@ final class DirectSockets {
 
     /** Everything else goes through the JDK's client, which also rejects invalid headers. */
     boolean takes(URI route, Request request) {
-        if (off || !routes.contains(route) || !request.isAboutKeys() || request.body().length > MAX_BODY_BYTES || hasProxy(route)) {
+        return request.isAboutKeys() && request.body().length <= MAX_BODY_BYTES && canCarry(route, request);
+    }
+
+    /** Whether the route and the headers allow a direct socket. */
+    boolean canCarry(URI route, Request request) {
+        if (off || !routes.contains(route) || hasProxy(route)) {
             return false;
         }
         for (Map.Entry<String, String> header : request.headers().entrySet()) {
@@ -127,7 +132,7 @@ final class DirectSockets {
         }
     }
 
-    private static byte[] encode(URI route, Request request, String secret) {
+    static byte[] encode(URI route, Request request, String secret) {
         StringBuilder text = new StringBuilder(512).append(request.method()).append(' ').append(route.getRawPath()).append(request.target());
         boolean usualPort = route.getPort() == (route.getScheme().equals("https") ? 443 : 80);
         text.append(" HTTP/1.1\r\nHost: ").append(usualPort ? route.getHost() : route.getRawAuthority());

@@ -8,8 +8,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 
 /** The routes to the cluster: its URLs, and their further {@link Addresses}. Requests take one route until it fails. Thread-safe. */
 final class Nodes {
@@ -21,11 +21,14 @@ final class Nodes {
     private static final int NODES_BEHIND_A_URL = 3;
 
     private final List<URI> urls;
-    private final Duration longestPatience;
+    /** Each client has its own order, so that the clients of a failed node spread over the others. */
+    private final List<URI> order;
+    private final Patience patience;
     private final Addresses addresses;
     private final AtomicReference<URI> preferred;
     private final LeaderRoute leader;
     private final Set<URI> warned = ConcurrentHashMap.newKeySet();
+    private final Spread spread;
     private volatile boolean reached;
 
     /** @throws IllegalArgumentException if a URL is not a valid HTTP or HTTPS URL */
@@ -33,20 +36,26 @@ final class Nodes {
         this(urls, PATIENCE);
     }
 
-    Nodes(List<String> urls, Duration longestPatience) {
-        this(urls, longestPatience, InetAddress::getAllByName);
+    Nodes(List<String> urls, Duration leastPatience) {
+        this(urls, leastPatience, InetAddress::getAllByName);
     }
 
-    Nodes(List<String> urls, Duration longestPatience, Addresses.Resolver resolver) {
-        this.longestPatience = longestPatience;
+    Nodes(List<String> urls, Duration leastPatience, Addresses.Resolver resolver) {
+        this(urls, leastPatience, resolver, System::nanoTime);
+    }
+
+    Nodes(List<String> urls, Duration leastPatience, Addresses.Resolver resolver, LongSupplier nanoClock) {
+        this.patience = new Patience(leastPatience, nanoClock);
         if (urls.isEmpty()) {
             throw new IllegalArgumentException("CanvassClient needs the URL of at least one node." + Hints.NODES);
         }
         this.urls = urls.stream().map(Nodes::parse).distinct().toList();
-        // Each client starts with a random node, so that the nodes share the load.
-        this.preferred = new AtomicReference<>(this.urls.get(ThreadLocalRandom.current().nextInt(this.urls.size())));
+        this.order = new ArrayList<>(this.urls);
+        Collections.shuffle(order);
+        this.preferred = new AtomicReference<>(order.get(0));
+        this.spread = new Spread(this, order.get(0), nanoClock);
         this.addresses = new Addresses(resolver, this.urls);
-        this.leader = new LeaderRoute(this.urls, System::nanoTime);
+        this.leader = new LeaderRoute(this.urls, nanoClock);
     }
 
     private static URI parse(String url) {
@@ -137,7 +146,7 @@ final class Nodes {
 
     /** All routes, the preferred one first. */
     List<URI> inOrder() {
-        List<URI> routes = new ArrayList<>(urls);
+        List<URI> routes = new ArrayList<>(order);
         for (URI url : urls) {
             addresses.others(url).stream().filter(other -> !routes.contains(other)).forEach(routes::add);
         }
@@ -145,14 +154,23 @@ final class Nodes {
         return routes;
     }
 
-    /** How long to wait for one attempt, so that a whole round can be tried within the timeout. */
+    Patience patience() {
+        return patience;
+    }
+
+    Spread spread() {
+        return spread;
+    }
+
+    /** How long to wait for one attempt at a fast cluster, so that a whole round can be tried within the timeout. */
     Duration patience(Duration timeout) {
         Duration share = timeout.dividedBy(round());
-        return share.compareTo(longestPatience) < 0 ? share : longestPatience;
+        return share.compareTo(patience.least()) < 0 ? share : patience.least();
     }
 
     /** Later requests begin with the next route. */
     void failed(URI route) {
+        spread.failed();
         if (isUrl(route)) {
             addresses.failed(route);
             leader.failed(route);

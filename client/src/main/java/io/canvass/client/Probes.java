@@ -49,6 +49,13 @@ final class Probes {
         return alive;
     }
 
+    /** Whether the route's node serves requests. The result may never complete. */
+    CompletableFuture<Boolean> isReady(URI route) {
+        return CompletableFuture.completedFuture(route).thenComposeAsync(to -> calls.connections().send(
+                Calls.request(to, Request.of("GET", "/readyz"), "").timeout(Patience.LIMIT).build(),
+                HttpResponse.BodyHandlers.discarding(), (info, body) -> info.statusCode() < 500).response(), calls::execute);
+    }
+
     private synchronized void forget(URI route) {
         checks.remove(route);
     }

@@ -1,0 +1,48 @@
+package io.canvass.client;
+
+import java.time.Duration;
+import java.util.function.LongSupplier;
+
+/**
+ * How long a node may be silent before the client tries another. It follows the latency of the latest answers, as TCP's
+ * timeout does, because another node is no faster while the whole cluster is slow. Thread-safe.
+ */
+final class Patience {
+    /** The longest wait for a busy node. Giving up earlier would only put a new handshake in its queue. */
+    static final Duration LIMIT = Duration.ofSeconds(30);
+
+    private final Duration least;
+    private final LongSupplier nanoClock;
+    // Guarded by this.
+    private long latencyNanos;
+    private long measuredNanos;
+
+    Patience(Duration least, LongSupplier nanoClock) {
+        this.least = least;
+        this.nanoClock = nanoClock;
+    }
+
+    /** Records the time of a small request's first answer. A hung node gives none, so it adds no patience. */
+    synchronized void took(long nanos) {
+        latencyNanos = Math.max(nanos, latencyNanos() / 2);
+        measuredNanos = nanoClock.getAsLong();
+    }
+
+    private synchronized long latencyNanos() {
+        return nanoClock.getAsLong() - measuredNanos < LIMIT.toNanos() ? latencyNanos : 0;
+    }
+
+    /** Twice the latency, up to {@link #LIMIT}. */
+    long measuredNanos() {
+        return Math.min(2 * latencyNanos(), LIMIT.toNanos());
+    }
+
+    /** The patience with a fast cluster. */
+    Duration least() {
+        return least;
+    }
+
+    Duration now() {
+        return Duration.ofNanos(Math.max(least.toNanos(), measuredNanos()));
+    }
+}
