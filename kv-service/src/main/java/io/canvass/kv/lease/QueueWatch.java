@@ -7,8 +7,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
-import java.util.concurrent.atomic.AtomicInteger;
 
+import io.canvass.kv.security.Caller;
+import io.canvass.kv.security.SharedBudget;
 import io.canvass.kv.store.LeaseChange;
 import io.canvass.kv.store.StoreObserver;
 import io.canvass.kv.store.model.StoreState;
@@ -19,9 +20,8 @@ import io.canvass.kv.store.model.StoreState;
  */
 public final class QueueWatch implements StoreObserver {
     private final Duration maxWait;
-    private final int maxWaiting;
     private final Map<Long, Set<Waiter>> byToken = new ConcurrentHashMap<>();
-    private final AtomicInteger count = new AtomicInteger();
+    private final SharedBudget places;
 
     /**
      * @param maxWait the longest time that a request may wait
@@ -29,7 +29,7 @@ public final class QueueWatch implements StoreObserver {
      */
     public QueueWatch(Duration maxWait, int maxWaiting) {
         this.maxWait = maxWait;
-        this.maxWaiting = maxWaiting;
+        this.places = new SharedBudget(maxWaiting);
     }
 
     public Duration maxWait() {
@@ -37,20 +37,17 @@ public final class QueueWatch implements StoreObserver {
     }
 
     public int maxWaiting() {
-        return maxWaiting;
+        return places.limit();
     }
 
     public int count() {
-        return count.get();
+        return places.used();
     }
 
-    /** Counts a waiter, or returns empty if there are too many. Close the result when done. */
+    /** Counts a waiter of the current caller, or returns empty if there are too many. Close the result when done. */
     public Optional<Waiter> enter() {
-        if (count.incrementAndGet() > maxWaiting) {
-            count.decrementAndGet();
-            return Optional.empty();
-        }
-        return Optional.of(new Waiter());
+        Caller caller = SharedBudget.currentCaller();
+        return places.tryTake(caller, 1) ? Optional.of(new Waiter(caller)) : Optional.empty();
     }
 
     @Override
@@ -75,11 +72,14 @@ public final class QueueWatch implements StoreObserver {
 
     /** One waiting request. A client's retry can wait for the same ticket as its first attempt. */
     public final class Waiter implements AutoCloseable {
+        private final Caller caller;
         private volatile Runnable wakeup = () -> {};
         /** 0 before the request has a ticket. */
         private long token;
 
-        private Waiter() {}
+        private Waiter(Caller caller) {
+            this.caller = caller;
+        }
 
         /**
          * Waits for changes to this ticket. Read the queue after this call, so that no change is missed.
@@ -115,7 +115,7 @@ public final class QueueWatch implements StoreObserver {
         @Override
         public void close() {
             unfollow();
-            count.decrementAndGet();
+            places.release(caller, 1);
         }
     }
 }

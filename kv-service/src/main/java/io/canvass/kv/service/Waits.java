@@ -7,14 +7,15 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.canvass.kv.config.Capacity;
 import io.canvass.kv.replica.Replication;
 import io.canvass.kv.replica.ReplicationException;
+import io.canvass.kv.security.Caller;
 import io.canvass.kv.security.Security;
+import io.canvass.kv.security.SharedBudget;
 import io.canvass.kv.store.model.RequiredPermission;
 import io.canvass.kv.tasks.GuardedScheduler;
 import io.canvass.raft.runtime.Host;
@@ -35,8 +36,7 @@ public final class Waits {
 
     private final Replication replication;
     private final Outages outages;
-    private final int maxWaiters;
-    private final Semaphore waiters;
+    final SharedBudget waiters;
     final AtomicInteger begun = new AtomicInteger();
     private final Set<Wait> open = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean checking = new AtomicBoolean();
@@ -49,8 +49,7 @@ public final class Waits {
         this.security = security;
         this.timers = timers;
         this.host = timers.host();
-        this.maxWaiters = capacity.waiters();
-        this.waiters = new Semaphore(maxWaiters);
+        this.waiters = new SharedBudget(capacity.waiters());
     }
 
     public void onStop(Runnable action) {
@@ -83,11 +82,12 @@ public final class Waits {
      */
     public Wait beginCounted(RequiredPermission... needs) {
         requireInService();
-        if (!waiters.tryAcquire()) {
-            throw Budgets.overloaded(
-                    maxWaiters + " requests are waiting for locks, elections and revisions on this node", Budgets.WAITERS, maxWaiters);
+        Caller caller = SharedBudget.currentCaller();
+        if (!waiters.tryTake(caller, 1)) {
+            String what = waiters.limit() + " requests are waiting for locks, elections and revisions on this node";
+            throw Budgets.overloaded(what, Budgets.WAITERS, waiters.limit());
         }
-        return begin(List.of(needs), waiters::release);
+        return begin(List.of(needs), () -> waiters.release(caller, 1));
     }
 
     private Wait begin(List<RequiredPermission> needs, Runnable release) {

@@ -3,20 +3,23 @@ package io.canvass.kv.watch;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import io.canvass.kv.security.Caller;
 import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.watch.Delivery.End;
 
 /** Signals that something changed without buffering the change. The caller then reads the current state. Thread-safe. */
 public final class ChangeSignal extends WatchHub.Subscription implements AutoCloseable {
     private final WatchHub hub;
+    private final Caller caller;
     private final Runnable ready;
     private final AtomicBoolean fired = new AtomicBoolean();
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile Optional<End> end = Optional.empty();
 
-    ChangeSignal(WatchFilter filter, WatchHub hub, Runnable ready) {
+    ChangeSignal(WatchFilter filter, WatchHub hub, Caller caller, Runnable ready) {
         super(filter, Previous.WITHOUT);
         this.hub = hub;
+        this.caller = caller;
         this.ready = ready;
     }
 
@@ -51,7 +54,7 @@ public final class ChangeSignal extends WatchHub.Subscription implements AutoClo
     @Override
     public void close() {
         if (closed.compareAndSet(false, true)) {
-            hub.vacate(1);
+            hub.vacate(caller, 1);
             hub.leave(this);
         }
     }

@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
+import io.canvass.kv.security.Caller;
+import io.canvass.kv.security.SharedBudget;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.KvQueries.FeedPage;
 import io.canvass.kv.store.KvQueries.RevisionChanges;
@@ -45,6 +47,7 @@ public final class WatchGroup implements AutoCloseable {
     private final KvQueries queries;
     private final GroupQueue queue;
     private final Meter meter;
+    private final Caller caller = SharedBudget.currentCaller();
 
     private final SubscriptionIndex<Watcher> watchers = new SubscriptionIndex<>();
     /** Null while nothing is read from history. */
@@ -122,7 +125,7 @@ public final class WatchGroup implements AutoCloseable {
      */
     public Added add(long id, Watcher.Options options, long askedAt) {
         int more = weightOf(options.span());
-        hub.admit(places(weight + more) - places(weight));
+        hub.admit(caller, places(weight + more) - places(weight));
         weight += more;
         Watcher watcher = new Watcher(id, options, queue);
         long compactRevision = queries.compactRevision();
@@ -153,7 +156,7 @@ public final class WatchGroup implements AutoCloseable {
         unfinished = watcher.equals(unfinished) ? null : unfinished;
         int before = places(weight);
         weight -= weightOf(watcher.options().span());
-        hub.vacate(before - places(weight));
+        hub.vacate(caller, before - places(weight));
         if (watchers.isEmpty()) {
             queue.clear();
             catchUp = null;

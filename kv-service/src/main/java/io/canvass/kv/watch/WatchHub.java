@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
@@ -14,6 +13,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.security.Caller;
+import io.canvass.kv.security.SharedBudget;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.KvQueries.FeedPage;
 import io.canvass.kv.store.KvQueries.FeedPosition;
@@ -78,7 +79,7 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
     /** The groups to wake when {@link #through} advances. */
     private final Set<GroupQueue> awaiting = ConcurrentHashMap.newKeySet();
 
-    private final AtomicInteger open = new AtomicInteger();
+    private final SharedBudget places;
     private final AtomicLong bufferedBytes = new AtomicLong();
     private final WatchMeters meters = new WatchMeters(this);
 
@@ -117,6 +118,7 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
         this.queries = queries;
         this.scans = new ChangeScans(queries);
         this.limits = limits;
+        this.places = new SharedBudget(limits.maxStreams());
         this.reader = host.newThread("kv-watch", this::run);
     }
 
@@ -128,7 +130,7 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
 
     @Override
     public boolean hasWaiters() {
-        return open.get() > 0 || hasSubscribers();
+        return places.used() > 0 || hasSubscribers();
     }
 
     @Override
@@ -191,12 +193,13 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
      * @throws WatchRefusedException if too many watches are open or the node is stopping
      */
     public void requireRoom() {
-        admit(1);
-        open.decrementAndGet();
+        Caller caller = SharedBudget.currentCaller();
+        admit(caller, 1);
+        vacate(caller, 1);
     }
 
     /**
-     * Opens a group without watchers.
+     * Opens a group without watchers. Its places count for the current caller.
      *
      * @param ready runs when the group has something new to poll; it must not block
      */
@@ -210,8 +213,9 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
      * @throws WatchRefusedException if too many watches are open or the node is stopping
      */
     public ChangeSignal changeSignal(WatchFilter filter, Runnable ready) {
-        admit(1);
-        ChangeSignal changeSignal = new ChangeSignal(filter, this, ready);
+        Caller caller = SharedBudget.currentCaller();
+        admit(caller, 1);
+        ChangeSignal changeSignal = new ChangeSignal(filter, this, caller, ready);
         lock.lock();
         try {
             // Earlier changes that are not dispatched yet also fire the signal. A spurious wakeup is harmless.
@@ -223,12 +227,11 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
     }
 
     /** Takes places among the open watches. */
-    void admit(int places) {
+    void admit(Caller caller, int count) {
         if (closed) {
             throw new WatchRefusedException(WatchRefusedException.Why.CLOSED, "This node is stopping.");
         }
-        if (open.addAndGet(places) > limits.maxStreams() && places > 0) {
-            vacate(places);
+        if (!places.tryTake(caller, count)) {
             meters.refused.increment();
             throw new WatchRefusedException(
                     WatchRefusedException.Why.TOO_MANY,
@@ -236,8 +239,13 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
         }
     }
 
-    void vacate(int places) {
-        open.addAndGet(-places);
+    void vacate(Caller caller, int count) {
+        places.release(caller, count);
+    }
+
+    /** The places of the open watches and waits. */
+    public SharedBudget places() {
+        return places;
     }
 
     /**
@@ -473,7 +481,7 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
 
     /** The number of open watches and waits. */
     public int openCount() {
-        return open.get();
+        return places.used();
     }
 
     /**

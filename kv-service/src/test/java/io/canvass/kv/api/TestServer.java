@@ -51,7 +51,7 @@ public final class TestServer {
 
     public static final int MAX_STREAMS = SMALL.stream().maxOpen();
 
-    /** The maximum number of requests that wait for locks. */
+    /** The maximum number of requests that wait for locks, unless a test sets it. */
     public static final int MAX_WAITING = 4;
 
     public static final KvProperties.Watch WATCHES = SMALL.watch();
@@ -124,7 +124,8 @@ public final class TestServer {
             BiFunction<LocalStore, AuditLog, Security> security,
             String... settings) {
         AuditLog audit = new AuditLog(1000, limits.security().auditWrites(), System::currentTimeMillis);
-        QueueWatch queues = new QueueWatch(Duration.ofMinutes(10), MAX_WAITING);
+        int maxWaiting = limits.lock().equals(SMALL.lock()) ? MAX_WAITING : limits.lock().maxWaiting();
+        QueueWatch queues = new QueueWatch(Duration.ofMinutes(10), maxWaiting);
         LocalStore store = new LocalStore().observedBy(queues);
         WatchHub hub = new WatchHub(Host.SYSTEM, store, limits.watch());
         store.observedBy(hub);

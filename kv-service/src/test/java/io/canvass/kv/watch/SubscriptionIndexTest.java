@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import io.canvass.kv.security.Caller;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.KvQueries.Change;
 import io.canvass.kv.store.model.KeySpan;
@@ -25,7 +26,7 @@ class SubscriptionIndexTest {
     private final SubscriptionIndex<ChangeSignal> index = new SubscriptionIndex<>();
 
     private static ChangeSignal signal(WatchFilter filter) {
-        return new ChangeSignal(filter, HUB, () -> {});
+        return new ChangeSignal(filter, HUB, new Caller.Anybody(), () -> {});
     }
 
     private static Change deletionOf(Bytes key) {

@@ -17,7 +17,9 @@ import io.canvass.kv.config.EtcdCapacity;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.logging.RequestScope;
 import io.canvass.kv.security.Call;
+import io.canvass.kv.security.Caller;
 import io.canvass.kv.security.Security;
+import io.canvass.kv.security.SharedBudget;
 import io.canvass.kv.service.Admission;
 import io.canvass.kv.service.ReadBarrier;
 import io.canvass.kv.store.model.ApplyLimits;
@@ -65,7 +67,7 @@ public final class Exchanges implements AutoCloseable {
     private final int maxCalls;
     private final LeaderRequirement leader;
     private final Set<Exchange<?, ?>> open = ConcurrentHashMap.newKeySet();
-    private final AtomicInteger streams = new AtomicInteger();
+    private final SharedBudget streams;
     private final AtomicInteger anonymous = new AtomicInteger();
     private final AtomicInteger working = new AtomicInteger();
     private final GuardedScheduler sweeper = new GuardedScheduler("kv-etcd-calls");
@@ -94,6 +96,7 @@ public final class Exchanges implements AutoCloseable {
         this.shedding = shedding;
         this.spans = spans.getIfAvailable(() -> Spans.OFF);
         maxCalls = capacity.calls();
+        streams = new SharedBudget(maxCalls - maxCalls / SHORT_CALL_SHARE);
         leader = new LeaderRequirement(settings.raft().electionTimeout(), clock.nanos());
         bodyNanos = settings.request().bodyTimeout().toNanos();
         meters.gauge("kv.etcd.calls", "Open calls on the etcd port, including streams", open::size);
@@ -171,10 +174,11 @@ public final class Exchanges implements AutoCloseable {
 
     /** Counts the call as a stream until it is over. */
     void countStream(Exchange<?, ?> exchange) {
-        exchange.whenOver(streams::decrementAndGet);
-        if (streams.incrementAndGet() > maxCalls - maxCalls / SHORT_CALL_SHARE) {
+        Caller caller = exchange.call().caller();
+        if (!streams.tryTake(caller, 1)) {
             throw tooMany().asRuntimeException();
         }
+        exchange.whenOver(() -> streams.release(caller, 1));
         if (stopping && !exchange.isSingleRenewal()) {
             throw EtcdError.STOPPED.exception();
         }
