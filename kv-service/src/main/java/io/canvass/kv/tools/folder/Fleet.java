@@ -14,8 +14,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -46,13 +44,13 @@ final class Fleet implements AutoCloseable {
     private static final int MAX_PROPOSAL_BYTES = 1 << 20;
     private static final Duration PROPOSAL_TTL = Duration.ofSeconds(10);
     private static final int MAX_NAMES = 20;
+    private static final String WITHOUT_INSTANCES = " If the applications are down, push without --ask and --wait.";
 
     private final CanvassClient client;
     private final StoredFiles stored;
     private final List<Change> changes;
     private final List<String> keys;
     private final Options options;
-    private final Consumer<String> notes;
     private final PrefixCache cache;
     /** By key. It also keeps the last report of an instance whose key is gone. */
     private final Map<String, Instance> instances = new HashMap<>();
@@ -75,6 +73,12 @@ final class Fleet implements AutoCloseable {
                 description = "How long each step of --ask and --wait may take, up to 1h. Default: 30s.")
         Duration maxWait = Duration.ofSeconds(30);
 
+        @Option(names = "--expect", paramLabel = "APPLICATION", split = ",",
+                description = "With --ask or --wait, fail unless these applications run and report, such as"
+                        + " shop,billing/prod. A profile follows a slash. Files that no running instance reads are then"
+                        + " only listed.")
+        List<String> expected = new ArrayList<>();
+
         @Option(names = "--unread", paramLabel = "PATTERN",
                 description = "With --ask or --wait, allow changes of these files even if no running instance reads"
                         + " them, such as '*-staging.yml'. Can be repeated.")
@@ -82,49 +86,49 @@ final class Fleet implements AutoCloseable {
     }
 
     /** @param refusal empty for a yes */
-    private record Verdict(String refusal, List<String> files) {}
+    private record Answer(Report report, String refusal, List<String> files) {}
 
     private record Instance(Report report, boolean gone) {
         String name() {
             return report.name();
         }
+
+        boolean starting() {
+            return report.isStarting();
+        }
     }
 
-    Fleet(CanvassClient client, StoredFiles stored, List<Change> changes, Options options, Consumer<String> notes) {
+    Fleet(CanvassClient client, StoredFiles stored, List<Change> changes, Options options) {
         this.client = client;
         this.stored = stored;
         this.changes = changes;
         this.keys = changes.stream().map(change -> change.key().toUtf8()).toList();
         this.options = options;
-        this.notes = notes;
         this.cache = client.cache(Report.prefix(stored.prefix()));
         cache.addListener((_, reports) -> note(reports));
         this.initial = instances().stream().map(Instance::report).toList();
     }
 
     /**
-     * Returns the number of instances that accept the changes.
+     * Returns what the instances have checked.
      *
-     * @throws ToolException unless all do
+     * @throws ToolException unless all accept the changes
      */
-    int ask() {
+    Verdict ask() {
         byte[] proposal = proposal();
-        Set<String> unchecked = new TreeSet<>();
         Lease lease = client.lease(PROPOSAL_TTL);
         try {
             // The revision names the proposal, so an answer to a replaced one does not count.
             long id = propose(proposal, lease);
             return collect(ExitStatus.REFUSED, "Nothing was pushed.", report -> {
-                JsonNode answer = report.json().path("answer");
+                JsonNode answer = report.answer();
                 if (answer.path("proposal").asLong(0) != id || answer.path("base").asLong(0) < report.needed(stored)) {
                     return Optional.empty();
                 }
-                unchecked.addAll(Report.texts(answer.path("unchecked")));
                 return Optional.of(
-                        new Verdict(answer.path("refusal").asString(""), Report.texts(answer.path("files"))));
-            });
+                        new Answer(report, answer.path("refusal").asString(""), Report.texts(answer.path("files"))));
+            }).accepted();
         } finally {
-            unchecked.forEach(name -> notes.accept("Warning: The instances cannot check " + name + " in a proposal."));
             // If this fails, the proposal expires.
             lease.closeAsync().handle((_, _) -> true).join();
         }
@@ -174,25 +178,25 @@ final class Fleet implements AutoCloseable {
     }
 
     /**
-     * Returns the number of instances that have applied the revision. Without changes, these are all instances.
+     * Returns who has applied the revision. Without changes, these are all instances.
      *
      * @throws ToolException unless all have
      */
-    int await(long revision) {
+    Verdict await(long revision) {
         return collect(NOT_APPLIED, "The store has the files, as revision " + revision + ".", report ->
                 switch (report.state(keys.isEmpty() ? report.needed(stored) : revision)) {
-                    case CURRENT -> Optional.of(new Verdict("", keys.stream().filter(report::reads).toList()));
-                    case REFUSED -> Optional.of(new Verdict(
+                    case CURRENT -> Optional.of(new Answer(report, "", keys.stream().filter(report::reads).toList()));
+                    case REFUSED -> Optional.of(new Answer(report,
                             report.problem().isEmpty() ? "Its log has the reason" : report.problem(), List.of()));
                     case BEHIND -> Optional.empty();
-                });
+                }).applied();
     }
 
     /** Waits for each instance that reads a changed file, also for one that starts meanwhile, until its key is gone. */
-    private int collect(int status, String conclusion, Function<Report, Optional<Verdict>> judge) {
+    private Verdict collect(int status, String conclusion, Function<Report, Optional<Answer>> judge) {
         Map<String, Report> concerned = new TreeMap<>();
         initial.stream().filter(this::isConcerned).forEach(report -> concerned.put(report.name(), report));
-        Map<String, Verdict> verdicts = new TreeMap<>();
+        Map<String, Answer> answers = new TreeMap<>();
         Map<String, Long> seen = new HashMap<>();
         List<Instance> silent;
         for (long began = System.nanoTime(); ; pause(20)) {
@@ -202,31 +206,46 @@ final class Fleet implements AutoCloseable {
                 if (!Objects.equals(seen.put(report.name(), report.written()), report.written())
                         && (concerned.containsKey(report.name()) || isConcerned(report))) {
                     concerned.putIfAbsent(report.name(), report);
-                    judge.apply(report).ifPresent(verdict -> verdicts.put(report.name(), verdict));
+                    judge.apply(report).ifPresent(answer -> answers.put(report.name(), answer));
                 }
             }
             silent = all.stream().filter(instance -> !instance.report().isStopping()
-                    && concerned.containsKey(instance.name()) && !verdicts.containsKey(instance.name())).toList();
-            if ((silent.stream().allMatch(Instance::gone) && cache.isCurrent()) || isOver(began)) {
+                    && concerned.containsKey(instance.name()) && !answers.containsKey(instance.name())).toList();
+            if ((!mayAnswer(silent) && cache.isCurrent()) || isOver(began)) {
                 break;
             }
         }
-        List<String> problems = problems(concerned, verdicts, silent);
+        // An instance that cannot start must not block its repair, so it is only named.
+        List<String> starting = silent.stream().filter(Instance::starting).map(Instance::name).sorted().toList();
+        starting.forEach(concerned::remove);
+        List<String> unread = unread(concerned, answers);
+        List<String> problems = refusals(answers, silent.stream().filter(one -> !one.starting()).toList());
+        if (problems.isEmpty()) {
+            problems = absences(concerned, answers, unread);
+        }
         if (!problems.isEmpty()) {
             throw new ToolException(status,
                     problems.stream().map(Printable::text).collect(Collectors.joining("\n")) + "\n" + conclusion);
         }
-        return verdicts.size();
+        return new Verdict(answers.values().stream().map(Answer::report).toList(), unread, starting);
+    }
+
+    /** In a crash loop, each attempt has a key of its own. After one has failed, the others are not awaited. */
+    private static boolean mayAnswer(List<Instance> silent) {
+        Set<String> failing = silent.stream().filter(one -> one.gone() && one.starting())
+                .map(one -> one.report().kind()).collect(Collectors.toSet());
+        return silent.stream()
+                .anyMatch(one -> !one.gone() && !(one.starting() && failing.contains(one.report().kind())));
     }
 
     private boolean isConcerned(Report report) {
         return keys.isEmpty() || keys.stream().anyMatch(report::reads);
     }
 
-    private List<String> problems(Map<String, Report> concerned, Map<String, Verdict> verdicts, List<Instance> silent) {
+    private List<String> refusals(Map<String, Answer> answers, List<Instance> silent) {
         List<String> problems = new ArrayList<>();
-        verdicts.keySet().stream().collect(Collectors.groupingBy(
-                name -> Objects.requireNonNull(verdicts.get(name)).refusal(), TreeMap::new, Collectors.toList()))
+        answers.values().stream().collect(Collectors.groupingBy(Answer::refusal, TreeMap::new,
+                        Collectors.mapping(answer -> answer.report().name(), Collectors.toList())))
                 .tailMap("", false)
                 .forEach((refusal, names) -> problems.add("Refused by " + list(names) + ": " + refusal));
         List<String> late = silent.stream().filter(instance -> !instance.gone()).map(Instance::name).sorted().toList();
@@ -238,29 +257,48 @@ final class Fleet implements AutoCloseable {
             problems.add("Lost contact with " + list(lost) + " before an answer. Check for a crash, a hang or a"
                     + " broken connection. The next push leaves out an instance that no longer reports.");
         }
-        if (!problems.isEmpty()) {
-            return problems;
-        }
-        concerned.values().stream().collect(Collectors.groupingBy(
-                report -> report.application() + " (" + report.profiles() + ")", TreeMap::new, Collectors.toList()))
+        return problems;
+    }
+
+    private List<String> unread(Map<String, Report> concerned, Map<String, Answer> answers) {
+        Set<String> read = new HashSet<>();
+        answers.values().forEach(answer -> read.addAll(answer.files()));
+        // An instance no longer reads a file whose import the push has removed.
+        return keys.stream()
+                .filter(key -> !read.contains(key) && concerned.values().stream().noneMatch(first -> first.reads(key)))
+                .map(this::name).toList();
+    }
+
+    private List<String> absences(Map<String, Report> concerned, Map<String, Answer> answers, List<String> unread) {
+        List<String> problems = new ArrayList<>();
+        concerned.values().stream().collect(Collectors.groupingBy(Report::kind, TreeMap::new, Collectors.toList()))
                 .forEach((kind, reports) -> {
-                    if (reports.stream().map(Report::name).noneMatch(verdicts::containsKey)) {
+                    if (reports.stream().map(Report::name).noneMatch(answers::containsKey)) {
                         problems.add("Every instance of " + kind + " has stopped without an answer.");
                     }
                 });
-        Set<String> read = new HashSet<>();
-        verdicts.values().forEach(verdict -> read.addAll(verdict.files()));
-        // An instance no longer reads a file whose import the push has removed.
-        List<String> unread = keys.stream()
-                .filter(key -> !read.contains(key) && concerned.values().stream().noneMatch(first -> first.reads(key)))
-                .map(this::name).toList();
+        if (stored.managed().isEmpty() && !keys.isEmpty()) {
+            // No application can start before the first push.
+            return problems;
+        }
+        List<Report> running = instances().stream()
+                .filter(one -> answers.containsKey(one.name()) || (!one.gone() && !one.starting()))
+                .map(Instance::report).toList();
+        List<String> missing = options.expected.stream()
+                .filter(name -> running.stream().noneMatch(report -> report.is(name))).toList();
         String[] allowed = options.unread.toArray(String[]::new);
-        if (!unread.stream().allMatch(name -> PatternMatchUtils.simpleMatch(allowed, name))) {
-            problems.add("No running instance reports that it reads " + list(unread) + ". Set"
-                    + " canvass.config.report=true in the applications, or name these files in --unread.");
-        } else if (!unread.isEmpty()) {
-            notes.accept("Warning: No running instance reports that it reads " + list(unread) + ".");
-        } else if (concerned.isEmpty()) {
+        // An application that is down may read single keys of any name, so only a running one excuses a README.
+        List<String> refused = unread.stream().filter(name -> !PatternMatchUtils.simpleMatch(allowed, name)
+                && (running.isEmpty() || name.matches("(?si).*\\.(ya?ml|properties)|(.*/)?data"))).toList();
+        if (!missing.isEmpty()) {
+            problems.add("No running instance of " + list(missing) + " reports (--expect). It needs"
+                    + " canvass.config.report=true, and the right to write " + Report.prefix(stored.prefix()) + "."
+                    + WITHOUT_INSTANCES);
+        } else if (!refused.isEmpty() && options.expected.isEmpty()) {
+            problems.add("No running instance reports that it reads " + list(refused) + ". Set"
+                    + " canvass.config.report=true in the applications, or name those that must answer in --expect."
+                    + WITHOUT_INSTANCES);
+        } else if (unread.isEmpty() && concerned.isEmpty()) {
             problems.add("No running instance reports. Set canvass.config.report=true in the applications.");
         }
         return problems;
@@ -279,8 +317,7 @@ final class Fleet implements AutoCloseable {
     }
 
     private static String list(List<String> names) {
-        return names.stream().limit(MAX_NAMES).map(Printable::key).collect(Collectors.joining(", "))
-                + (names.size() > MAX_NAMES ? " and " + (names.size() - MAX_NAMES) + " more" : "");
+        return Problems.list(names, MAX_NAMES);
     }
 
     private boolean isOver(long beganNanos) {

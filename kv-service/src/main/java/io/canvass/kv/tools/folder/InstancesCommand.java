@@ -20,13 +20,17 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code kvctl instances}. */
 @Command(
         name = "instances",
         description = "List the running Spring applications that import the folder PREFIX and have"
-                + " canvass.config.report=true, with the revision that each has applied or refused.")
+                + " canvass.config.report=true, with the revision that each has applied or refused, and the"
+                + " properties for which it needs a restart.")
 public final class InstancesCommand implements Callable<Integer> {
+    private static final int MAX_NAMES = 20;
+
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
@@ -52,15 +56,25 @@ public final class InstancesCommand implements Callable<Integer> {
         PrintWriter out = Output.of(spec);
         Table table = new Table("INSTANCE", "PROFILES", "REVISION", "STATE", "PROBLEM");
         for (Report report : reports) {
-            String state = (report.refused() > 0 ? Report.State.REFUSED : report.state(report.needed(stored)))
-                    .name().toLowerCase(Locale.ROOT);
+            String state = report.isStarting() ? "starting"
+                    : (report.refused() > 0 ? Report.State.REFUSED : report.state(report.needed(stored)))
+                            .name().toLowerCase(Locale.ROOT);
+            List<String> restart = Report.texts(report.json().path("restart"));
             if (cluster.json()) {
-                JsonOutput.print(out, ApiJson.object().put("instance", report.name())
+                ObjectNode line = ApiJson.object().put("instance", report.name())
                         .put("application", report.application()).put("profiles", report.profiles())
                         .put("revision", report.revision()).put("refusedRevision", report.refused())
-                        .put("state", state).put("problem", report.problem()));
+                        .put("state", state).put("problem", report.problem());
+                if (report.json().has("restartCount")) {
+                    restart.forEach(line.put("restartCount", report.json().path("restartCount").asLong(0))
+                            .putArray("restart")::add);
+                }
+                JsonOutput.print(out, line);
             }
-            table.row(report.name(), report.profiles(), Long.toString(report.revision()), state, report.problem());
+            boolean pending = state.equals("current") && !restart.isEmpty();
+            table.row(report.name(), report.profiles(), Long.toString(report.revision()),
+                    pending ? "needs a restart" : state,
+                    ((pending ? Problems.list(restart, MAX_NAMES) : "") + "  " + report.problem()).strip());
         }
         if (reports.isEmpty()) {
             spec.commandLine().getErr().println("No instance reports on " + Printable.key(stored.prefix())

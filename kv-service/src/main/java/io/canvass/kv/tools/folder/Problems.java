@@ -3,7 +3,9 @@ package io.canvass.kv.tools.folder;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.stream.Collectors;
 
 import io.canvass.kv.files.TextFile;
 import io.canvass.kv.tools.cli.ExitStatus;
@@ -33,6 +35,11 @@ final class Problems {
             String more = count > MAX_LISTED ? "... and " + (count - MAX_LISTED) + " more\n" : "";
             throw new ToolException(ExitStatus.REFUSED, String.join("\n", lines) + "\n" + more + conclusion);
         }
+    }
+
+    static String list(Collection<String> names, int limit) {
+        return names.stream().limit(limit).map(Printable::key).collect(Collectors.joining(", "))
+                + (names.size() > limit ? " and " + (names.size() - limit) + " more" : "");
     }
 
     static void requireUsage(boolean condition, String message) {

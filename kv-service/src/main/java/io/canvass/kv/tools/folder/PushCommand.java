@@ -73,8 +73,8 @@ public final class PushCommand implements Callable<Integer> {
                     + " keys. Default: none.")
     private String detail = "none";
 
-    @Option(names = "--strict", description = "Also refuse a changed file whose syntax gets a warning.")
-    private boolean strict;
+    @Option(names = "--strict", description = "Has no effect. The check of the syntax is always strict.")
+    boolean strict;
 
     @Option(names = "--unchecked", paramLabel = "PATTERN",
             description = "Do not check the syntax of these files, such as 'templates/*'. Can be repeated.")
@@ -101,6 +101,9 @@ public final class PushCommand implements Callable<Integer> {
         Problems.requireUsage(!instances.await || (!dryRun && !check), "--wait cannot be used in a dry run.");
         Problems.requireUsage(instances.maxWait.isPositive() && instances.maxWait.compareTo(Duration.ofHours(1)) <= 0,
                 "--max-wait must be between 1ms and 1h.");
+        Problems.requireUsage(instances.expected.isEmpty() || instances.ask || instances.await,
+                "--expect needs --ask or --wait.");
+        Problems.requireUsage(instances.expected.stream().noneMatch(String::isBlank), "--expect has an empty name.");
         NavigableMap<String, Bytes> files = new SourceFolder(prefix, hidden, this::note).read(folder);
         IgnoredFiles.requireNone(folder, files.keySet().stream().filter(name -> !isNamed(name)).toList());
         if (prune && files.isEmpty()) {
@@ -146,9 +149,9 @@ public final class PushCommand implements Callable<Integer> {
         }
         // Opened before the commit, so that a missing right changes nothing.
         try (Fleet fleet = instances.ask || instances.await
-                ? new Fleet(client, stored, plan.changes, instances, this::note) : null) {
+                ? new Fleet(client, stored, plan.changes, instances) : null) {
             if (fleet != null && instances.ask && differs) {
-                printCount("accepted", "Accepted", fleet.ask());
+                fleet.ask().print(out, cluster.json());
             }
             long revision = writes ? plan.commit(client) : stored.revision();
             ObjectNode totals = ApiJson.object().put("revision", revision).put("pushed", writes);
@@ -157,15 +160,10 @@ public final class PushCommand implements Callable<Integer> {
                     writes ? "Pushed as revision " + revision + "." : "Nothing was changed.");
             if (fleet != null && instances.await) {
                 out.flush();
-                printCount("applied", "Applied", fleet.await(revision));
+                fleet.await(revision).print(out, cluster.json());
             }
         }
         return check && differs ? DIFFERS : ExitStatus.DONE;
-    }
-
-    private void printCount(String field, String verb, int count) {
-        cluster.print(Output.of(spec), ApiJson.object().put(field, count),
-                verb + " by " + count + (count == 1 ? " instance." : " instances."));
     }
 
     /** A file that is stored already gets only a warning, so that a push after a pull succeeds. */
@@ -175,18 +173,13 @@ public final class PushCommand implements Callable<Integer> {
         files.forEach((name, content) -> {
             if (!matches(unchecked, name)) {
                 Optional<Finding> error = SyntaxCheck.error(Format.of(name), content.array());
-                boolean changed = written.contains(Bytes.ofUtf8(prefix + name));
-                if (changed && error.isEmpty()) {
-                    SyntaxCheck.ignored(Format.of(name), content.array())
-                            .forEach(ignored -> note("Warning: " + Printable.key(name) + ": " + ignored));
+                if (written.contains(Bytes.ofUtf8(prefix + name))) {
+                    error.or(() -> SyntaxCheck.warning(Format.of(name), content.array()))
+                            .ifPresent(finding -> problems.add(name, finding.toString()));
+                } else {
+                    error.ifPresent(
+                            finding -> note("Warning: " + Printable.key(name) + " is stored already: " + finding));
                 }
-                error.or(() -> SyntaxCheck.warning(Format.of(name), content.array())).ifPresent(finding -> {
-                    if (changed && (strict || error.isPresent())) {
-                        problems.add(name, finding.toString());
-                    } else if (changed || error.isPresent()) {
-                        note("Warning: " + Printable.key(name) + (changed ? ": " : " is stored already: ") + finding);
-                    }
-                });
             }
         });
         problems.requireNone("Nothing was pushed. Fix these files, or name them in --unchecked.");

@@ -51,6 +51,21 @@ record Report(String name, long written, JsonNode json) {
         return String.join(",", texts(json.path("profiles")));
     }
 
+    /** Instances of one kind read the same files. */
+    String kind() {
+        return application() + (profiles().isEmpty() ? "" : " (" + profiles() + ")");
+    }
+
+    /** Whether the name is that of the application, alone or with a slash and one of its profiles. */
+    boolean is(String name) {
+        return name.equals(application())
+                || texts(json.path("profiles")).stream().anyMatch(one -> name.equals(application() + "/" + one));
+    }
+
+    JsonNode answer() {
+        return json.path("answer");
+    }
+
     long revision() {
         return json.path("revision").asLong(0);
     }
@@ -68,8 +83,12 @@ record Report(String name, long written, JsonNode json) {
         return json.path("stopping").asBoolean(false);
     }
 
+    boolean isStarting() {
+        return json.path("starting").asBoolean(false);
+    }
+
     boolean reads(String key) {
-        return json.path("reads").valueStream().map(place -> place.asString(""))
+        return json.path(isStarting() ? "willRead" : "reads").valueStream().map(place -> place.asString(""))
                 .anyMatch(place -> place.endsWith("/") ? key.startsWith(place) : key.equals(place));
     }
 

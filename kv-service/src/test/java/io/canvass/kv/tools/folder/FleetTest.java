@@ -3,6 +3,7 @@ package io.canvass.kv.tools.folder;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -43,13 +44,29 @@ class FleetTest extends FolderCommands {
     /** The application is the name without its digits. */
     private void report(String name, String fields) {
         String application = name.replaceAll("\\d", "");
-        client.put(REPORTS + name, ("{'format':1,'application':'" + application + "','profiles':['prod'],'reads':['app/"
+        client.put(REPORTS + name, ("{'format':1,'application':'" + application + "','profiles':['prod'],"
+                + (fields.contains("starting") ? "'reads':[],'willRead'" : "'restartCount':0,'reads'") + ":['app/"
                 + application + ".yml','app/application.yml']," + fields + "}").replace('\'', '"'),
                 WriteOption.ttl(Duration.ofMinutes(10)));
     }
 
     private void answer(String name, long proposal, String refusal) {
-        report(name, "'answer':{'proposal':" + proposal + ",'base':" + proposal + ",'refusal':'" + refusal + "'}");
+        answerWith(name, proposal, "'checkedCount':0,'refusal':'" + refusal + "'");
+    }
+
+    private void answerWith(String name, long proposal, String fields) {
+        report(name, "'answer':{'proposal':" + proposal + ",'base':" + proposal + "," + fields + "}");
+    }
+
+    /** Returns the output of a dry run in which shop1 and billing give these answers. */
+    private String verdict(String ofShop, String ofBilling, String option) throws IOException {
+        write("application.yml", "b: 1");
+        Stream.of("shop1", "billing").forEach(name -> report(name, "'revision':1"));
+        var push = start(0, "--ask", "--dry-run", option);
+        long proposal = awaitValue(PROPOSAL, "a: 2");
+        answerWith("shop1", proposal, ofShop);
+        answerWith("billing", proposal, ofBilling);
+        return push.join();
     }
 
     private void stop(String name) {
@@ -103,7 +120,91 @@ class FleetTest extends FolderCommands {
         write("shop.yml", "a: 1");
         write("new.yml", "a: 1");
         assertThat(push(1, "--ask", PATIENT, "--unread=old*")).contains("reads new.yml");
-        assertThat(push(0, "--ask", PATIENT, "--unread=new*")).contains("Warning: No running instance", "Pushed as");
+        assertThat(push(0, "--ask", PATIENT, "--unread=new*"))
+                .contains("No instance has accepted", "no running instance reads: new.yml", "Pushed as");
+    }
+
+    @Test
+    void aPlainYesMeansThatEveryChangedPropertyWasChecked() throws IOException {
+        String checked = "'files':['app/application.yml'],'checkedCount':1,'checked':['b']";
+        String unread = "'files':['app/application.yml'],'checkedCount':0,'unreadCount':1,'unread':['b']";
+        assertThat(verdict(checked + ",'restart':['b']", unread, PATIENT)).contains("""
+                Accepted by 2 instances.
+                  Answered: 1 of billing (prod), 1 of shop (prod)
+                  Needs a restart: b
+                Nothing""");
+
+        Map<String, String> gaps = Map.of(
+                checked + ",'unchecked':['c\\nAccepted']", "Not checked: \"c\\nAccepted\"",
+                checked + ",'unread':['typo']", "Read by no running instance: typo\n",
+                checked.replace("application", "shop"), "Read by no running instance: b\n",
+                checked + ",'unreadCount':101,'unread':['b']", "than they can list: shop1\n",
+                checked + ",'uncheckedCount':1", "than they can list: shop1\n",
+                "'files':['app/shop.yml'],'unchecked':[]", "older starter, and did not say what they checked: shop1\n");
+        for (Map.Entry<String, String> gap : gaps.entrySet()) {
+            assertThat(verdict(gap.getKey(), gap.getValue().contains(": b") ? unread : checked, PATIENT))
+                    .contains("Accepted by 2 instances, but not everything was checked.\n", gap.getValue());
+        }
+        assertThat(verdict(checked, checked + ",'unchecked':['c']", "--json"))
+                .contains("{\"accepted\":2,", "\"unchecked\":[\"c\"]", "\"complete\":false");
+    }
+
+    @Test
+    void anExpectedApplicationMustRunAndOtherFilesAreOnlyNamed() throws IOException {
+        write("shop.yml", "a: 1");
+        write("README.md", "a");
+        assertThat(push(1, "--ask", "--dry-run")).contains("reads README.md", "push without --ask");
+        report("shop1", "'revision':1");
+        report("billing", "'starting':true");
+        assertThat(push(0, "--ask", "--dry-run")).contains("no running instance reads: README.md");
+
+        write("shop-staging.yml", "a: 1");
+        assertThat(push(1, "--ask")).contains("reads shop-staging.yml.", "--expect");
+        for (String absent : List.of("billing", "sho", "shop/staging")) {
+            assertThat(push(1, "--ask", "--unread=*", "--expect=shop," + absent))
+                    .contains("No running instance of " + absent + " reports", "push without --ask");
+        }
+        push(2, "--expect=shop");
+        push(2, "--ask", "--expect=");
+        assertThat(client.get("app/README.md")).isEmpty();
+        assertThat(push(0, "--ask", "--wait", "--expect=shop,shop/prod"))
+                .contains("no running instance reads: README.md, shop-staging.yml").doesNotContain("Accepted");
+        assertThat(push(7, "--wait", "--expect=billing")).contains("No running instance of billing");
+    }
+
+    @Test
+    void aStartingInstanceIsAwaitedButACrashLoopBlocksNothing() {
+        report("shop1", "'revision':1");
+        report("shop2", "'starting':true");
+        assertThat(kvctl(0, Stream.of("instances", "app"))).containsPattern("shop2 +prod +0 +starting");
+        var refused = start(1, "--ask", PATIENT);
+        long first = awaitValue(PROPOSAL, "a: 2");
+        answer("shop1", first, "");
+        answer("shop2", first, "No");
+        assertThat(refused.join()).contains("Refused by shop2: No");
+
+        report("shop2", "'starting':true");
+        var repair = start(0, "--ask", "--expect=shop", "--max-wait=1h");
+        answer("shop1", awaitValue(PROPOSAL, "a: 2"), "");
+        report("shop3", "'starting':true");
+        client.delete(REPORTS + "shop2");
+        assertThat(repair.join()).contains("by 1 instance, but not everything", "failed to start: shop2, shop3");
+
+        report("shop1", "'revision':" + awaitValue("app/shop.yml", "a: 2"));
+        assertThat(push(0, "--wait", IMPATIENT)).contains("may not be in use", "failed to start: shop3");
+    }
+
+    @Test
+    void aPendingRestartIsNamedAndAnOlderStarterCannotRuleItOut() throws IOException {
+        write("shop.yml", "a: 1");
+        report("shop1", "'revision':1,'restart':['web.page-size'],'restartCount':1");
+        assertThat(push(0, "--wait", PATIENT))
+                .contains("Applied by 1 instance, but some values may not be in use.", "restart: web.page-size");
+        assertThat(kvctl(0, Stream.of("instances", "app"))).containsPattern("1 +needs a restart +web.page-size");
+        assertThat(kvctl(0, Stream.of("instances", "app", "--json"))).contains("\"restart\":[\"web.page-size\"]");
+
+        client.put(REPORTS + "shop1", "{\"format\":1,\"revision\":1}", WriteOption.ttl(Duration.ofMinutes(10)));
+        assertThat(push(0, "--wait", PATIENT)).contains("may not be in use", "what needs a restart: shop1");
     }
 
     @Test
@@ -170,7 +271,7 @@ class FleetTest extends FolderCommands {
         client.put(PROPOSAL, "without a lease");
         write("shop.yml", "a: 1");
         write("big", new byte[(1 << 20) - 29]);
-        assertThat(push(0, "--ask", PATIENT, "--dry-run", "--unread=big")).contains("Accepted by 0");
+        assertThat(push(0, "--ask", PATIENT, "--dry-run", "--unread=big")).contains("No instance has accepted");
         write("big", new byte[(1 << 20) - 28]);
         assertThat(push(1, "--ask", "--unread=big")).contains("--ask allows 1048576");
         push(2, "--wait", "--dry-run");

@@ -90,24 +90,26 @@ class PushCommandTest extends FolderCommands {
                 .contains("app/a.yaml  (was revision 1 by bob at ", "app/old  (was revision 2 by bob at ");
     }
 
-    @Test
-    void whatTheStarterIgnoresGetsAWarningThatStrictAccepts() throws Exception {
-        write("a.yml", "spring.config.import: [b.properties, hunter2.yml]");
-        write("b.properties", "spring.profiles.include[0]=hunter2\n#---\nspring.main.cloudPlatform=none");
-        write("c.yml", "spring.config.activate: {on-profile: a, onCloudPlatform: none}\nspring.configured: 1");
-        assertThat(push(DONE, "--strict")).doesNotContain("Warning: c.yml", "hunter2")
-                .containsPattern("Warning: a.yml: .*spring.config.import.*canvass.config.follow-imports=true")
-                .containsPattern("Warning: b.properties: .*spring.main.cloudPlatform, spring.profiles.include in");
-        assertThat(push(DONE, "--strict")).doesNotContain("Warning");
+    @ParameterizedTest
+    @ValueSource(strings = {"a.yml=a: 1\nb: 1\na: 2", "a.yaml=- a", "a.yml=a:\u00a01", "a.json={\"a\":1,\"a\":2}",
+        "a.properties=a='{cipher}00'"})
+    void aFileThatParsesButCannotBeUsedIsRefusedWithDefaultOptions(String file) throws IOException {
+        String name = file.split("=", 2)[0];
+        write(name, file.split("=", 2)[1]);
+        assertThat(push(REFUSED)).contains(name + ": line ", "--unchecked").isEqualTo(push(REFUSED, "--strict"));
+        assertThat(store.commands()).isEmpty();
+
+        push(DONE, "--unchecked=" + name);
+        write("other.yml", "a: 1");
+        assertThat(push(DONE)).doesNotContain(name);
     }
 
     @Test
-    void theFilesOfOtherProgramsArePushedWithAWarning() throws Exception {
+    void theFilesOfOtherProgramsArePushedUnchecked() throws Exception {
         write("build/local", "1");
         write(".env", "A=1");
         write("tasks.yml", "- name: a");
-        assertThat(push(REFUSED, "--strict")).contains("tasks.yml: line 1");
-        assertThat(push(DONE, "--hidden=.env")).contains("Warning: tasks.yml: line 1");
+        push(DONE, "--hidden=.env", "--unchecked=tasks.yml");
         assertThat(store.contents()).containsOnlyKeys("app/build/local", "app/.env", "app/tasks.yml");
 
         put("1", "app/.git/config", "app/.kvctl/x");
