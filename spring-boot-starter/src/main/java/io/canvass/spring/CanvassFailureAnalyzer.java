@@ -29,6 +29,11 @@ final class CanvassFailureAnalyzer implements FailureAnalyzer {
             return null;
         }
         for (Throwable cause : causes) {
+            // Spring Cloud's decryptor fails before the starter judges the value, and names no remedy.
+            if (String.valueOf(cause.getMessage()).startsWith("Cannot decrypt: key=")) {
+                return new FailureAnalysis(cause.getMessage(), "Set encrypt.key or encrypt.key-store.* to the key of"
+                        + " this {cipher} value, or encrypt the secret again.", cause);
+            }
             List<String> settings = isFromCanvass(cause) ? settings(cause) : List.of();
             if (!settings.isEmpty()) {
                 return new FailureAnalysis(cause.getMessage(), "Check " + String.join(", ", settings) + ".", cause);

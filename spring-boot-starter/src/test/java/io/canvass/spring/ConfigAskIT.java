@@ -113,7 +113,7 @@ class ConfigAskIT {
     private ConfigurableApplicationContext start(String... settings) {
         folder.put("shop.yml", GOOD);
         var app = folder.start(App.class, Stream.concat(Stream.of(settings), Stream.of("canvass.config.report=true",
-                "canvass.config.follow-imports=true", "encrypt.key=key", "local.secret=hunter2"))
+                "encrypt.key=key", "local.secret=hunter2"))
                 .toArray(String[]::new));
         awaitReport(report -> report.path("revision").asLong() > 0);
         return app;

@@ -258,7 +258,7 @@ class ConfigCheckIT {
     static class GateApp {}
 
     private ConfigurableApplicationContext startGate() {
-        var app = Applications.start(GateApp.class, "spring.config.import=canvass:" + prefix);
+        var app = Applications.start(GateApp.class, "spring.config.import=optional:canvass:" + prefix);
         app.getBean(Initialized.class).objects.clear();
         return app;
     }
@@ -303,7 +303,7 @@ class ConfigCheckIT {
 
     @Test
     void anInitMethodThatWorksOnlyOnceHoldsUpNoChange() throws Exception {
-        try (var app = Applications.start(OnlyGateApp.class, "spring.config.import=canvass:" + prefix)) {
+        try (var app = Applications.start(OnlyGateApp.class, "spring.config.import=optional:canvass:" + prefix)) {
             change(app, "gate.width", "1");
             change(app, "gate.width", "2");
             assertThat(List.of(app.getBean(Gate.class), app.getBean(LiveProperties.class).get(Gate.class))).extracting("width").containsOnly(2);
@@ -375,7 +375,7 @@ class ConfigCheckIT {
 
     @Test
     void beansThatReadLateOrHaveNoProxyAreRefreshedToo() throws Exception {
-        try (var app = Applications.start(UnusualApp.class, "spring.config.import=canvass:" + prefix)) {
+        try (var app = Applications.start(UnusualApp.class, "spring.config.import=optional:canvass:" + prefix)) {
             assertThat(app.getBean(LateReader.class).color()).isEqualTo("none");
             change(app, "color", "red");
             assertThat(app.getBean(LateReader.class).color()).isEqualTo("red");

@@ -189,14 +189,16 @@ class ConfigDocumentsIT {
     }
 
     @Test
-    void whatIsNotSupportedIsNamedAtStartupAndAfterAChange(CapturedOutput log) throws Exception {
-        client.put(prefix + "a.yaml", "spring.config.import: missing.yaml\nspring.profiles.include: eu" + ON_PROFILE + "prod");
+    void aStoredProfileIsRefusedAndBringsBackNoOldRevision() throws Exception {
+        client.put(prefix + "a.yaml", "size: 1");
         try (var app = start("canvass:a.yaml")) {
-            assertThat(log).containsPattern("WARN.*a.yaml has spring.config.import, spring.profiles.include, which");
-            assertThat(app.getEnvironment().getActiveProfiles()).containsOnly("prod");
-            change(app, "spring.config.activate.on-profiles: dev");
-            change(app, "spring.config.activate.on-profiles: dev\nsize: 1");
-            assertThat(log).containsOnlyOnce("a.yaml has spring.config.activate.on-profiles, which");
+            client.put(prefix + "a.yaml", "size: 2\nspring.profiles.include: eu");
+            StoredFolder.awaitStale(app, "has spring.profiles.include", "local file");
+            assertThat(app.getEnvironment().getProperty("size")).isEqualTo("1");
+        }
+        assertThatThrownBy(() -> start("canvass:a.yaml").close()).hasMessageContaining("has spring.profiles.include");
+        try (var app = start("canvass:a.yaml", "canvass.config.start-from-history=true")) {
+            assertThat(app.getEnvironment().getProperty("size")).isEqualTo("1");
         }
     }
 

@@ -126,6 +126,7 @@ class ConfigImportIT {
     @Test
     @ExtendWith(OutputCaptureExtension.class)
     void anInvalidRevisionChangesNothingUntilItIsCorrected(CapturedOutput log) throws Exception {
+        client.put(prefix + "shop.size", "0");
         try (var app = Applications.start(App.class, imported)) {
             client.transaction().put(prefix + "shop.color", "red").put(prefix + "shop.size", "-1").commit();
             await().forever().until(() -> log.getAll().contains("shop.size must not be negative"));
@@ -141,6 +142,7 @@ class ConfigImportIT {
     @Test
     void anApplicationStartsFromItsSavedCopyAndCatchesUp(@TempDir Path folder) throws Exception {
         String fallback = "canvass.config.fallback-dir=" + folder;
+        client.put(prefix + "shop.color", "first");
         try (var app = Applications.start(App.class, imported, fallback)) {
             client.put(prefix + "shop.color", "saved");
             nextChange(app);

@@ -231,7 +231,8 @@ class ConfigInjectionIT {
     }
 
     private ConfigurableApplicationContext start(Class<?> door, Class<?> ruler) {
-        var app = Applications.start(App.class, "spring.config.import=canvass:" + prefix, "logging.level.io.canvass.spring.config=off",
+        var app = Applications.start(App.class, "spring.config.import=optional:canvass:" + prefix,
+                "logging.level.io.canvass.spring.config=off",
                 "spring.main.sources=" + door.getName() + "," + ruler.getName());
         LIFECYCLE.clear();
         return app;

@@ -103,7 +103,7 @@ class ConfigMistakesIT {
         "{application}.properties|application.properties|shop.color=%s|shop.color=C:\\users|is malformed",
         "a.properties|a.properties|shop.color=%s|shop.color=grün|Save it as UTF-8",
         "a.properties|a.properties|shop.color=%s|''|no properties left",
-        "a/|a/shop/color|%s||no properties left"})
+        "a/|a/shop/color|%s||was not found"})
     void instancesKeepAndStartWithTheLastValidValuesUntilTheStoreIsCorrected(
             String location, String key, String valid, @Nullable String mistake, String reason) throws Exception {
         client.put(prefix + key, valid.replace("%s", "grey"));
@@ -160,7 +160,7 @@ class ConfigMistakesIT {
         client.put(prefix + "a.yaml", "shop.size: 7\n---\nshop.color: green");
         client.put(prefix + key, mistake.getBytes(StandardCharsets.ISO_8859_1));
         client.put(prefix + "a.yaml", "shop: [");
-        try (var app = start("a.yaml,canvass:" + prefix + "b/")) {
+        try (var app = start("a.yaml,optional:canvass:" + prefix + "b/")) {
             assertThat(app.getBean(Shop.class).color()).isEqualTo("green");
             assertThat(shop(app).size()).isEqualTo(7);
             awaitHealth(app, "STALE", "from the history");

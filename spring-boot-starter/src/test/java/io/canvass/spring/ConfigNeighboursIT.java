@@ -22,8 +22,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("full")
 @ExtendWith(OutputCaptureExtension.class)
 class ConfigNeighboursIT {
-    private static final String FOLLOW = "canvass.config.follow-imports=true";
-
     private final StoredFolder folder;
 
     ConfigNeighboursIT(CanvassServer server) {
@@ -33,20 +31,10 @@ class ConfigNeighboursIT {
     static class App {}
 
     @Test
-    void withoutTheSettingTheWarningNamesIt(CapturedOutput log) {
-        folder.put("shop.yml", "spring.config.import: db.yml\nurl: own");
-        folder.put("db.yml", "url: shared");
-        try (var app = folder.start(App.class)) {
-            assertThat(app.getEnvironment().getProperty("url")).isEqualTo("own");
-            assertThat(log).containsPattern("WARN.*shop.yml has spring.config.import.*" + FOLLOW);
-        }
-    }
-
-    @Test
     void importsAndTheirFilesAreFollowed(CapturedOutput log) {
         folder.put("shop.yml", "url: own");
         folder.put("shared/db.yml", "url: shared");
-        try (var app = folder.start(App.class, FOLLOW)) {
+        try (var app = folder.start(App.class)) {
             for (List<String> step : List.of(
                     List.of("shop.yml", "spring.config.import: shared/db.yml\nurl: own", "shared"),
                     List.of("shared/db.yml", "spring.config.import: ../shop.yml\nurl: circle", "circle"),
@@ -64,9 +52,9 @@ class ConfigNeighboursIT {
         String fallback = "canvass.config.fallback-dir=" + copies;
         folder.put("db.yml", "url: first");
         folder.put("shop.yml", "spring.config.import: db.yml");
-        try (var app = folder.start(App.class, FOLLOW, fallback)) {
+        try (var app = folder.start(App.class, fallback)) {
             folder.client.delete(folder.prefix + "db.yml");
-            try (var later = folder.start(App.class, FOLLOW)) {
+            try (var later = folder.start(App.class)) {
                 for (var instance : List.of(app, later)) {
                     awaitStale(instance, "shop.yml", "imports db.yml, which was not found");
                     assertThat(instance.getEnvironment().getProperty("url")).isEqualTo("first");
@@ -75,7 +63,7 @@ class ConfigNeighboursIT {
             folder.change(app, "db.yml", "url: second");
         }
         folder.client.deletePrefix(folder.prefix);
-        try (var app = folder.start(App.class, FOLLOW, fallback)) {
+        try (var app = folder.start(App.class, fallback)) {
             assertThat(app.getEnvironment().getProperty("url")).isEqualTo("second");
         }
     }

@@ -70,7 +70,7 @@ class ConfigReloadIT {
     private static final Duration LIMIT = Duration.ofMinutes(1);
 
     private final String prefix = UUID.randomUUID() + "/";
-    private final String imported = "spring.config.import=canvass:" + prefix;
+    private final String imported = "spring.config.import=optional:canvass:" + prefix;
     private final CanvassServer server;
     private final CanvassClient client;
 
@@ -224,7 +224,7 @@ class ConfigReloadIT {
 
     @Test
     void aTransactionAcrossPrefixesIsAppliedAsAWhole(CapturedOutput log) throws Exception {
-        try (var app = Applications.start(App.class, imported + "a/,canvass:" + prefix + "b/")) {
+        try (var app = Applications.start(App.class, imported + "a/,optional:canvass:" + prefix + "b/")) {
             for (int size = 1; size <= 10; size++) {
                 client.transaction().put(prefix + "a/pool.min", "" + size).put(prefix + "b/pool.max", "" + size).commit();
                 assertThat(List.of(nextChange(app), nextChange(app))).extracting(ConfigChangedEvent::prefix)

@@ -1,5 +1,9 @@
 package io.canvass.spring;
 
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -9,25 +13,27 @@ import io.canvass.test.CanvassTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.boot.EnvironmentPostProcessor;
+import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.annotation.Order;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.io.DefaultResourceLoader;
 import org.springframework.security.crypto.encrypt.Encryptors;
 import org.springframework.util.Assert;
 
@@ -38,7 +44,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 @CanvassTest
 @Timeout(300)
 @Tag("full")
-@ExtendWith(OutputCaptureExtension.class)
 class ConfigRestartIT {
     private static final String DAMAGED =
             "password: '{cipher}abababababababababababababababababababababababababababababababab'";
@@ -142,10 +147,33 @@ class ConfigRestartIT {
         }
     }
 
+    /** Decrypts before Spring Cloud does. */
+    @Order(0)
+    static final class EarlyDecryptor implements EnvironmentPostProcessor {
+        @Override
+        public void postProcessEnvironment(ConfigurableEnvironment environment, SpringApplication application) {
+            if (environment.getProperty("password", "").startsWith("{cipher}")) {
+                environment.getPropertySources().addFirst(new MapPropertySource("own", Map.of("password", "plain")));
+            }
+        }
+    }
+
     @Test
-    void quotesAroundAnEncryptedValueInAPropertiesFileAreNamed(CapturedOutput log) {
-        folder.put("shop.properties", "shop.color=green\none='{cipher}ab'\ntwo=\"{cipher}ab\"\nthree=a '{cipher}'");
-        start("quotes=true").close();
-        assertThat(log).contains("quotes around the {cipher} value of one", "value of two").doesNotContain("of three");
+    void theFirstValueForAnOwnDecryptorIsNoReasonToGoBack(@TempDir Path classes) throws IOException {
+        String withCopy = "canvass.config.fallback-dir=" + copies;
+        folder.put("shop.yml", "shop.color: grey");
+        try (var app = start(withCopy)) {
+            folder.change(app, "shop.yml", "shop.color: green");
+        }
+        folder.put("shop.yml", "shop.color: red\n" + DAMAGED);
+        Files.writeString(Files.createDirectory(classes.resolve("META-INF")).resolve("spring.factories"),
+                EnvironmentPostProcessor.class.getName() + "=" + EarlyDecryptor.class.getName());
+        try (var loader = new URLClassLoader(new URL[] {classes.toUri().toURL()}, getClass().getClassLoader());
+                var app = new SpringApplicationBuilder(App.class, Applications.Starter.class)
+                        .resourceLoader(new DefaultResourceLoader(loader))
+                        .properties(folder.settings(withCopy, "encrypt.key=key", "canvass.timeout=60s")).run()) {
+            assertThat(app.getBean(Shop.class).color()).isEqualTo("red");
+            assertThat(app.getEnvironment().getProperty("password")).isEqualTo("plain");
+        }
     }
 }

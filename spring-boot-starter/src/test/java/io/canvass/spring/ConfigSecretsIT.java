@@ -125,56 +125,69 @@ class ConfigSecretsIT {
                 assertThat(shop(app).password()).isEqualTo("one");
                 assertThat(app.getEnvironment().getProperty("color")).isNull();
             }
-            String strict = "encrypt.fail-on-error=true";
-            assertThatThrownBy(() -> folder.start(App.class, KEY, NOT_BY_CLOUD, BY_STARTER, strict).close())
-                    .hasMessageContaining("cannot be decrypted: tenants[1]");
-            folder.put("application.yml", "fits: " + cipher("right", "one"));
-            assertThatThrownBy(() -> folder.start(App.class, KEY, NOT_BY_CLOUD, BY_STARTER).close())
-                    .hasMessageContaining("cannot be decrypted: tenants[1]");
-            try (var lenient = folder.start(App.class, KEY, "encrypt.fail-on-error=false")) {
-                awaitStale(lenient, "cannot be decrypted: tenants[1]");
-            }
             folder.change(app, "shop.yml", "shop.password: " + cipher("right", "two"));
             assertThat(shop(app).password()).isEqualTo("two");
         }
     }
 
-    @Test
-    void withoutAKeyTheLogAndTheHealthSaySo(CapturedOutput log) {
-        folder.put("shop.yml", "shop.password: '{cipher}abcd'");
-        try (var app = folder.start(App.class, NOT_BY_CLOUD, KEY, "canvass.config.decrypt=false")) {
-            assertThat(shop(app).password()).isEqualTo("{cipher}abcd");
-            assertThat(health(app)).startsWith("UP");
+    static Stream<Arguments> valuesThatNobodyMeant() {
+        String good = cipher("right", "hunter1");
+        return Stream.of(
+                arguments("shop.yml", good, "encrypt.key=", "Set encrypt.key"),
+                arguments("shop.yml", good, "encrypt.key=wrong", "encrypt the secret again"),
+                arguments("shop.properties", good, KEY, "Remove the quotes"),
+                arguments("shop.properties", good.replace('\'', '"'), KEY, "Remove the quotes"),
+                arguments("shop.yml", cipher("right", "ab${hunter2:ef}gh"), KEY, "Choose a secret without it"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("valuesThatNobodyMeant")
+    void aValueThatNobodyMeantStopsTheStart(String file, String value, String key, String remedy, CapturedOutput log) {
+        folder.put(file, "shop.password: " + value);
+        for (String setting : List.of("with=cloud", NOT_BY_CLOUD, "encrypt.fail-on-error=false")) {
+            assertThatThrownBy(() -> folder.start(App.class, key, BY_STARTER, setting).close())
+                    .isInstanceOf(RuntimeException.class);
+            assertThat(log.getAll().substring(log.getAll().lastIndexOf("APPLICATION FAILED TO START")))
+                    .as(setting).contains("shop.password", remedy);
         }
-        try (var app = folder.start(App.class, NOT_BY_CLOUD, BY_STARTER)) {
-            folder.change(app, "application.yml", "color: blue");
-            awaitStale(app, "shop.password", "encrypt.key");
-            assertThat(log).containsOnlyOnce("cannot be decrypted: shop.password");
-            folder.change(app, "shop.yml", "shop.password: plain");
-            assertThat(health(app)).startsWith("UP");
+        assertThat(log.getAll().split("APPLICATION FAILED TO START", -1)).hasSize(4);
+        assertThat(log).doesNotContain("hunter");
+        try (var app = folder.start(App.class, key, BY_STARTER, NOT_BY_CLOUD, "shop.password=local")) {
+            assertThat(shop(app).password()).isEqualTo("local");
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("valuesThatNobodyMeant")
+    void aRunningApplicationRefusesAValueThatNobodyMeant(String file, String value, String key, String remedy) {
+        folder.put(file, "shop.password: plain");
+        try (var app = folder.start(App.class, key, NOT_BY_CLOUD, BY_STARTER)) {
+            folder.put(file, "shop.password: " + value);
+            awaitStale(app, "cannot be decrypted: shop.password", remedy);
+            assertThat(shop(app).password()).isEqualTo("plain");
+        }
+    }
+
+    @Test
+    void aSecretMayHaveTheCharactersOfAPlaceholder() {
+        folder.put("shop.yml", "shop.password: " + cipher("right", "a$b{c}d${e"));
+        try (var app = folder.start(App.class, KEY)) {
+            assertThat(shop(app).password()).isEqualTo("a$b{c}d${e");
         }
     }
 
     /** The second form is that of a shared key, as with another salt. */
     @ParameterizedTest
     @CsvSource({KEY + ",own:", KEY + ",0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcde", "a=b,own:"})
-    void anApplicationThatDecryptsAtEachUseStartsAndGetsChanges(String key, String form) {
+    void anApplicationThatDecryptsAtEachUseMustSaySoAndGetsChanges(String key, String form) {
         folder.put("shop.yml", "shop.password: '{cipher}" + form + "1'");
-        try (var app = folder.start(App.class, key, NOT_BY_CLOUD, BY_STARTER)) {
+        assertThatThrownBy(() -> folder.start(App.class, key, NOT_BY_CLOUD).close())
+                .hasMessageContainingAll("shop.password", "canvass.config.decrypt=false");
+        try (var app = folder.start(App.class, key, NOT_BY_CLOUD, "canvass.config.decrypt=false")) {
             assertThat(shop(app).password()).isEqualTo("{cipher}" + form + "1");
-            awaitStale(app, "shop.password", "canvass.config.decrypt=false");
+            assertThat(health(app)).startsWith("UP");
             folder.change(app, "shop.yml", "shop.password: '{cipher}" + form + "2'");
             assertThat(shop(app).password()).isEqualTo("{cipher}" + form + "2");
-        }
-    }
-
-    @Test
-    void anApplicationWithoutSecretsRefusesAFirstOneThatItCannotDecrypt() {
-        folder.put("shop.yml", "shop.password: plain");
-        try (var app = folder.start(App.class, KEY, NOT_BY_CLOUD, BY_STARTER)) {
-            folder.put("shop.yml", "shop.password: " + cipher("wrong", "two"));
-            awaitStale(app, "cannot be decrypted: shop.password");
-            assertThat(shop(app).password()).isEqualTo("plain");
         }
     }
 
@@ -205,7 +218,6 @@ class ConfigSecretsIT {
                 arguments(NumberField.class, "hunter1", "field 'pin'"),
                 arguments(NumberList.class, "1, hunter2", "NumberList, at its constructor parameter 0"),
                 arguments(AsksForANumber.class, "hun ter3", "AsksForANumber"),
-                arguments(Text.class, "a${hunter4}b", "Could not resolve placeholder '******'"),
                 arguments(Text.class, "#{hunter5}", "Property or field '******' cannot be found"),
                 arguments(Library.class, "hunter6.*", "No driver accepts db://shop:******@host"));
     }

@@ -219,11 +219,14 @@ class ConfigStartupIT {
     }
 
     @Test
-    void theLogSaysWhatWasImportedAndWarnsOfAnEmptyPrefix(CapturedOutput log) {
+    void theLogSaysWhatWasImportedAndOnlyAnOptionalPrefixMayBeEmpty(CapturedOutput log) {
         client.put(prefix + "color", "green");
-        initialColor(imported + ",canvass:mistyped/", "logging.level.io.canvass.spring.config.ConfigImport=info");
+        assertThatThrownBy(() -> initialColor(imported + ",canvass:mistyped/"))
+                .hasMessageContainingAll("canvass:mistyped/", "was not found", "import optional:canvass:mistyped/");
+        initialColor(imported + ",optional:canvass:mistyped/",
+                "logging.level.io.canvass.spring.config.ConfigImport=info");
         assertThat(log).contains("Imported canvass:" + prefix + " (1 properties) from [" + server.url())
-                .containsPattern("WARN.*canvass:mistyped/ has no keys");
+                .containsPattern("INFO.*canvass:mistyped/ has no keys");
     }
 
     @ParameterizedTest

@@ -1,17 +1,14 @@
 package io.canvass.spring.config;
 
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 import io.canvass.spring.config.InvalidConfigException.Kind;
-import org.apache.commons.logging.LogFactory;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyCaching;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -22,74 +19,72 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 /**
  * Judges the values that {@link Secrets} has left encrypted. Such a value does no harm if another source outranks it,
  * or if the application's own decryptor has replaced it. Only the complete environment shows that.
- *
- * <p>An application may also decrypt a value only when it uses it, and may call its own key {@code encrypt.key}. That
- * looks like a wrong key. So an application whose key has fitted no value starts, and is only warned.
  */
 record CipherCheck(Imports imports, ConfigurableEnvironment environment) {
+    private static final String CLOUDS_COPY = "decrypted";
+
     private record Value(Location file, String name, String text) {}
 
-    /**
-     * Goes back to earlier values if the configured key does not fit a value that is in use.
-     *
-     * @throws InvalidConfigException if there are none
-     */
+    /** Spring Cloud would stop the start before {@link #atStartup}. Without a key, it may have another decryptor. */
+    void beforeSpringCloud() {
+        if (imports.secrets().hasKey() && imports.secrets().byCloud() && imports.offersEarlier()) {
+            refusal(imports.visible()).ifPresent(this::goBack);
+        }
+    }
+
+    /** @throws InvalidConfigException if a value in use is not decrypted, and there are no earlier values */
     void atStartup() {
-        if (imports.secrets().hasKey() && setting("encrypt.fail-on-error", imports.secrets().hasDecrypted())) {
-            List<Value> unread = unread(imports.visible());
-            if (!unread.isEmpty()) {
-                goBack(refusal(unread));
+        refusal(imports.visible()).ifPresent(this::goBack);
+        requireDecrypted(imports.visible());
+    }
+
+    private void goBack(InvalidConfigException reason) {
+        Iterator<Imports.Earlier> earlier = imports.takeEarlier().orElseGet(Collections::emptyIterator);
+        ConfigurationPropertyCaching.get(environment).disable();
+        Sources sources = new Sources(imports, environment);
+        while (earlier.hasNext()) {
+            Imports.Earlier values = earlier.next();
+            if (sources.extend(values.contents()) && allowsStart(values.contents())) {
+                imports.goBack(values);
+                imports.offerEarlier(earlier);
+                imports.logLevels().apply(imports.logLevels().bind(environment));
+                // The import's log holds its messages until logging is configured.
+                imports.activation().sources().stream().filter(PendingImport.class::isInstance).findFirst()
+                        .ifPresent(place -> ((PendingImport) place).getSource().log().warn("Going back to "
+                                + values.name() + " of the configuration " + imports.entries() + ". "
+                                + reason.getMessage()));
+                return;
             }
         }
     }
 
-    private void goBack(InvalidConfigException reason) {
-        Iterator<Imports.Earlier> earlier = imports.takeEarlier().filter(Iterator::hasNext).orElseThrow(() -> reason);
-        Imports.Earlier values = earlier.next();
-        ConfigurationPropertyCaching.get(environment).disable();
-        requireNotCopied(imports.visible(), values.contents());
-        if (!new Sources(imports, environment).extend(values.contents())) {
+    /** Whether a start can go back to these values. The environment must have their sources. */
+    boolean allowsStart(Map<Location, Content> contents) {
+        return refusal(contents).isEmpty() && hidden(imports.visible(), contents).isEmpty();
+    }
+
+    /** @throws InvalidConfigException if a value is in use that nothing decrypts */
+    void requireDecrypted(Map<Location, Content> contents) {
+        refusal(contents).ifPresent(reason -> {
             throw reason;
-        }
-        imports.goBack(values);
-        imports.offerEarlier(earlier);
-        imports.logLevels().apply(imports.logLevels().bind(environment));
-        LogFactory.getLog(CipherCheck.class).warn("Going back to " + values.name() + " of the configuration "
-                + imports.entries() + ". " + reason.getMessage());
-    }
-
-    /** Names the values that the application has, and that nothing has decrypted. */
-    Optional<String> problem() {
-        return Optional.of(unread(imports.visible()))
-                .filter(unread -> !unread.isEmpty() && setting(Secrets.SETTING, true))
-                .map(unread -> refusal(unread).getMessage() + ". If the application decrypts such values itself, set "
-                        + Secrets.SETTING + "=false");
-    }
-
-    private boolean setting(String name, boolean otherwise) {
-        return Binder.get(environment).bind(name, Boolean.class).orElseGet(() -> otherwise);
-    }
-
-    /** @throws InvalidConfigException if the change brings a value into use that nothing decrypts */
-    void requireDecrypted(Map<Location, Content> applied, Map<Location, Content> next) {
-        Set<Value> before = Set.copyOf(unread(applied));
-        List<Value> added = new ArrayList<>(unread(next));
-        added.removeAll(before);
-        if (!added.isEmpty() && (before.isEmpty() || imports.secrets().hasDecrypted())) {
-            throw refusal(added);
-        }
+        });
     }
 
     /** @throws InvalidConfigException if another decryptor's copy of a value, or of its list, would hide the change */
     void requireNotCopied(Map<Location, Content> applied, Map<Location, Content> next) {
-        for (Value value : encrypted(applied)) {
+        hidden(applied, next).ifPresent(value -> {
+            throw new InvalidConfigException(value.file(), "has " + value.name()
+                    + ", which another library decrypts only at startup. Restart the application to change it"
+                    + (Document.isInList(value.name()) ? " or its list" : ""), Kind.NEEDS_RESTART, value.name());
+        });
+    }
+
+    private Optional<Value> hidden(Map<Location, Content> applied, Map<Location, Content> next) {
+        return encrypted(applied).stream().filter(value -> {
             String group = Document.group(value.name());
-            if (source(value).filter(this::isCopy).isPresent() && !values(applied, group).equals(values(next, group))) {
-                throw new InvalidConfigException(value.file(), "has " + value.name()
-                        + ", which another library decrypts only at startup. Restart the application to change it"
-                        + (Document.isInList(value.name()) ? " or its list" : ""), Kind.NEEDS_RESTART, value.name());
-            }
-        }
+            return source(value).filter(this::isCopy).isPresent()
+                    && !values(applied, group).equals(values(next, group));
+        }).findFirst();
     }
 
     /** The store's winning values of one property or list. */
@@ -105,12 +100,14 @@ record CipherCheck(Imports imports, ConfigurableEnvironment environment) {
         return values;
     }
 
-    private InvalidConfigException refusal(List<Value> unread) {
-        Value first = unread.get(0);
+    private Optional<InvalidConfigException> refusal(Map<Location, Content> contents) {
+        List<Value> unread = !imports.secrets().mustBeDecrypted() ? List.of()
+                : imports.with(contents, () -> encrypted(contents).stream().filter(this::isUnread).toList());
         List<String> others = unread.stream().skip(1).map(Value::name).toList();
-        return new InvalidConfigException(first.file(), "has a {cipher} value that cannot be decrypted: " + first.name()
-                + ". " + imports.secrets().reason(first.text()) + (others.isEmpty() ? "" : ". Also check " + others),
-                Kind.SECRET, first.name());
+        return unread.stream().findFirst().map(first -> new InvalidConfigException(first.file(),
+                "has a {cipher} value that cannot be decrypted: " + first.name() + ". "
+                        + imports.secrets().reason(first.text()) + (others.isEmpty() ? "" : ". Also check " + others),
+                Kind.SECRET, first.name()));
     }
 
     private List<Value> encrypted(Map<Location, Content> contents) {
@@ -118,15 +115,14 @@ record CipherCheck(Imports imports, ConfigurableEnvironment environment) {
                 .stream().map(value -> new Value(document.file(), value.getKey(), value.getValue()))).toList();
     }
 
-    private List<Value> unread(Map<Location, Content> contents) {
-        return imports.with(contents, () -> encrypted(contents).stream().filter(this::isUnread).toList());
-    }
-
     private boolean isUnread(Value value) {
         try {
-            // With encrypt.fail-on-error=false, Spring Cloud's copy of such a value is empty.
-            return source(value).filter(source -> value.text().equals(source.getProperty(value.name()))
-                    || (isCopy(source) && "".equals(source.getProperty(value.name())))).isPresent();
+            return source(value).filter(source -> {
+                String text = String.valueOf(source.getProperty(value.name()));
+                // Spring Cloud decrypts a secret with a placeholder too, and can be set to empty a damaged one.
+                return text.equals(value.text())
+                        || (source.getName().equals(CLOUDS_COPY) && (text.isEmpty() || Secrets.hasPlaceholder(text)));
+            }).isPresent();
         } catch (RuntimeException e) {
             // A decryptor that wraps the source has failed too.
             return true;
@@ -150,7 +146,7 @@ record CipherCheck(Imports imports, ConfigurableEnvironment environment) {
 
     /** A decryptor adds its source after the store was read. */
     private boolean isCopy(PropertySource<?> source) {
-        return source.getName().equals("decrypted")
+        return source.getName().equals(CLOUDS_COPY)
                 || (!source.getName().startsWith(Location.SCHEME) && !imports.activation().sources().contains(source));
     }
 }

@@ -43,7 +43,6 @@ public final class ConfigReloadAutoConfiguration {
             // For a context without a SpringApplication, such as a test with ConfigDataApplicationContextInitializer.
             ImportListener.read(environment).ifPresent(imports -> beans.registerSingleton(Imports.BEAN, imports));
             Imports imports = Imports.of(beans);
-            new CipherCheck(imports, environment).atStartup();
             if (!imports.entries().isEmpty() && ClassUtils.isPresent(REFRESH_SCOPE, beans.getBeanClassLoader())) {
                 RecordingScope.install(beans, imports.reads());
             }

@@ -73,7 +73,8 @@ final class Decryptor {
     }
 
     private static IllegalArgumentException mismatch() {
-        return new IllegalArgumentException("It is damaged, or was made with another key or other encrypt.* settings");
+        return new IllegalArgumentException("It is damaged, or was made with another key or other encrypt.* settings."
+                + " Correct them, or encrypt the secret again");
     }
 
     private UnaryOperator<String> key(Map<String, String> options, String encrypted) {

@@ -26,6 +26,7 @@ final class Document {
     private final Map<String, Object> properties;
     private final String[] names;
     private final List<String> conditions = new ArrayList<>();
+    private final List<String> imports = new ArrayList<>();
     private final List<String> unsupported = new ArrayList<>();
     private final Map<String, String> encrypted = new LinkedHashMap<>();
 
@@ -36,7 +37,8 @@ final class Document {
         for (String name : names) {
             String uniform = name.toLowerCase(Locale.ROOT).replace("-", "").replace("_", "");
             if (DIRECTIVE.matcher(uniform).lookingAt()) {
-                (CONDITION.matcher(uniform).lookingAt() ? conditions : unsupported).add(name);
+                boolean isImport = file.format() != Location.Format.KEYS && IMPORT.matcher(name).matches();
+                (CONDITION.matcher(uniform).lookingAt() ? conditions : isImport ? imports : unsupported).add(name);
             } else if (Secrets.isEncrypted(value(name))) {
                 encrypted.put(name, String.valueOf(value(name)));
             }
@@ -77,10 +79,9 @@ final class Document {
         return new Document(file, replaced);
     }
 
-    /** The names of the properties with which a file imports others. They are among the {@link #unsupported} ones. */
+    /** The names of the properties with which a file imports others. */
     List<String> imports() {
-        return file.format() == Location.Format.KEYS
-                ? List.of() : unsupported.stream().filter(IMPORT.asMatchPredicate()).toList();
+        return imports;
     }
 
     /** Always the same array, because Spring Boot compares it with the previous one for each property that it looks up. */

@@ -6,6 +6,7 @@ import java.util.Map;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.InstantiationAwareBeanPostProcessor;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -18,7 +19,7 @@ import org.springframework.core.env.ConfigurableEnvironment;
  * that, because it is read before the beans are defined. The check runs once, before the first of them or the ordinary
  * singletons are created.
  */
-final class HistoryCheck implements InstantiationAwareBeanPostProcessor {
+final class HistoryCheck implements InstantiationAwareBeanPostProcessor, InitializingBean {
     private static final Log LOG = LogFactory.getLog(HistoryCheck.class);
 
     private final ConfigurableListableBeanFactory factory;
@@ -29,6 +30,12 @@ final class HistoryCheck implements InstantiationAwareBeanPostProcessor {
         this.factory = factory;
         this.environment = environment;
         this.imports = Imports.of(factory);
+    }
+
+    /** All post-processors of the bean factory have run by now, and one of them may be the application's decryptor. */
+    @Override
+    public void afterPropertiesSet() {
+        new CipherCheck(imports, environment).atStartup();
     }
 
     @Override
@@ -55,7 +62,7 @@ final class HistoryCheck implements InstantiationAwareBeanPostProcessor {
         while (fewest > 0 && earlier.hasNext()) {
             Imports.Earlier next = earlier.next();
             Map<Location, Content> contents = next.contents();
-            if (sources.extend(contents)) {
+            if (sources.extend(contents) && new CipherCheck(imports, environment).allowsStart(contents)) {
                 long refusals = refusals(contents);
                 if (refusals < fewest) {
                     fewest = refusals;

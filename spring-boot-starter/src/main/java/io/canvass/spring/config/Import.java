@@ -121,13 +121,8 @@ record Import(ConfigDataLocation entry, List<Location> locations, Map<Location, 
         return file.group().substring(file.end(1)).toLowerCase(Locale.ROOT).contains("properties") ? Format.PROPERTIES : Format.YAML;
     }
 
-    /** Whether the import fails if none of its locations has a key. A single prefix may be empty, and filled later. */
-    boolean needsKeys() {
-        return !entry.isOptional() && (locations.size() > 1 || locations.get(0).format() != Format.KEYS);
-    }
-
     boolean isMissingIn(Snapshot snapshot) {
-        return needsKeys() && locations.stream().map(snapshot::of).allMatch(Map::isEmpty);
+        return !entry.isOptional() && locations.stream().map(snapshot::of).allMatch(Map::isEmpty);
     }
 
     boolean isEmptyIn(Map<Location, Content> contents) {

@@ -53,7 +53,7 @@ final class ImportListener implements ApplicationListener<SpringApplicationEvent
     /** Reads the imports as soon as all files are read, so that other post-processors see the values. */
     void afterConfigFiles(ConfigurableEnvironment environment) {
         List<PendingImport> pending = pending(environment);
-        if (environment.getPropertySources().stream().noneMatch(ConfigurationPropertySources::isAttachedConfigurationPropertySource)) {
+        if (isRefresh(environment)) {
             // Spring Cloud's refresh reads all configuration into a new environment. The store may be down or invalid by now.
             pending.forEach(place -> fill(place, imports.orElseGet(Imports::none), environment.getPropertySources()));
         } else if (!pending.isEmpty()
@@ -62,6 +62,16 @@ final class ImportListener implements ApplicationListener<SpringApplicationEvent
             imports = read(environment);
             readEarly = true;
         }
+    }
+
+    void beforeSpringCloud(ConfigurableEnvironment environment) {
+        imports.filter(found -> !isRefresh(environment))
+                .ifPresent(found -> new CipherCheck(found, environment).beforeSpringCloud());
+    }
+
+    private static boolean isRefresh(ConfigurableEnvironment environment) {
+        return environment.getPropertySources().stream()
+                .noneMatch(ConfigurationPropertySources::isAttachedConfigurationPropertySource);
     }
 
     @Override

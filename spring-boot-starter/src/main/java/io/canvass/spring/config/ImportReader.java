@@ -21,13 +21,10 @@ import io.canvass.spring.config.Imports.Provenance;
 import org.apache.commons.logging.Log;
 import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.util.ClassUtils;
 
 /** Reads the imports at startup, from the store, from its history or from the fallback copy. */
 final class ImportReader {
     private static final String FROM_HISTORY = "canvass.config.start-from-history";
-    private static final String CLOUDS_DECRYPTOR =
-            "org.springframework.cloud.bootstrap.encrypt.DecryptEnvironmentPostProcessor";
     private static final int MAX_ATTEMPTS = 10;
     private static final int MAX_EARLIER_VERSIONS = 100;
 
@@ -80,6 +77,8 @@ final class ImportReader {
             return create(imports, Provenance.Kind.FALLBACK_COPY, readCopy(imports));
         }
         Optional<Imports> saved = completeCopy(imports, snapshot.cluster());
+        // Not by default: a new version of the application with stricter classes would start on old values.
+        boolean fromHistory = binder.bind(FROM_HISTORY, Boolean.class).orElseGet(() -> false);
         Imports read;
         try {
             if (saved.isPresent()) {
@@ -88,7 +87,10 @@ final class ImportReader {
             }
             read = create(imports, Provenance.Kind.STORE, snapshot);
         } catch (InvalidConfigException e) {
-            Optional<Feed.Revision> valid = lastValid(client, imports, current)
+            // The files may have had an unsupported property for long, so the last revision without it may be ancient.
+            Optional<Feed.Revision> valid = Optional.of(current)
+                    .filter(now -> fromHistory || e.kind() != InvalidConfigException.Kind.UNSUPPORTED)
+                    .flatMap(now -> lastValid(client, imports, now))
                     .filter(found -> !found.snapshot().texts().equals(readCopy(imports).texts()));
             Imports earlier = valid.map(found -> parse(imports, Provenance.Kind.HISTORY, found.snapshot()))
                     .or(() -> saved).orElseThrow(() -> e);
@@ -99,8 +101,7 @@ final class ImportReader {
         }
         imports.forEach(entry -> report(entry, read, snapshot));
         new FolderAdvice(client, binder, read, snapshot).warnings().forEach(log::warn);
-        // Not by default: a new version of the application with stricter classes would start on old values.
-        if (binder.bind(FROM_HISTORY, Boolean.class).orElseGet(() -> false)) {
+        if (fromHistory) {
             offer(read, before(current, imports, snapshot, saved));
         } else if (saved.isPresent() && !readCopy(imports).texts().equals(snapshot.texts())) {
             offer(read, saved.stream().map(ImportReader::asEarlier));
@@ -108,30 +109,17 @@ final class ImportReader {
         return read;
     }
 
-    /** Goes back at once for a mistake that would stop the start before {@link CipherCheck} runs. */
+    /** Goes back at once for an invalid log level, which would stop the start before {@link HistoryCheck} runs. */
     private void offer(Imports read, Stream<Imports.Earlier> newestFirst) {
-        boolean byCloud = ClassUtils.isPresent(CLOUDS_DECRYPTOR, getClass().getClassLoader())
-                && binder.bind(Secrets.CLOUDS_SETTING, Boolean.class).orElseGet(() -> true);
-        boolean strict = secrets.hasKey() && binder.bind("encrypt.fail-on-error", Boolean.class)
-                .orElseGet(() -> byCloud || secrets.hasDecrypted());
         Iterator<Imports.Earlier> usable =
-                newestFirst.filter(values -> canStart(read, values.contents(), strict)).iterator();
-        if (!canStart(read, read.visible(), strict && byCloud) && usable.hasNext()) {
+                newestFirst.filter(values -> read.with(values.contents(), () -> LogLevels.areValid(read))).iterator();
+        if (!LogLevels.areValid(read) && usable.hasNext()) {
             Imports.Earlier values = usable.next();
             read.goBack(values);
             log.warn("Starting with " + values.name() + " of the configuration " + read.entries()
-                    + ", because the current revision has an invalid log level or {cipher} value");
+                    + ", because the current revision has an invalid log level");
         }
         read.offerEarlier(usable);
-    }
-
-    private boolean canStart(Imports read, Map<Location, Content> contents, boolean needsSecrets) {
-        boolean encrypted = Content.winners(read.order(), contents).entrySet().stream()
-                .flatMap(winner -> winner.getValue().encrypted().keySet().stream()
-                        .filter(name -> Document.group(name).equals(winner.getKey())))
-                .anyMatch(name -> activation.sources().stream().takeWhile(source -> !(source instanceof PendingImport))
-                        .noneMatch(local -> local.containsProperty(name)));
-        return !(needsSecrets && encrypted) && read.with(contents, () -> LogLevels.areValid(read));
     }
 
     private static Imports.Earlier asEarlier(Imports copy) {
@@ -170,7 +158,7 @@ final class ImportReader {
             while (revision.number() > 0 && versionsRead++ < MAX_EARLIER_VERSIONS) {
                 revision = readAt(client, imports, beforeLastSuspect(client, imports, revision));
                 Snapshot then = revision.snapshot();
-                List<Import> changed = imports.stream().filter(entry -> !entry.entry().isOptional() && entry.needsKeys()
+                List<Import> changed = imports.stream().filter(entry -> !entry.entry().isOptional()
                         && entry.locations().stream().anyMatch(file -> !then.of(file).equals(now.of(file)))).toList();
                 if (tryParse(imports, then).filter(LogLevels::areValid)
                         .filter(read -> changed.stream().noneMatch(entry -> entry.isEmptyIn(read.visible())))
@@ -304,10 +292,8 @@ final class ImportReader {
             log.warn("The configuration " + entry + " has no properties in " + settings.nodes());
         } else if (!found.isEmpty()) {
             log.info("Imported " + String.join(", ", found) + " from " + settings.nodes());
-        } else if (entry.entry().isOptional()) {
-            log.info("The configuration " + entry + " has no keys in " + settings.nodes());
         } else {
-            log.warn("The configuration " + entry + " has no keys in " + settings.nodes() + ". Check spring.config.import");
+            log.info("The configuration " + entry + " has no keys in " + settings.nodes());
         }
     }
 }

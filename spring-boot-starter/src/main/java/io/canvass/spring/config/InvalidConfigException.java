@@ -11,6 +11,7 @@ final class InvalidConfigException extends IllegalStateException {
         INVALID("is malformed, or has an invalid import or condition"),
         MISSING("would be missing or empty"),
         MISSING_IMPORT("imports a file that is missing"),
+        UNSUPPORTED("has a property that belongs in a local file"),
         SECRET("has a {cipher} value that cannot be decrypted"),
         NEEDS_RESTART("has a change that needs a restart");
 

@@ -74,7 +74,7 @@ final class Reloader implements ConfigStatus {
 
     Optional<String> problem() {
         return problem.or(() -> Optional.ofNullable(feed).flatMap(Feed::outage).map(this::cannotWatch)).or(this::heldUp)
-                .or(updater::rejected).or(updater::undecrypted);
+                .or(updater::rejected);
     }
 
     @Override

@@ -29,9 +29,12 @@ import org.springframework.util.StringUtils;
  * decrypt stays as it is, for a decryptor of the application. {@link CipherCheck} judges it later. Thread-safe.
  */
 final class Secrets {
-    static final String SETTING = "canvass.config.decrypt";
-    static final String CLOUDS_SETTING = "spring.cloud.decrypt-environment-post-processor.enabled";
     static final String MASK = "******";
+    private static final String SETTING = "canvass.config.decrypt";
+    private static final String CLOUDS_SETTING = "spring.cloud.decrypt-environment-post-processor.enabled";
+    private static final String CLOUDS_DECRYPTOR =
+            "org.springframework.cloud.bootstrap.encrypt.DecryptEnvironmentPostProcessor";
+    private static final String OWN = ". If the application decrypts such values itself, set " + SETTING + "=false";
     private static final String PREFIX = "{cipher}";
     private static final String LIBRARY = "org.springframework.security.crypto.encrypt.Encryptors";
     private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{N}]{4,}");
@@ -40,15 +43,19 @@ final class Secrets {
 
     private final Optional<Decryptor> decryptor;
     private final String withoutDecryptor;
+    private final boolean byCloud;
+    private final boolean mustBeDecrypted;
     /** The results for the published and the latest documents, by encrypted text. */
     private final Map<String, String> plain = new HashMap<>();
     private final Map<String, String> failures = new HashMap<>();
     private boolean decryptedAny;
 
     Secrets(Binder binder) {
+        boolean cloudEnabled = binder.bind(CLOUDS_SETTING, Boolean.class).orElseGet(() -> true);
+        byCloud = cloudEnabled && ClassUtils.isPresent(CLOUDS_DECRYPTOR, Secrets.class.getClassLoader());
+        mustBeDecrypted = byCloud || binder.bind(SETTING, Boolean.class).orElseGet(() -> true);
         // An application that has turned off Spring Cloud's decryption has its own.
-        boolean enabled = binder.bind(SETTING, Boolean.class).orElseGet(() -> binder
-                .bind(CLOUDS_SETTING, Boolean.class).orElseGet(() -> true));
+        boolean enabled = binder.bind(SETTING, Boolean.class).orElseGet(() -> cloudEnabled);
         boolean present = ClassUtils.isPresent(LIBRARY, Secrets.class.getClassLoader());
         decryptor = enabled && present ? Optional.of(new Decryptor(binder)).filter(Decryptor::hasKey)
                 : Optional.empty();
@@ -56,26 +63,39 @@ final class Secrets {
                 : present ? "Set encrypt.key or encrypt.key-store.* outside the store" : "Add spring-security-crypto";
     }
 
+    /** A value in quotes counts too, because it would be as wrong to use it as it is. */
     static boolean isEncrypted(@Nullable Object value) {
-        return value instanceof String text && text.startsWith(PREFIX);
+        return value instanceof String text
+                && (text.startsWith(PREFIX) || text.startsWith("'" + PREFIX) || text.startsWith("\"" + PREFIX));
     }
 
-    static boolean isQuoted(@Nullable Object value) {
-        return value instanceof String text && (text.startsWith("'" + PREFIX) || text.startsWith("\"" + PREFIX));
+    static boolean hasPlaceholder(String secret) {
+        return secret.contains("${") && secret.indexOf("${") < secret.lastIndexOf('}');
+    }
+
+    /** Whether Spring Cloud decrypts at startup what the starter has left. */
+    boolean byCloud() {
+        return byCloud;
+    }
+
+    /** False if the application has said that it takes the encrypted text. */
+    boolean mustBeDecrypted() {
+        return mustBeDecrypted;
     }
 
     boolean hasKey() {
         return decryptor.isPresent();
     }
 
-    /** Whether the key has fitted any value. Until then, it may be the key of the application's own decryptor. */
+    /** Whether the key has fitted any value. */
     synchronized boolean hasDecrypted() {
         return decryptedAny;
     }
 
-    /** Why this value is still encrypted. */
+    /** Why this value is still encrypted, and what to do. */
     synchronized String reason(String encrypted) {
-        return failures.getOrDefault(encrypted, withoutDecryptor);
+        return encrypted.startsWith(PREFIX) ? failures.getOrDefault(encrypted, withoutDecryptor + OWN)
+                : "Remove the quotes around it. Only YAML needs a pair";
     }
 
     /** @param order the first location has the highest precedence */
@@ -123,18 +143,25 @@ final class Secrets {
     }
 
     private Optional<String> decrypt(String text) {
-        if (hasKey() && !plain.containsKey(text)) {
-            Trial.current().ifPresent(Trial::decrypt);
-        }
-        try {
-            Optional<String> result = decryptor.map(
-                    keys -> plain.computeIfAbsent(text, absent -> keys.decrypt(text.substring(PREFIX.length()))));
-            decryptedAny |= result.isPresent() && Trial.current().isEmpty();
-            return result;
-        } catch (IllegalArgumentException e) {
-            failures.put(text, String.valueOf(e.getMessage()));
+        if (!hasKey() || !text.startsWith(PREFIX)) {
             return Optional.empty();
         }
+        if (!plain.containsKey(text)) {
+            Trial.current().ifPresent(Trial::decrypt);
+            try {
+                String secret = decryptor.orElseThrow().decrypt(text.substring(PREFIX.length()));
+                if (hasPlaceholder(secret)) {
+                    failures.put(text, "Spring would replace the ${...} in the secret. Choose a secret without it");
+                    return Optional.empty();
+                }
+                plain.put(text, secret);
+            } catch (IllegalArgumentException e) {
+                failures.put(text, e.getMessage() + OWN);
+                return Optional.empty();
+            }
+        }
+        decryptedAny |= Trial.current().isEmpty();
+        return Optional.ofNullable(plain.get(text));
     }
 
     /** A converter may quote only a part of a value, or drop its spaces, or change its case. */

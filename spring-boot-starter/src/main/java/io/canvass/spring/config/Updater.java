@@ -41,7 +41,6 @@ final class Updater {
     private final CipherCheck ciphers;
     /** Fair, so that a revision waits for at most one check of a proposal. */
     private final Lock turn = new ReentrantLock(true);
-    private volatile Optional<String> undecrypted = Optional.empty();
     /** The warnings of the applied revision. Used only by the reloader's thread. */
     private List<String> warned;
     /** Not taken from the imports, which the context may share with its parent. Guarded by the turn. */
@@ -59,27 +58,13 @@ final class Updater {
         this.ciphers = new CipherCheck(imports, environment);
         this.warned = imports.warnings();
         this.applied = imports.visible();
-        reportUndecrypted();
         imports.locations().stream().filter(location -> !sources.isLive(location)).forEach(location -> LOG.warn(location + " " + NOT_LIVE));
         cloud.ifPresent(present -> present.afterManualRefresh(sources::restore));
-    }
-
-    /** Names the values in use that nothing has decrypted. */
-    Optional<String> undecrypted() {
-        return undecrypted;
     }
 
     /** Why a component has rejected the values in use. */
     Optional<String> rejected() {
         return cloud.flatMap(SpringCloud::problem);
-    }
-
-    private void reportUndecrypted() {
-        Optional<String> problem = ciphers.problem();
-        if (!problem.equals(undecrypted)) {
-            problem.ifPresent(LOG::warn);
-        }
-        undecrypted = problem;
     }
 
     /** Returns an event for each location that changed. If the revision is not valid, this throws, and the last values remain. */
@@ -178,10 +163,7 @@ final class Updater {
 
     private Checked check(Difference difference, Map<Location, Content> next) {
         ciphers.requireNotCopied(applied, next);
-        // Without a key and without Spring Cloud, a new instance would get the encrypted text too.
-        if (imports.secrets().hasKey() || scoped.isPresent()) {
-            ciphers.requireDecrypted(applied, next);
-        }
+        ciphers.requireDecrypted(next);
         Map<String, LogLevel> levels = imports.with(next, () -> imports.logLevels().bind(environment));
         LiveProperties.Change change = properties.check(difference, applied, next);
         scoped.ifPresent(beans -> beans.check(applied, next));
@@ -207,7 +189,6 @@ final class Updater {
         } catch (RuntimeException e) {
             LOG.error("The configuration was applied, but the log levels could not be updated", e);
         }
-        reportUndecrypted();
         cloud.filter(present -> difference.any()).ifPresent(present -> present.announce(difference.names()));
     }
 

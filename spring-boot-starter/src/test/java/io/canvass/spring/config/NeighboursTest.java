@@ -47,7 +47,7 @@ class NeighboursTest {
     private static Imports imports(String location, String profiles) {
         return ImportListener.read(load(Map.of(
                 "spring.config.location", location.replace("@", "optional:canvass:config/"), "encrypt.key", "key",
-                "spring.application.name", "shop", "spring.profiles.active", profiles, Neighbours.SETTING, "true")))
+                "spring.application.name", "shop", "spring.profiles.active", profiles)))
                 .orElseThrow();
     }
 
@@ -118,9 +118,22 @@ class NeighboursTest {
                 .hasMessageStartingWith("canvass:config/db.yml").hasMessageContaining(reason);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"spring.profiles.include", "spring.profiles.active", "spring.profiles.group.all",
+        "spring.main.cloudPlatform", "spring.config.name", "spring.config.activate.on-profiles"})
+    void aPropertyThatCannotTakeEffectIsRefusedUnlessItsDocumentIsInactive(String name) {
+        String text = name + ": hunter2\n";
+        assertThatThrownBy(() -> parse(Map.of("shop.yml", text))).hasMessageContainingAll(name, "local file");
+        assertThatThrownBy(() -> parse(Map.of("shop.yml", IMPORT + "db.yml", "db.yml", text)))
+                .hasMessageStartingWith("canvass:config/db.yml").hasMessageContaining(name)
+                .hasMessageNotContaining("hunter2");
+        assertThat(parse(Map.of("shop.yml", "a: 1\n---\n" + text + "spring.config.activate.on-profile: dev")))
+                .hasSize(1);
+    }
+
     @Test
     void aPathCanHavePlaceholdersAndAHint() {
-        String text = "spring.profiles.include: eu\nkind: db\n" + IMPORT
+        String text = "kind: db\n" + IMPORT
                 + "${spring.application.name}/${spring.profiles.active}/${kind}[.yml]";
         assertThat(parse(Map.of("shop-prod.yml", text, "shop/prod/db", "a: 1", "shop/prod/db-eu", "a: 2"))).hasSize(2);
     }
