@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
@@ -50,6 +51,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -240,7 +243,7 @@ class LeaseRenewerTest {
 
     @Test
     void requestsInFlightGetTheirOwnAnswers() {
-        List<CompletableFuture<ExtendResponse>> answers = IntStream.range(0, ExtendCalls.MAX_OPEN)
+        List<CompletableFuture<ExtendResponse>> answers = IntStream.range(0, 3000)
                 .mapToObj(i -> calls.extend(raft.leadership(), LeaseCommands.renewal(List.of(i % 3 == 0 ? 1L : 9L))))
                 .toList();
 
@@ -249,17 +252,25 @@ class LeaseRenewerTest {
         }
     }
 
-    @Test
-    void theRequestsToASilentLeaderAreLimitedAndEndWithTheirStream() throws InterruptedException {
+    @ParameterizedTest
+    @CsvSource({"1, 4000, 5000", "1000, 256, 1000"})
+    void theRequestsToASilentLeaderAreLimitedAndEndWithTheirStream(int leases, int least, int most)
+            throws InterruptedException {
         BlockingQueue<StreamObserver<ExtendResponse>> streams = serveSilently("kv-2");
         Leadership silent = new Leadership(ReplicaKey.ofNode("kv-2"), 1, false);
-        List<CompletableFuture<ExtendResponse>> open =
-                Stream.generate(() -> calls.extend(silent, RENEWAL)).limit(ExtendCalls.MAX_OPEN).toList();
+        Command renewal = LeaseCommands.renewal(LongStream.range(0, leases).map(i -> i + (1L << 44)).boxed().toList());
+        List<CompletableFuture<ExtendResponse>> open = Stream.generate(() -> calls.extend(silent, renewal))
+                .limit(most + 1).takeWhile(answer -> !answer.isDone()).toList();
 
-        assertThat(open).noneMatch(CompletableFuture::isDone);
-        assertThat(calls.extend(silent, RENEWAL)).isCompletedWithValue(ExtendResponse.getDefaultInstance());
+        assertThat(open).hasSizeBetween(least, most);
+        assertThat(calls.extend(silent, renewal)).isCompletedWithValue(ExtendResponse.getDefaultInstance());
 
-        streams.take().onError(Status.UNAVAILABLE.asException());
+        StreamObserver<ExtendResponse> stream = streams.take();
+        stream.onNext(ExtendResponse.getDefaultInstance());
+        open.getFirst().join();
+        assertThat(calls.extend(silent, renewal)).as("an answer frees its place").isNotDone();
+
+        stream.onError(Status.UNAVAILABLE.asException());
         assertThat(open).allMatch(answer -> answer.join().getEpoch() == 0);
 
         CompletableFuture<ExtendResponse> next = calls.extend(silent, RENEWAL);

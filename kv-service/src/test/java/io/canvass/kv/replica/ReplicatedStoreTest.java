@@ -1,6 +1,7 @@
 package io.canvass.kv.replica;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +26,8 @@ import io.canvass.raft.runtime.RaftException;
 import io.canvass.raft.runtime.RaftStatus;
 import io.grpc.Channel;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.canvass.kv.replica.FakeRaft.applied;
 import static io.canvass.kv.replica.FakeRaft.led;
@@ -96,6 +99,72 @@ class ReplicatedStoreTest {
         assertThat(raft.proposed()).hasSize(1);
         delays.pass(TIMEOUT.minus(PATIENCE));
         assertFailed(renewal, Reason.OUTCOME_UNKNOWN, "The write was not confirmed within 10000 ms; it may or may not be applied");
+    }
+
+    /** @param first the attempt without the log */
+    private record Slow(CompletableFuture<Optional<Result>> first, CompletableFuture<Result> answer) {}
+
+    private List<Slow> overdueRenewals(int count) {
+        List<Slow> renewals = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            unlogged = new CompletableFuture<>();
+            renewals.add(new Slow(unlogged, store.write(RENEWAL, TIMEOUT)));
+        }
+        delays.pass(PATIENCE);
+        return renewals;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {250, 1500, 4500})
+    void inASlowClusterOnlyOneRenewalGoesThroughTheLog(int millis) {
+        CompletableFuture<Applied<Result>> entry = raft.answersLater();
+        List<Slow> renewals = overdueRenewals(8);
+        delays.pass(Duration.ofMillis(millis).minus(PATIENCE));
+
+        for (Slow renewal : renewals) {
+            renewal.first().complete(Optional.of(applied(17).result()));
+            assertThat(renewal.answer()).isCompletedWithValue(applied(17).result());
+        }
+        entry.complete(applied(18));
+
+        assertThat(raft.proposed()).hasSize(1);
+        assertThat(delays.waiting()).as("deadlines that are still scheduled").isZero();
+    }
+
+    @Test
+    void allOverdueRenewalsFollowOneThatTheLogAnsweredSooner() {
+        CompletableFuture<Applied<Result>> entry = raft.answersLater();
+        raft.answers(applied(19)).answers(applied(20));
+        List<Slow> renewals = overdueRenewals(3);
+
+        entry.complete(applied(18));
+
+        assertThat(renewals).map(renewal -> renewal.answer().resultNow().getRevision())
+                .containsExactlyInAnyOrder(18L, 19L, 20L);
+    }
+
+    @Test
+    void afterAWriteThatDidNotHelpTheNextOverdueRenewalTriesTheLog() {
+        CompletableFuture<Applied<Result>> entry = raft.answersLater();
+        CompletableFuture<?> _ = raft.answersLater();
+        overdueRenewals(5).getFirst().first().complete(Optional.of(applied(17).result()));
+        assertThat(raft.proposed()).hasSize(1);
+
+        entry.complete(applied(18));
+
+        assertThat(raft.proposed()).hasSize(2);
+    }
+
+    @Test
+    void aWriteThatHangsHoldsUpNoDeclinedRenewalAndOthersForHalfTheTimeout() {
+        CompletableFuture<?> _ = raft.answersLater();
+        raft.answers(applied(18)).answers(applied(19));
+        List<Slow> renewals = overdueRenewals(3);
+
+        renewals.get(1).first().complete(Optional.empty());
+        assertThat(renewals.get(1).answer()).isCompletedWithValue(applied(18).result());
+        delays.pass(TIMEOUT.dividedBy(2).minus(PATIENCE));
+        assertThat(renewals.get(2).answer()).isCompletedWithValue(applied(19).result());
     }
 
     @Test
