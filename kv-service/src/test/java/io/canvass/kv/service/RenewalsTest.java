@@ -120,6 +120,18 @@ class RenewalsTest extends ServiceTest {
         }
     }
 
+    /** Only a denial by {@link Security} is audited. */
+    @Test
+    void aSingleRenewalThatTheLogRefusesIsDenied() {
+        Refused.Builder refused = Refused.newBuilder().setReason(Refused.Reason.FORBIDDEN).setDetail("No.");
+        store.answerWritesBy(() -> CompletableFuture.completedFuture(Result.newBuilder().setRefused(refused).build()));
+        for (DeniedException.Why why : List.of(DeniedException.Why.FORBIDDEN, DeniedException.Why.UNAUTHENTICATED)) {
+            refused.setLoginEnded(why == DeniedException.Why.UNAUTHENTICATED);
+            assertThatThrownBy(() -> admin().run(() -> renewals.begin(1, timers.host()::execute).get()))
+                    .isInstanceOfSatisfying(DeniedException.class, denied -> assertThat(denied.why()).isEqualTo(why));
+        }
+    }
+
     @Test
     void noRenewalWaitsForATimer() {
         timers.close();

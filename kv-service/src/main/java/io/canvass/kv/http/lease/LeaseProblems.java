@@ -7,12 +7,14 @@ import io.canvass.proto.kv.v1.Refused;
 
 /** Converts refused lease commands to HTTP error responses. */
 final class LeaseProblems {
+    private static final String CREATE_ANOTHER =
+            " Nothing was done. Create a new lease with POST /v1/leases, and attach your keys and locks to it.";
+
     private LeaseProblems() {}
 
     static Problem of(Refused refused) {
         return switch (refused.getReason()) {
-            case LEASE_NOT_FOUND -> Problem.of(ProblemType.LEASE_NOT_FOUND, refused.getDetail()
-                    + " Nothing was done. Create a new lease with POST /v1/leases, and attach your keys and locks to it.");
+            case LEASE_NOT_FOUND -> Problem.of(ProblemType.LEASE_NOT_FOUND, refused.getDetail() + CREATE_ANOTHER);
             case TOO_MANY_LEASES -> Problem.of(ProblemType.TOO_MANY_LEASES,
                             "Too many leases. Nothing was done. Revoke unused leases, or attach several keys to one lease.")
                     .withMembers(json -> {
@@ -25,7 +27,14 @@ final class LeaseProblems {
     }
 
     static Problem notFound(long id) {
-        return Problem.of(ProblemType.LEASE_NOT_FOUND, "There is no lease " + KvJson.lease(id)
-                + ": it was never granted, was revoked, or has expired. Any attached keys and locks were deleted.");
+        return Problem.of(ProblemType.LEASE_NOT_FOUND, missing(id) + " Any attached keys and locks were deleted.");
+    }
+
+    static Problem notRenewed(long id) {
+        return Problem.of(ProblemType.LEASE_NOT_FOUND, missing(id) + CREATE_ANOTHER);
+    }
+
+    private static String missing(long id) {
+        return "There is no lease " + KvJson.lease(id) + ": it was never granted, was revoked, or has expired.";
     }
 }

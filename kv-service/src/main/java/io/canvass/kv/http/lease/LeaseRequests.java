@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 import io.canvass.kv.http.calls.IdempotencyKeys;
@@ -20,6 +21,7 @@ import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.KeyMarks;
 import io.canvass.kv.http.request.Pages;
+import io.canvass.kv.http.request.PendingReply;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RawPath;
 import io.canvass.kv.http.request.RequestHeaders;
@@ -27,7 +29,9 @@ import io.canvass.kv.lease.LeaseDeadlines;
 import io.canvass.kv.service.Consistency;
 import io.canvass.kv.service.DurationText;
 import io.canvass.kv.service.GuardedQueries;
+import io.canvass.kv.service.Pending;
 import io.canvass.kv.service.ReadBarrier;
+import io.canvass.kv.service.Renewals;
 import io.canvass.kv.service.Repeat;
 import io.canvass.kv.service.Writes;
 import io.canvass.kv.store.KvQueries;
@@ -37,7 +41,6 @@ import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.LeaseEnded;
 import io.canvass.proto.kv.v1.LeaseGrant;
 import io.canvass.proto.kv.v1.LeaseInfo;
-import io.canvass.proto.kv.v1.LeaseKeepAlive;
 import io.canvass.proto.kv.v1.LeaseRevoke;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.raft.core.Bytes;
@@ -66,21 +69,24 @@ final class LeaseRequests implements Endpoints {
     private final ReadBarrier reads;
     private final Writes writes;
     private final LeaseDeadlines deadlines;
+    private final Renewals renewals;
 
     LeaseRequests(
-            GuardedQueries reader, ReadBarrier reads, Writes writes, LeaseDeadlines deadlines) {
+            GuardedQueries reader, ReadBarrier reads, Writes writes, LeaseDeadlines deadlines, Renewals renewals) {
         this.reader = reader;
         this.reads = reads;
         this.writes = writes;
         this.deadlines = deadlines;
+        this.renewals = renewals;
     }
 
     @Override
     public List<Endpoint> endpoints() {
+        PendingReply.Handler keepAlive = this::keepAlive;
         return List.of(
                 Endpoint.of(ROOT, "GET", Access.to(Right.ADMIN), this::list).and("POST", HOLDERS, this::grant),
                 Endpoint.of(ROOT + "/{id}", "GET", HOLDERS, this::get).and("DELETE", HOLDERS, this::revoke),
-                Endpoint.of(ROOT + "/{id}" + KEEP_ALIVE, "POST", HOLDERS, this::keepAlive));
+                Endpoint.of(ROOT + "/{id}" + KEEP_ALIVE, "POST", HOLDERS, keepAlive));
     }
 
     private void grant(HttpServletRequest request, HttpServletResponse response) throws IOException {
@@ -103,18 +109,23 @@ final class LeaseRequests implements Endpoints {
         return Durations.parse("The field 'ttl'", text, MIN_TTL, MAX_TTL);
     }
 
-    private void keepAlive(HttpServletRequest request, HttpServletResponse response) throws IOException {
+    private PendingReply keepAlive(HttpServletRequest request, HttpServletResponse response) throws IOException {
         long beganNanos = System.nanoTime();
         String path = RawPath.of(request);
         long id = id(path.substring(ROOT.length() + 1, path.length() - KEEP_ALIVE.length()));
         QueryParameters.parse(request.getQueryString(), List.of());
         JsonBody.read(request, List.of());
-        Command command = Command.newBuilder()
-                .setLeaseKeepAlive(LeaseKeepAlive.newBuilder().setLease(id))
-                .build();
+        Executor thread =
+                request.getAttribute(PendingReply.LOOP) instanceof Executor loop ? loop : Thread::startVirtualThread;
         // Ignore any idempotency key, because a stored result would not renew the lease.
-        LeaseInfo lease = granted(writes.write(command, Repeat.SAFE));
-        replyWithLease(request, response, lease, beganNanos);
+        Pending<Renewals.Renewed> renewal = renewals.begin(id, thread);
+        return PendingReply.after(renewal.done(), () -> {
+            LeaseInfo lease = LeaseInfo.newBuilder().setId(id).setTtlMillis(renewal.get().ttlMillis()).build();
+            if (lease.getTtlMillis() == 0) {
+                throw LeaseProblems.notRenewed(id).asException();
+            }
+            replyWithLease(request, response, lease, beganNanos);
+        });
     }
 
     private static LeaseInfo granted(Result result) {

@@ -16,7 +16,10 @@ import jakarta.servlet.http.HttpServletResponse;
  * @param finish writes the response; must run exactly once
  */
 public record PendingReply(CompletableFuture<?> ready, BooleanSupplier inMemory, Step finish) {
-    /** The attribute of a request that begins on an event loop: an {@code Executor} for {@code ReadBarrier.beginInGroup}. */
+    /**
+     * The attribute of a request that begins on an event loop: an {@code Executor} for any thread. The loop runs its
+     * tasks after it has begun the requests of a turn.
+     */
     public static final String LOOP = "io.canvass.kv.loop";
 
     private static final CompletableFuture<?> NOW = CompletableFuture.completedFuture(true);

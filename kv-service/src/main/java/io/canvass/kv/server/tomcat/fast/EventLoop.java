@@ -42,8 +42,11 @@ final class EventLoop implements Runnable {
     private final Set<LentConnection> connections = new HashSet<>();
     private final Queue<LentConnection> readable = new ArrayDeque<>();
     private final Queue<LentConnection> received = new ArrayDeque<>();
-    private final Queue<Runnable> afterStarts = new ArrayDeque<>();
-    private final Executor whenStarted = afterStarts::add;
+    private final Queue<Runnable> afterStarts = new ConcurrentLinkedQueue<>();
+    private final Executor whenStarted = task -> {
+        afterStarts.add(task);
+        wake();
+    };
     private long sweptNanos = System.nanoTime();
     private volatile boolean stopping;
 
@@ -75,10 +78,7 @@ final class EventLoop implements Runnable {
 
     /** Starts a request that had to wait for {@link Routes#prepare}. */
     void beginAgain(LentConnection connection) {
-        execute(() -> {
-            connection.run(() -> connection.begin(routes));
-            drain(afterStarts);
-        });
+        execute(() -> connection.run(() -> connection.begin(routes)));
     }
 
     /** Completes when every started request is answered and every connection is back with Tomcat. */
@@ -146,7 +146,7 @@ final class EventLoop implements Runnable {
 
     private void select() throws IOException {
         asleep.set(true);
-        if (tasks.isEmpty() && arrivals.isEmpty() && received.isEmpty()) {
+        if (tasks.isEmpty() && afterStarts.isEmpty() && arrivals.isEmpty() && received.isEmpty()) {
             selector.select(this::selected, connections.isEmpty() ? 0 : SWEEP_MILLIS);
         } else {
             asleep.set(false);

@@ -53,8 +53,8 @@ public final class FastPath implements SmartLifecycle {
         this.hosts = hosts;
         this.tracing = spans.getIfAvailable(() -> Spans.OFF).areOn();
         meters.ifAvailable(registry -> FunctionCounter.builder("kv.http.fast.requests", requests, LongAdder::sum)
-                .description("Single-key requests served by the fast path, which bypasses Tomcat's parser and request"
-                        + " threads")
+                .description("Single-key requests and renewals served by the fast path, which bypasses Tomcat's parser"
+                        + " and request threads")
                 .register(registry));
     }
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The rule for which requests take the fast path: a well-formed HTTP/1.1 request without anything that Tomcat would decode,
- * act on or refuse. It is a GET, PUT or DELETE of one key without a query, or it may wait.
+ * act on or refuse. It is a GET, PUT or DELETE of one key without a query, it renews a lease, or it may wait.
  *
  * @param target the path and the query
  * @param headers names and values, alternating
@@ -27,8 +27,10 @@ record SimpleRequest(String method, String target, List<String> headers, int hea
             "GET /v1(/(locks|elections)(64)?/[^?]+)?/watch(\\?.+)?",
             "(GET /v1/kv|PUT /v1/(locks|elections))(64)?/[^?]+\\?(.+&)?wait=.*"));
 
+    private static final Pattern RENEWAL = Pattern.compile("POST /v1/leases/[0-9a-f]+/keepalive");
+
     private static final int MAX_HEADERS = 32;
-    private static final List<String> METHODS = List.of("GET", "PUT", "DELETE");
+    private static final List<String> METHODS = List.of("GET", "PUT", "DELETE", "POST");
     /** A request with any of these headers is left to Tomcat. {@code Prefer} can ask for a long poll, and Tomcat acts on the others. */
     private static final List<String> TOMCAT_HEADERS = List.of("Transfer-Encoding", "TE", "Expect", "Upgrade", "Cookie", "Prefer");
     private static final String VERSION = " HTTP/1.1\r\n";
@@ -68,8 +70,10 @@ record SimpleRequest(String method, String target, List<String> headers, int hea
         if (!text.startsWith(VERSION, targetEnd) || path.contains("//") || path.contains("/.")) {
             return null;
         }
-        boolean oneKey = targetEnd == pathEnd && (path.startsWith("/v1/kv/") || path.startsWith("/v1/kv64/"));
-        if (!oneKey && !WAITING.matcher(text).region(0, targetEnd).matches()) {
+        boolean forLoop = text.startsWith("POST")
+                ? RENEWAL.matcher(text).region(0, targetEnd).matches()
+                : targetEnd == pathEnd && (path.startsWith("/v1/kv/") || path.startsWith("/v1/kv64/"));
+        if (!forLoop && !WAITING.matcher(text).region(0, targetEnd).matches()) {
             return null;
         }
         List<String> headers = new ArrayList<>();
@@ -84,9 +88,9 @@ record SimpleRequest(String method, String target, List<String> headers, int hea
             headers.add(text.substring(skipSpaces(text, colon + 1), end).trim());
             at = end + 2;
         }
-        String target = oneKey ? path : text.substring(methodEnd + 1, targetEnd);
-        SimpleRequest request = checkHeaders(METHODS.get(method), target, headers, at + 2, !oneKey, hosts);
-        int limit = oneKey ? MAX_BYTES : MAX_WAITING_BYTES;
+        String target = forLoop ? path : text.substring(methodEnd + 1, targetEnd);
+        SimpleRequest request = checkHeaders(METHODS.get(method), target, headers, at + 2, !forLoop, hosts);
+        int limit = forLoop ? MAX_BYTES : MAX_WAITING_BYTES;
         // Extra bytes belong to a pipelined request.
         return request != null && length <= request.totalBytes() && request.totalBytes() <= limit ? request : null;
     }

@@ -1,6 +1,6 @@
 /**
- * The fast path for requests on one key, and for those that wait. It replaces Tomcat's processor, and runs the usual routes and
- * handlers.
+ * The fast path for requests on one key, for renewals, and for requests that wait. It replaces Tomcat's processor, and
+ * runs the usual routes and handlers.
  *
  * <p>Tomcat accepts connections and performs the TLS handshake. Between two requests, {@code LendingEndpoint} looks at the next
  * one. If {@code SimpleRequest} accepts it, the connection is lent to an {@code EventLoop}. The loop returns the connection when

@@ -6,6 +6,7 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -15,8 +16,10 @@ import io.canvass.kv.api.Rights;
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
 import io.canvass.kv.replica.ReplicationException;
+import io.canvass.kv.server.BusyCarriers;
 import io.canvass.kv.store.model.Right;
 import io.canvass.proto.kv.v1.Command;
+import io.canvass.proto.kv.v1.LeaseGrant;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.transport.TestAuthority;
@@ -132,6 +135,65 @@ class FastPathTest {
         assertThat(SimpleRequest.parse(sent.getBytes(ISO_8859_1), 0, sent.length(), new HostCheck(_ -> true)))
                 .returns(true, SimpleRequest::mayWait);
         assertThat(exchange(fast, true, sent, 0)).startsWith("HTTP/1.1 " + status).isEqualTo(exchange(tomcat, true, sent, 0));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            200 | true  | POST /v1/leases/7/keepalive     | Idempotency-Key: ignored       | ''
+            404 | true  | POST /v1/leases/8/keepalive     | Connection: close              | ''
+            400 | true  | POST /v1/leases/0/keepalive     | X-Request-Id: mine             | ''
+            400 | true  | POST /v1/leases/7/keepalive     | Kv-Cluster-Id: x               | ''
+            200 | false | POST /v1/leases/7/keepalive     | Content-Type: application/json | {}
+            400 | false | POST /v1/leases/7/keepalive?x=1 | X-Request-Id: mine             | ''
+            403 | false | POST /v1/leases/7/keepalive     | Sec-Fetch-Site: cross-site     | ''
+            405 | false | PUT /v1/leases/7/keepalive      | X-Request-Id: mine             | ''
+            405 | false | POST /v1/kv/a                   | X-Request-Id: mine             | ''
+            """)
+    void aRenewalGetsTheSameBytesOnBothPaths(int status, boolean simple, String line, String header, String body)
+            throws IOException {
+        grant(fast, 7);
+        grant(tomcat, 7);
+        String sent = request(line, body).replace("Host:", header + "\r\nHost:");
+        assertThat(SimpleRequest.parse(sent.getBytes(ISO_8859_1), 0, sent.length(), new HostCheck(_ -> true)) != null)
+                .isEqualTo(simple);
+        assertThat(exchange(fast, false, sent, 0))
+                .startsWith("HTTP/1.1 " + status)
+                .isEqualTo(exchange(tomcat, false, sent, 0));
+    }
+
+    @Test
+    void renewalsShareABatchWhileTheLeaderIsSlowAndNeedNoVirtualThread() throws IOException, InterruptedException {
+        int leases = 40;
+        CompletableFuture<Boolean> slow = new CompletableFuture<>();
+        fast.store().answerWritesBy(() -> {
+            Command command = fast.store().commands().getLast();
+            return slow.thenApply(_ -> fast.store().apply(command));
+        });
+        long before = fast.bean(FastPath.class).requests();
+        List<Socket> sockets = new ArrayList<>();
+        try (BusyCarriers _ = new BusyCarriers()) {
+            for (int id = 1; id <= leases; id++) {
+                grant(fast, id);
+                sockets.add(new Wire(fast.port()).connect());
+                send(sockets.getLast(), request("POST /v1/leases/" + Integer.toHexString(id) + "/keepalive", ""));
+            }
+            await().atMost(TIMEOUT).until(() -> fast.bean(FastPath.class).requests() == before + leases);
+            slow.complete(true);
+            for (int id = 1; id <= leases; id++) {
+                assertThat(receive(sockets.get(id - 1)).json().path("ttl").asString()).isEqualTo(id + "s");
+            }
+        } finally {
+            for (Socket socket : sockets) {
+                socket.close();
+            }
+        }
+        assertThat(fast.store().commands()).hasSizeLessThan(leases / 2);
+    }
+
+    /** The lease's TTL is its ID in seconds. */
+    private static void grant(TestServer server, long id) {
+        LeaseGrant grant = LeaseGrant.newBuilder().setId(id).setTtlMillis(id * 1000).build();
+        server.store().apply(Command.newBuilder().setLeaseGrant(grant).build());
     }
 
     @Test
