@@ -3,12 +3,15 @@ package io.canvass.kv.server.tomcat;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ToDoubleFunction;
 
 import io.canvass.kv.config.Capacity;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.error.ProblemReplies;
 import io.canvass.kv.server.tomcat.connection.BoundedEndpoint;
+import io.canvass.kv.server.tomcat.connection.HandshakeQueue;
 import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -81,6 +84,20 @@ final class PortLimits implements MeterBinder {
         return endpoint == null ? 0 : endpoint.slowClientBytes();
     }
 
+    private static ToDoubleFunction<PortLimits> handshakes(ToDoubleFunction<HandshakeQueue> value) {
+        return ports -> {
+            BoundedEndpoint endpoint = ports.api;
+            return endpoint == null ? 0 : value.applyAsDouble(endpoint.handshakes());
+        };
+    }
+
+    private void countHandshakes(MeterRegistry registry, String outcome, ToDoubleFunction<HandshakeQueue> count) {
+        FunctionCounter.builder("kv.http.handshakes", this, handshakes(count))
+                .tag("outcome", outcome)
+                .description("TLS handshakes that the HTTP port answered, or whose clients left before their turn")
+                .register(registry);
+    }
+
     @Override
     public void bindTo(MeterRegistry registry) {
         Gauge.builder("kv.http.connections", this, PortLimits::connections)
@@ -89,6 +106,15 @@ final class PortLimits implements MeterBinder {
         Gauge.builder("kv.http.slow.clients", this, PortLimits::slowClientBytes)
                 .baseUnit("bytes")
                 .description("Memory held for incomplete headers, and for output that clients have not taken")
+                .register(registry);
+        countHandshakes(registry, "answered", HandshakeQueue::answered);
+        countHandshakes(registry, "abandoned", HandshakeQueue::abandoned);
+        FunctionCounter.builder("kv.http.handshake.wait", this, handshakes(HandshakeQueue::waitedSeconds))
+                .baseUnit("seconds")
+                .description("Time that TLS handshakes on the HTTP port waited for their turn")
+                .register(registry);
+        Gauge.builder("kv.http.handshake.queue", this, handshakes(HandshakeQueue::size))
+                .description("Connections to the HTTP port that wait for their TLS handshake")
                 .register(registry);
     }
 }

@@ -135,6 +135,10 @@ public class BoundedEndpoint extends NioEndpoint {
         return stalls.bytes();
     }
 
+    public HandshakeQueue handshakes() {
+        return overtaking.handshakes();
+    }
+
     public int openConnections() {
         return connections.size();
     }
@@ -254,6 +258,10 @@ public class BoundedEndpoint extends NioEndpoint {
     boolean queue(Connection connection) {
         connection.used();
         return super.processSocket(connection.wrapper(), SocketEvent.OPEN_READ, true);
+    }
+
+    boolean hasWaitingRequests() {
+        return scheduler.getQueuedVirtualThreadCount() > 0;
     }
 
     /** Whether a request would get a thread soon. Those that wait for a carrier have not taken their permits yet. */

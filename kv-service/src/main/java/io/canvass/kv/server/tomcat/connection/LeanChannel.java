@@ -56,6 +56,7 @@ sealed interface LeanChannel {
     final class Secure extends SecureNioChannel implements LeanChannel {
         private final Connection connection;
         private int packetBytes;
+        private volatile boolean greeted;
 
         Secure(Connection connection, NioEndpoint endpoint) {
             super(connection.buffers(), endpoint);
@@ -102,6 +103,22 @@ sealed interface LeanChannel {
             connection.attach(channel, wrapper);
         }
 
+        /** Whether the client's first message has been read. Never blocks. */
+        boolean isGreeted() {
+            return greeted;
+        }
+
+        /** Whether the connection ends behind the bytes that have arrived. Those stay for the next read. */
+        synchronized boolean hasClientLeft() {
+            allocateBoth();
+            try {
+                int read = connection.channel().read(netInBuffer);
+                return (read > 0 ? connection.channel().read(netInBuffer) : read) < 0;
+            } catch (IOException _) {
+                return true;
+            }
+        }
+
         @Override
         public synchronized int handshake(boolean read, boolean write) throws IOException {
             allocateBoth();
@@ -117,6 +134,7 @@ sealed interface LeanChannel {
         protected void createSSLEngine(
                 String host, List<Cipher> ciphers, List<String> protocols, List<String> versions, List<Group> groups, List<SignatureScheme> schemes) {
             super.createSSLEngine(host, ciphers, protocols, versions, groups, schemes);
+            greeted = true;
             connection.endpoint().http2().ifPresent(http2 ->
                     getSslEngine().setHandshakeApplicationProtocolSelector((_, offered) -> http2.choose(connection.wrapper(), offered)));
         }

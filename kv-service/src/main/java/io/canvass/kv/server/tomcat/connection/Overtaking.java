@@ -2,7 +2,11 @@ package io.canvass.kv.server.tomcat.connection;
 
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 
+import io.canvass.kv.server.tomcat.connection.HandshakeQueue.Outcome;
 import org.apache.tomcat.util.net.NioChannel;
 import org.apache.tomcat.util.net.SocketEvent;
 import org.apache.tomcat.util.net.SocketWrapperBase;
@@ -10,19 +14,30 @@ import org.apache.tomcat.util.net.SocketWrapperBase;
 /**
  * Looks at the start of a request, and starts it at once if it needs no virtual thread. So handshakes, probes, requests for one key
  * and early refusals do not wait behind a burst. The poller's thread does that for plain HTTP. TLS would take too long there, and
- * has threads of its own.
+ * has threads of its own. The costly step of a handshake waits apart from the rest, in the {@link HandshakeQueue}.
  */
 final class Overtaking {
+    private static final int THREADS = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
     /** The limit on connections bounds its queue. */
-    private static final Executor TLS_THREADS = Executors.newFixedThreadPool(
-            Math.max(1, Runtime.getRuntime().availableProcessors() / 2), Thread.ofPlatform().name("kv-tls-", 1).daemon(true).factory());
+    private static final Executor TLS_THREADS =
+            Executors.newFixedThreadPool(THREADS, Thread.ofPlatform().name("kv-tls-", 1).daemon(true).factory());
 
+    private final HandshakeQueue handshakes;
     private final BoundedEndpoint endpoint;
     private final ProbeThreads probes;
 
     Overtaking(BoundedEndpoint endpoint, ProbeThreads probes) {
         this.endpoint = endpoint;
         this.probes = probes;
+        // Each port has its own, so that a management port's probes do not wait behind the clients.
+        ThreadPoolExecutor threads = new ThreadPoolExecutor(THREADS, THREADS, 1, TimeUnit.MINUTES,
+                new LinkedBlockingQueue<>(), Thread.ofPlatform().name("kv-tls-hello-", 1).daemon(true).factory());
+        threads.allowCoreThreadTimeOut(true);
+        handshakes = new HandshakeQueue(threads, endpoint::hasWaitingRequests);
+    }
+
+    HandshakeQueue handshakes() {
+        return handshakes;
     }
 
     /** Returns false if the caller must hand the input to a virtual thread. */
@@ -33,17 +48,33 @@ final class Overtaking {
         if (!connection.isNew() && (endpoint.hasFreeThread() || !connection.isBetweenRequests())) {
             return false;
         }
-        TLS_THREADS.execute(() -> {
-            boolean taken = false;
-            try {
-                taken = overtakes(connection) || endpoint.queue(connection);
-            } finally {
-                if (!taken) {
-                    connection.wrapper().close();
-                }
-            }
-        });
+        if (connection.wrapper().getSocket() instanceof LeanChannel.Secure socket && !socket.isGreeted()) {
+            handshakes.add(() -> greet(connection, socket));
+        } else {
+            TLS_THREADS.execute(() -> serve(connection));
+        }
         return true;
+    }
+
+    private Outcome greet(Connection connection, LeanChannel.Secure socket) {
+        boolean hasInput = connection.arrivedBytes() > 0;
+        if (socket.hasClientLeft()) {
+            connection.wrapper().close();
+            return hasInput ? Outcome.ABANDONED : Outcome.NO_HANDSHAKE;
+        }
+        serve(connection);
+        return socket.isGreeted() ? Outcome.ANSWERED : Outcome.NO_HANDSHAKE;
+    }
+
+    private void serve(Connection connection) {
+        boolean taken = false;
+        try {
+            taken = overtakes(connection) || endpoint.queue(connection);
+        } finally {
+            if (!taken) {
+                connection.wrapper().close();
+            }
+        }
     }
 
     private boolean overtakes(Connection connection) {
@@ -94,6 +125,11 @@ final class Overtaking {
         }
         if (input > LazyBuffers.NARROW_READ_BYTES) {
             return false;
+        }
+        // The request may have waited. A client that has given it up has sent it to another node.
+        if (socket instanceof LeanChannel.Secure secure && secure.hasClientLeft()) {
+            wrapper.close();
+            return true;
         }
         connection.holdsRequest(0);
         if (starts(connection)) {

@@ -4,12 +4,14 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.Socket;
 import java.net.SocketException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
 
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
 
 import io.canvass.kv.api.TestServer;
@@ -80,6 +82,15 @@ final class Clients implements AutoCloseable {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(null, TestAuthority.trustManagers(authority).toArray(TrustManager[]::new), null);
         return context;
+    }
+
+    /** The first message of a TLS handshake. */
+    static String hello(TestAuthority authority) throws IOException, GeneralSecurityException {
+        SSLEngine engine = trusting(authority).createSSLEngine();
+        engine.setUseClientMode(true);
+        ByteBuffer record = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
+        engine.wrap(ByteBuffer.allocate(0), record);
+        return StandardCharsets.ISO_8859_1.decode(record.flip()).toString();
     }
 
     static double gauge(TestServer server, String name) {

@@ -6,13 +6,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.net.Socket;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSocket;
 
 import io.canvass.kv.api.HttpCertificates;
@@ -77,7 +75,7 @@ class TlsCrowdTest {
     @Test
     void sixHundredHandshakesMayBeInProgress() throws Exception {
         makeBuffersCount();
-        String hello = hello();
+        String hello = Clients.hello(AUTHORITY);
         List<Socket> sockets = new ArrayList<>();
         for (int i = 0; i < 600; i++) {
             sockets.add(clients.open(new Wire(server.port()), hello.substring(0, 100)));
@@ -121,21 +119,13 @@ class TlsCrowdTest {
         makeBuffersCount();
         try (Socket socket = new Wire(server.port()).connect()) {
             String halfARecord = "\27\3\3\0\100half";
-            Clients.send(socket, hello());
+            Clients.send(socket, Clients.hello(AUTHORITY));
             assertThat(socket.getInputStream().read()).as("a handshake record").isEqualTo(22);
             Clients.send(socket, halfARecord);
             await().until(() -> Clients.gauge(server, "kv.http.slow.clients") > 0);
             socket.setSoLinger(true, 0);
         }
         await().until(() -> Clients.gauge(server, "kv.http.slow.clients") == 0);
-    }
-
-    private static String hello() throws Exception {
-        SSLEngine engine = Clients.trusting(AUTHORITY).createSSLEngine();
-        engine.setUseClientMode(true);
-        ByteBuffer record = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
-        engine.wrap(ByteBuffer.allocate(0), record);
-        return StandardCharsets.ISO_8859_1.decode(record.flip()).toString();
     }
 
     @Test
