@@ -584,6 +584,34 @@ tests:
       - expr: count(ALERTS{alertname="CanvassOverloaded", alertstate="firing"})
         eval_time: 100m
         exp_samples: []
+  - name: CanvassHandshakesSlow fires
+    interval: 1m
+    input_series:
+      - series: "kv_http_handshakes_total{job=\"canvass\", instance=\"a:8080\", outcome=\"answered\"}"
+        values: 0+1x97 400+1x22
+      - series: "kv_http_handshake_wait_seconds_total{job=\"canvass\", instance=\"a:8080\"}"
+        values: 0+0x97 600+0x22
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="CanvassHandshakesSlow", alertstate="firing"})
+        eval_time: 100m
+        exp_samples:
+          - labels: "{}"
+            value: 1
+  - name: CanvassHandshakesSlow does not fire
+    interval: 1m
+    input_series:
+      - series: "kv_http_handshakes_total{job=\"canvass\", instance=\"a:8080\", outcome=\"answered\"}"
+        values: 0+6000x120
+      - series: "kv_http_handshake_wait_seconds_total{job=\"canvass\", instance=\"a:8080\"}"
+        values: 0+60x120
+      - series: "kv_http_handshakes_total{job=\"canvass\", instance=\"b:8080\", outcome=\"answered\"}"
+        values: 0+1x120
+      - series: "kv_http_handshake_wait_seconds_total{job=\"canvass\", instance=\"b:8080\"}"
+        values: 0+3x120
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="CanvassHandshakesSlow", alertstate="firing"})
+        eval_time: 100m
+        exp_samples: []
   - name: CanvassCommitSlow fires
     interval: 1m
     input_series:

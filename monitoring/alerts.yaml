@@ -288,6 +288,15 @@ groups:
           summary: "{{ $labels.instance }} of {{ $labels.job }} is rejecting writes because it is overloaded"
           description: "Clients get 429 or 503 with Retry-After. The rejected writes were not applied."
           runbook: docs/runbooks/alerts.md#canvassoverloaded
+      - alert: CanvassHandshakesSlow
+        expr: >-
+          (sum by (namespace, job, instance) (increase(kv_http_handshake_wait_seconds_total[5m])) > 30) / sum by (namespace, job, instance) (increase(kv_http_handshakes_total[5m])) > 1
+        labels:
+          severity: warning
+        annotations:
+          summary: "New connections to {{ $labels.instance }} of {{ $labels.job }} wait {{ $value | humanizeDuration }} for TLS"
+          description: "This is the average wait. Clients connect faster than the node has processor time for handshakes."
+          runbook: docs/runbooks/alerts.md#canvasshandshakesslow
       - alert: CanvassCommitSlow
         expr: >-
           histogram_quantile(0.99, sum by (namespace, job, le) (rate(kv_raft_commit_seconds_bucket[5m]))) > 1
