@@ -25,12 +25,14 @@ import io.canvass.kv.tools.folder.InstancesCommand;
 import io.canvass.kv.tools.folder.PullCommand;
 import io.canvass.kv.tools.folder.PushCommand;
 import io.canvass.kv.tools.init.InitCommand;
+import io.canvass.kv.tools.keys.CompactCommand;
 import io.canvass.kv.tools.keys.DelCommand;
 import io.canvass.kv.tools.keys.GetCommand;
 import io.canvass.kv.tools.keys.HistoryCommand;
 import io.canvass.kv.tools.keys.LeaseCommand;
 import io.canvass.kv.tools.keys.ListCommand;
 import io.canvass.kv.tools.keys.LockCommand;
+import io.canvass.kv.tools.keys.LocksCommand;
 import io.canvass.kv.tools.keys.PutCommand;
 import io.canvass.kv.tools.keys.UsageCommand;
 import io.canvass.kv.tools.keys.WatchCommand;
@@ -74,6 +76,7 @@ public final class Kvctl {
             entry("access", () -> AccessCommand.class),
             entry("alarms", () -> AlarmsCommand.class),
             entry("check-settings", () -> CheckSettingsCommand.class),
+            entry("compact", () -> CompactCommand.class),
             entry("completion", () -> CompletionCommand.class),
             entry("context", () -> ContextCommand.class),
             entry("del", () -> DelCommand.class),
@@ -90,6 +93,7 @@ public final class Kvctl {
             entry("lease", () -> LeaseCommand.class),
             entry("list", () -> ListCommand.class),
             entry("lock", () -> LockCommand.class),
+            entry("locks", () -> LocksCommand.class),
             entry("login", () -> LoginCommand.class),
             entry("logout", () -> LoginCommand.Logout.class),
             entry("member", () -> MemberCommand.class),
@@ -114,7 +118,7 @@ public final class Kvctl {
     private static final Set<String> WITHOUT_LOGGING = Set.of(
             "alarms", "context", "del", "export", "get", "history", "import", "leader", "lease", "list", "lock", "put", "role", "safe-to-stop",
             "pull", "status", "token", "watch", "whoami", "identity", "login", "logout", "encrypt", "usage",
-            "instances");
+            "instances", "compact", "locks");
 
     private Kvctl() {}
 

@@ -25,9 +25,11 @@ import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.tools.cli.JsonOutput;
 import io.canvass.kv.tools.cli.Output;
 import io.canvass.kv.tools.cli.Printable;
+import io.canvass.kv.tools.cli.TimeSpan;
 import io.canvass.kv.tools.cli.ToolException;
 import io.canvass.kv.tools.folder.PushPlan.Action;
 import io.canvass.kv.tools.folder.PushPlan.Change;
+import io.canvass.kv.tools.undo.KeptFiles;
 import io.canvass.raft.core.Bytes;
 import org.springframework.util.PatternMatchUtils;
 import picocli.CommandLine.Command;
@@ -87,6 +89,11 @@ public final class PushCommand implements Callable<Integer> {
     @Option(names = "--hidden", paramLabel = "NAME", description = "Include this name, such as .env. Can be repeated.")
     private List<String> hidden = new ArrayList<>();
 
+    @Option(names = "--keep", paramLabel = "DURATION", converter = TimeSpan.class,
+            description = "How long the replaced files stay beside the folder, for an undo after the history is"
+                    + " compacted. 0s keeps none. Default: 30d.")
+    private Duration keep = Duration.ofDays(30);
+
     @Mixin
     private Fleet.Options instances = new Fleet.Options();
 
@@ -101,6 +108,7 @@ public final class PushCommand implements Callable<Integer> {
         Problems.requireUsage(!instances.await || (!dryRun && !check), "--wait cannot be used in a dry run.");
         Problems.requireUsage(instances.maxWait.isPositive() && instances.maxWait.compareTo(Duration.ofHours(1)) <= 0,
                 "--max-wait must be between 1ms and 1h.");
+        Problems.requireUsage(keep.compareTo(Duration.ofDays(3650)) <= 0, "--keep must be at most 3650d.");
         Problems.requireUsage(instances.expected.isEmpty() || instances.ask || instances.await,
                 "--expect needs --ask or --wait.");
         Problems.requireUsage(instances.expected.stream().noneMatch(String::isBlank), "--expect has an empty name.");
@@ -158,6 +166,9 @@ public final class PushCommand implements Callable<Integer> {
             List.of(Action.values()).forEach(action -> totals.put(action.word(), plan.count(action)));
             cluster.print(out, totals.put("unchanged", unchanged),
                     writes ? "Pushed as revision " + revision + "." : "Nothing was changed.");
+            if (writes && keep.isPositive() && !stored.managed().isEmpty()) {
+                KeptFiles.keep(client, stored.prefix(), revision, plan.replaced(), keep, this::note);
+            }
             if (fleet != null && instances.await) {
                 out.flush();
                 fleet.await(revision).print(out, cluster.json());

@@ -110,6 +110,12 @@ final class PushPlan {
         problems.requireNone("Nothing was pushed. Delete these keys, or add --prune.");
     }
 
+    /** The stored files that the push updates or deletes. */
+    List<Entry> replaced() {
+        Set<Bytes> keys = Set.copyOf(changes.stream().map(Change::key).toList());
+        return stored.managed().stream().filter(entry -> keys.contains(Bytes.wrap(entry.keyBytes()))).toList();
+    }
+
     long count(Action action) {
         return changes.stream().filter(change -> change.action() == action).count();
     }

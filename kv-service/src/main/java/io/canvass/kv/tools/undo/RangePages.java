@@ -103,7 +103,7 @@ final class RangePages implements Iterator<StoredValue> {
         items = page.path("items").valueStream().map(RangePages::entry).filter(entry -> span.contains(entry.key())).iterator();
     }
 
-    private static StoredValue entry(JsonNode item) {
+    static StoredValue entry(JsonNode item) {
         return new StoredValue(
                 Bytes.wrap(ApiJson.bytes(item, "key")),
                 Bytes.wrap(ApiJson.bytes(item, "value")),

@@ -139,7 +139,7 @@ public final class UndoCommand implements Callable<Integer> {
         Optional<LaterChanges> kept = Optional.ofNullable(keepAfter).map(after -> new LaterChanges(session, span, after, current.revision()));
         CopyReader.Visitor<Iterator<StoredValue>> compare = earlier -> compare(new Entries(earlier), new Entries(current), kept, plan, report);
         if (revision != null) {
-            compare.visit(RangePages.orKeptAt(session, span, revision));
+            compare.visit(earlier(session, span, revision, current.revision()));
         } else {
             try (UnpackedBackup unpacked = new UnpackedBackup(workDir);
                     OpenBackup source = backups.open(backup)) {
@@ -155,6 +155,20 @@ public final class UndoCommand implements Callable<Integer> {
         kept.ifPresent(LaterChanges::requireIntactHistory);
         report.planned(current.revision());
         return current.revision();
+    }
+
+    private Iterator<StoredValue> earlier(Session session, KeySpan span, long wanted, long current) {
+        try {
+            return RangePages.orKeptAt(session, span, wanted);
+        } catch (ToolException e) {
+            if (e.exitStatus() != ExitStatus.REFUSED) {
+                throw e;
+            }
+            Iterator<StoredValue> kept = KeptFiles.at(session, span, wanted, current).orElseThrow(() -> e);
+            note("Revision " + wanted + " is compacted, so this undo uses the files that push has kept."
+                    + " A key that was deleted in another way stays missing.");
+            return kept;
+        }
     }
 
     private void compare(Entries earlier, Entries current, Optional<LaterChanges> kept, PlanFile plan, UndoReport report) throws IOException {

@@ -25,6 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Runs kvctl against the real API, with the default limits and a prefix that needs conditions. */
 abstract class FolderCommands {
+    static final String KEPT = "app.canvass-undo/";
     static TestServer server;
 
     /** Holds {@link #folder}, and what lies outside it. */
@@ -79,6 +80,13 @@ abstract class FolderCommands {
             }
         }
         return files;
+    }
+
+    /** The store's keys, except the files that push has kept. */
+    final Map<String, String> withoutKept() {
+        Map<String, String> contents = new TreeMap<>(store.contents());
+        contents.keySet().removeIf(key -> key.startsWith(KEPT));
+        return contents;
     }
 
     final String push(int status, String... options) {

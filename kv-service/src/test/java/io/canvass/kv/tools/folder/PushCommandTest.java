@@ -47,11 +47,12 @@ class PushCommandTest extends FolderCommands {
         assertThat(store.commands()).isEmpty();
 
         push(DONE, "--prune");
-        assertThat(store.contents()).isEqualTo(Map.of("app/shop.yaml", "color: blue\n", "app/same.yaml", "color: red\n",
+        assertThat(withoutKept()).isEqualTo(Map.of("app/shop.yaml", "color: blue\n", "app/same.yaml", "color: red\n",
                 "app/eu/gr\u00fcn +%41.txt", "\033[2J", "apple", "color: red\n"));
         push(DONE, "--check", "--prune");
         push(DONE, "--prune");
-        assertThat(store.revision()).isEqualTo(before + 1);
+        assertThat(store.contents()).containsKey(KEPT + (before + 1));
+        assertThat(store.revision()).isEqualTo(before + 2);
     }
 
     @Test
@@ -273,7 +274,7 @@ class PushCommandTest extends FolderCommands {
         write("c/d", "2");
         assertThat(push(REFUSED)).contains("app/a/b: ", "app/c: ", "--prune");
         push(DONE, "--prune");
-        assertThat(store.contents()).containsOnlyKeys("app/a", "app/c/d");
+        assertThat(withoutKept()).containsOnlyKeys("app/a", "app/c/d");
     }
 
     private void writeFiles(int count, String text) throws IOException {
