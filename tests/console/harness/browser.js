@@ -40,7 +40,7 @@ export function launchBrowser() {
  */
 export async function serveSources(context, cluster) {
     const policy = (await cluster.fetch('HEAD', '/ui/')).headers.get('Content-Security-Policy');
-    await context.route((url) => /\/ui\/(?!lib\/)/.test(url.pathname), (route) => {
+    await context.route((url) => /\/ui\/(?!lib\/|check$)/.test(url.pathname), (route) => {
         const name = new URL(route.request().url()).pathname.split('/ui/')[1] || 'index.html';
         const path = join(SOURCES, name);
         const headers = policy ? { 'Content-Security-Policy': policy } : undefined;

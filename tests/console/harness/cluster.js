@@ -96,7 +96,7 @@ export class Cluster {
 
     /**
      * Creates a token, and waits until every running node accepts it.
-     * @param {{right: string, prefix?: string}[]} rights
+     * @param {{right: string, prefix?: string, key?: string, start?: string, end?: string}[]} rights
      * @param {string} [name] of its principal
      * @returns {Promise<string>}
      */
@@ -165,6 +165,15 @@ export class Cluster {
     async script(...words) {
         const { stdout } = await promisify(execFile)(SCRIPT, [...words, '--dir', this.#directory], { env: this.#environment() });
         return stdout;
+    }
+
+    /**
+     * Runs bin/kvctl as the admin.
+     * @param {...string} words
+     */
+    async kvctl(...words) {
+        const env = { ...this.#environment(), KVCTL_URL: this.url(await this.leader()) };
+        return (await promisify(execFile)(join(ROOT, 'bin/kvctl'), words, { env })).stdout;
     }
 
     /** @param {string} command @param {number[]} nodes */

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { test } from '../harness/index.js';
+import { expectTexts, goTo, press } from '../harness/keys.js';
 import { latestElection, member, verdict } from '../harness/views.js';
 
 /**
@@ -63,4 +64,50 @@ test('a downloaded backup is a valid snapshot', async ({ cluster, open, prefix }
     const body = new Uint8Array(await readFile(await download.path()));
     const verified = await cluster.call('POST', '/v1/snapshot/verify', { body, headers: { 'Content-Type': 'application/octet-stream' } });
     assert.ok(verified.revision >= revision);
+});
+
+test('open dialogs follow the cluster, and withdraw what they cannot confirm', async ({ cluster, open, errors }) => {
+    const node = await cluster.leader();
+    const [killed, other] = await cluster.followers();
+    const page = await open('#/cluster', { node });
+    const transfer = await open('#/cluster', { node });
+    const yes = page.getByRole('dialog').getByText('Yes, it is safe to stop');
+    await verdict(page, 'Healthy').waitFor();
+    await press(page, `Safe to stop kv-${other}?`);
+    await yes.waitFor();
+
+    let answer = () => {};
+    const held = new Promise((resolve) => { answer = () => resolve(undefined); });
+    await page.route(/members.*safe-to-stop/, (route) => held.then(() => route.fallback()));
+    await page.getByRole('dialog').getByText('Loading').waitFor();
+    answer();
+    await yes.waitFor();
+
+    await press(transfer, 'Transfer leadership');
+    await transfer.getByRole('radio', { name: `kv-${killed}` }).check();
+    await cluster.kill(killed);
+    await page.getByRole('dialog').getByText('No, do not stop it now').waitFor();
+    await expectTexts(transfer.locator('.choices .text'), [`kv-${other}`]);
+    assert.ok(!await transfer.getByRole('radio').isChecked());
+    assert.ok(await transfer.getByRole('button', { name: 'Transfer', exact: true }).isDisabled());
+
+    await press(page, 'Close');
+    await press(page, 'Download backup');
+    errors.allow(503, /safe-to-stop/);
+    await cluster.pause(other);
+    await transfer.getByRole('dialog').getByText('The cluster has no leader').waitFor();
+    await page.getByRole('button', { name: 'Download this node’s copy' }).waitFor();
+    await cluster.resume(other);
+    await page.getByRole('button', { name: 'Download', exact: true }).waitFor();
+    await transfer.getByRole('dialog').getByText('hands over to the voter').waitFor();
+});
+
+test('the browser’s Back closes a dialog', async ({ open }) => {
+    const page = await open('#/locks');
+    await page.getByRole('heading', { name: 'Locks and leases' }).waitFor();
+    await goTo(page, '#/cluster');
+    await press(page, 'Download backup');
+    await page.getByRole('dialog').waitFor();
+    await page.goBack();
+    await page.getByRole('dialog').waitFor({ state: 'hidden' });
 });

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test, until } from '../harness/index.js';
+import { expectTexts } from '../harness/keys.js';
 import { latestElection, member, verdict } from '../harness/views.js';
 
 test('when the leader is killed, the other consoles show the election, and its own console waits for it', async ({ cluster, open, errors }) => {
@@ -61,6 +62,10 @@ test('without a majority, the page says what to do and still offers a backup', a
     await page.getByText('Bring back 1 voter').waitFor();
     assert.ok(await page.getByRole('button', { name: 'Transfer leadership' }).isDisabled());
 
+    await page.getByRole('button', { name: `Safe to stop kv-${node}?` }).click();
+    await page.getByRole('dialog').getByText('The cluster has no leader').waitFor();
+    await page.keyboard.press('Escape');
+
     await page.getByRole('button', { name: 'Download backup' }).click();
     await page.getByText('may lack the latest writes').waitFor();
     await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: 'Download this node’s copy' }).click()]);
@@ -83,6 +88,27 @@ test('the picture and the table name the relay of a detour', async ({ cluster, o
 
     await page.locator('.topology .link.down').getByText('via kv-3').waitFor();
     await member(page, 1).getByText('kv-2 down, via kv-3').waitFor();
+});
+
+// Delaying a link needs root, so this test alters the real responses. OverviewApiTest checks the node's field.
+test('a member that only the leader reaches has a broken link, and only a member that runs is offered',
+    async ({ cluster, open, errors }) => {
+    const [node, other] = await cluster.followers();
+    const page = await open('#/cluster', { node });
+    await verdict(page, 'Healthy').waitFor();
+    const real = await cluster.call('GET', '/v1/cluster/status', { node });
+    const { id, voter, address, url } = real.members[other - 1];
+    const silent = { id, voter, address, url, state: 'unreachable', detail: 'No answer.', reachedByLeader: true };
+    real.members[other - 1] = silent;
+    await page.route(/\/v1\/cluster\/status/, (route) => route.fulfill({ json: real }));
+    await verdict(page, '1 link is broken').waitFor();
+    await member(page, other).getByText(`The leader reaches it, but kv-${node} does not`).waitFor();
+
+    silent.reachedByLeader = false;
+    await verdict(page, `kv-${other} is unreachable`).waitFor();
+    errors.expect(/net::ERR_/, /auth\/check/);
+    await page.route(/auth\/check/, (route) => route.abort());
+    await expectTexts(page.getByRole('link', { name: 'Continue on' }), [`Continue on kv-${await cluster.leader()}`]);
 });
 
 // Filling a disk needs root, so this test alters the real responses. OverviewApiTest checks that the node sends these fields.

@@ -54,6 +54,9 @@ test('a value and a conflict name their author, and edits of different lines are
     assert.ok(button && button.y + button.height <= 800);
 
     await write('# new\na: 1\nb: 2\n\tc: 1\n');
+    await page.getByRole('button', { name: 'Merge' }).waitFor();
+    page.once('dialog', (dialog) => dialog.accept());
+    await page.reload();
     await press(page, 'Merge it into your text');
     await save(page);
     await page.getByText(`Saved ${key}`).waitFor();

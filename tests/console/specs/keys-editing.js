@@ -130,7 +130,9 @@ test('an edit keeps the lease, line ends, a byte order mark and bytes that are n
 test('typed text outlasts navigation, a reload, a deletion and the token prompt, and is hidden from others', async ({ cluster, open, prefix, errors }) => {
     const key = `${prefix}notes`;
     await put(cluster, key, 'old', '?ttl=10m');
-    const token = await cluster.token(['read', 'write'].map((right) => ({ right, prefix })));
+    const name = `ann-${prefix.slice(0, -1)}`;
+    const rights = ['read', 'write'].map((right) => ({ right, prefix }));
+    const token = await cluster.token(rights, name);
     const page = await open(linkTo(key), { token });
     await press(page, 'Edit');
     await page.locator(FIELD).fill('typed');
@@ -146,14 +148,25 @@ test('typed text outlasts navigation, a reload, a deletion and the token prompt,
     await cluster.call('DELETE', pathOf(key));
     await page.getByText('This key was deleted while you were editing').waitFor();
     errors.allow(401, /\/v1\//);
-    const stranger = await cluster.token([{ right: 'read', prefix: `${prefix}other/` }]);
-    await revoke(cluster, token);
-    await signIn(page, stranger);
-    await page.getByText('You need the read right to see this key').waitFor();
-    assert.equal(await page.locator(FIELD).count(), 0);
-    await revoke(cluster, stranger);
-    await signIn(page, cluster.adminToken);
+    await press(page, 'Create it again…');
+    await page.getByRole('dialog').waitFor();
+    let last = token;
+    /** @param {string} next */
+    const switchTo = async (next) => {
+        await revoke(cluster, last);
+        await signIn(page, last = next);
+    };
+    for (const stranger of [[{ right: 'read', prefix: `${prefix}other/` }], rights.slice(0, 1), rights]) {
+        await switchTo(await cluster.token(stranger));
+        await page.getByText(/You need the read right to see this key|This key does not exist/).waitFor();
+        await page.getByRole('dialog').waitFor({ state: 'hidden' });
+        assert.equal(await page.locator(FIELD).or(page.getByText('unsaved changes')).count(), 0);
+    }
+    await switchTo(await cluster.token(rights.slice(0, 1), name));
     await expectTyped(page, 'typed');
+    await page.getByText('You may no longer change this key').waitFor();
+    assert.ok(await page.getByRole('button', { name: 'Create it again…' }).isDisabled());
+    await cluster.call('PUT', `/v1/auth/roles/${name}`, { json: { rights } });
 
     await press(page, 'Create it again…');
     await page.getByText('It will have no lease and will not expire').waitFor();
@@ -208,4 +221,14 @@ test('spaces that are easy to miss are marked, and a new key with one needs a co
     await press(page, 'Create');
     await expectTexts(page.locator('.rows .mono'), ['\\u0020a', 'b c', 'd\\u0020\\u0020e', 'f\\u0020/', 'h\\u0020']);
     await page.getByText('ends with a space').waitFor();
+});
+
+test('a new key with the name of a folder needs a confirmation', async ({ cluster, open, prefix }) => {
+    const page = await open(`#/keys/${prefix}?view=new`);
+    await page.locator(FIELD).fill('value');
+    await press(page, 'Create');
+    await page.getByRole('dialog', { name: 'Create a key with the name of a folder?' }).waitFor();
+    assert.equal(await stored(cluster, prefix), undefined);
+    await press(page, 'Create');
+    await page.getByText(`Saved ${prefix}`).waitFor();
 });

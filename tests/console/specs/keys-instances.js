@@ -1,24 +1,131 @@
-// The reports of running applications, beside their folder.
+// The reports of running applications, beside their folder and their files.
 import assert from 'node:assert/strict';
 import { test } from '../harness/index.js';
-import { expectTexts, MARKUP, put } from '../harness/keys.js';
+import { assertFitsWidth, expectTexts, FIELD, goTo, importKeys, linkTo, MARKUP, press, put, save }
+    from '../harness/keys.js';
 
-test('a folder shows its instances with the stale ones first, and their reports as text',
+const STATES = '.instances .badge';
+
+/**
+ * @param {import('../harness/cluster.js').Cluster} cluster
+ * @param {string} folder without its slash
+ * @returns {Promise<(name: string, fields: object) => Promise<unknown>>}
+ */
+async function reporter(cluster, folder) {
+    const { id } = await cluster.call('POST', '/v1/leases', { json: { ttl: '10m' } });
+    const usual = { format: 1, profiles: ['prod'], revision: 7, refusedRevision: 0, problem: '', reads: [] };
+    return (name, fields) =>
+        put(cluster, `${folder}.canvass/instances/${name}`, JSON.stringify({ ...usual, ...fields }), `?lease=${id}`);
+}
+
+test('a folder shows its instances with the current ones last, and their reports as text',
     async ({ cluster, open, prefix }) => {
-    const report = (/** @type {string} */ name, /** @type {object} */ fields) => put(cluster,
-        `${prefix}config.canvass/instances/${name}`,
-        JSON.stringify({ format: 1, profiles: ['prod'], revision: 7, refusedRevision: 0, problem: '', ...fields }),
-        '?ttl=10m');
+    const report = await reporter(cluster, `${prefix}config`);
     await report('a', {});
     await report('b', { refusedRevision: 9, problem: MARKUP, profiles: [MARKUP] });
     await report('c', { format: 2 });
+    await report('d', { restart: [MARKUP, 'web.size'], restartCount: 102 });
+    await report('e', { revision: 0, starting: true, reads: 5, restart: {}, problem: { toString: 1 } });
+    await report('f', { problem: 'No contact' });
     await put(cluster, `${prefix}config.canvass/instances/without-a-lease`, '{}');
     const page = await open(`#/keys/${prefix}config/`);
-    await expectTexts(page.locator('.instances .badge'), ['refused 9', 'stale', 'up']);
-    await expectTexts(page.locator('.instances .problem'), [MARKUP, 'The console cannot read this report', '']);
-    await expectTexts(page.locator('.instance-count'), ['3 instances, 2 stale']);
+    await expectTexts(page.locator(STATES), ['refused 9', 'behind', 'stale', 'needs a restart', 'starting', 'current']);
+    await expectTexts(page.locator('.instances .problem'), [MARKUP, 'The console cannot read this report', 'No contact',
+        `In use only after a restart: ${MARKUP}, web.size and 100 more`, '', '']);
+    await expectTexts(page.locator('.instance-count'),
+        ['6 instances, 1 refused, 1 behind, 1 stale, 1 needs a restart, 1 starting']);
     assert.equal(await page.locator('.injected').count(), 0);
 
-    await report('b', { revision: 10 });
-    await expectTexts(page.locator('.instances .badge'), ['stale', 'up', 'up']);
+    await Promise.all(['b', 'd', 'e', 'f'].map((name) => report(name, { revision: 10 })));
+    await expectTexts(page.locator('.instance-count'), ['6 instances, 1 behind']);
+});
+
+test('an instance is behind exactly when kvctl says so', async ({ cluster, open, prefix }) => {
+    const folder = `${prefix}config/`;
+    const report = await reporter(cluster, `${prefix}config`);
+    await importKeys(cluster, Array.from({ length: 1001 }, (_, index) => `${folder}many/${index}`));
+    const { revision } = await put(cluster, `${folder}same.yml`, 'a: 1');
+    const cases = {
+        'a-file': ['shop.yml'], 'b-subfolder': ['shop/'], 'c-folder': [''], 'd-unchanged': ['same.yml', 'many/'],
+        'e-longer-name': ['shop'], 'f-spared': ['spared/'],
+    };
+    for (const [name, places] of Object.entries(cases)) {
+        await report(name, { revision, reads: places.map((place) => folder + place) });
+    }
+    const page = await open(`#/keys/${folder}`);
+    await expectTexts(page.locator(STATES), Array(6).fill('current'));
+
+    await put(cluster, `${folder}spared/leased`, 'x', '?ttl=10m');
+    await put(cluster, `${folder}spared/consul/`, '');
+    await importKeys(cluster,
+        ['spared/.hidden', 'spared/shedlock/job', 'shop.yml', 'shop/a.yml'].map((key) => folder + key));
+    const listed = (await cluster.kvctl('instances', folder, '--json'))
+        .trim().split('\n').map((line) => JSON.parse(line));
+    assert.deepEqual(listed.map(({ state }) => state), [...Array(3).fill('behind'), ...Array(3).fill('current')]);
+    await expectTexts(page.locator(`.instances .mono, ${STATES}`),
+        listed.flatMap(({ instance, state }) => [instance, state]));
+});
+
+test('a value shows that its instances refuse it, lack it or need a restart', async ({ cluster, open, prefix }) => {
+    const key = `${prefix}config/shop/app.yml`;
+    const report = await reporter(cluster, `${prefix}config`);
+    const { revision } = await put(cluster, key, 'a: 1');
+    await report('other', { refusedRevision: 9, reads: [`${prefix}config/other.yml`] });
+    const both = (/** @type {object} */ fields) =>
+        Promise.all(['a', 'b'].map((name) => report(name, { revision, reads: [key], ...fields })));
+    await both({});
+    const page = await open(linkTo(key));
+    const sign = page.locator('.detail .banner strong');
+    await press(page, 'Edit');
+    await page.locator(FIELD).fill('a: x');
+    await save(page);
+    await expectTexts(sign, ['2 of 2 instances with this key are behind']);
+
+    const { items: [saved] } = await cluster.call('GET', `/v1/kv?prefix=${key}`);
+    await both({ refusedRevision: saved.revision, problem: MARKUP });
+    await expectTexts(sign, [`2 of 2 instances with this key refused revision ${saved.revision.toLocaleString('en')}`]);
+    await page.locator('.detail .banner').getByText(MARKUP).waitFor();
+    await both({ revision: saved.revision, restart: ['a'], restartCount: 1 });
+    await expectTexts(sign, ['2 of 2 instances with this key need a restart']);
+    await both({ revision: saved.revision });
+    await expectTexts(sign, []);
+});
+
+test('reports that cannot be read are withdrawn, with the reason', async ({ cluster, open, prefix, errors }) => {
+    const reports = `${prefix}config.canvass/instances/`;
+    const report = await reporter(cluster, `${prefix}config`);
+    await report('a', {});
+    const page = await open(`#/keys/${prefix}config/`);
+    await expectTexts(page.locator(STATES), ['current']);
+    errors.expect(502, /v1\/kv\?/);
+    let failing = true;
+    await page.route((url) => url.searchParams.get('prefix64') === Buffer.from(reports).toString('base64url'),
+        (route) => failing ? route.fulfill({ status: 502 }) : route.fallback());
+    await page.getByText('The instances could not be read').waitFor();
+    assert.equal(await page.locator(STATES).count(), 0);
+    await goTo(page, linkTo(`${prefix}config/a.yml`));
+    await page.locator('.detail .empty').getByText('The instances could not be read').waitFor();
+    await page.goBack();
+    failing = false;
+    await expectTexts(page.locator(STATES), ['current']);
+
+    const reader = (/** @type {string} */ place) => cluster.token([{ right: 'read', prefix: place }]);
+    const withoutReports = await open(`#/keys/${prefix}config/`, { token: await reader(`${prefix}config/`) });
+    await withoutReports.locator('.hint', { hasText: 'you need the' }).getByText(reports).waitFor();
+    const withoutFiles = await open(`#/keys/${prefix}config/`, { token: await reader(reports) });
+    await expectTexts(withoutFiles.locator(STATES), ['unknown']);
+});
+
+test('on a phone, instances stay during a pause, and names keep whole words', async ({ cluster, open, prefix }) => {
+    const report = await reporter(cluster, `${prefix}config`);
+    await report('billingservice@productionhost', { problem: 'A long text. '.repeat(9) });
+    const page = await open(`#/keys/${prefix}config/`, { viewport: { width: 360, height: 640 } });
+    await press(page, 'Pause');
+    await page.getByText('Paused').waitFor();
+    const name = page.locator('.instances .mono .text');
+    await name.waitFor();
+    assert.equal(await name.evaluate((element) => element.getClientRects().length), 1);
+    const badge = await page.locator(STATES).boundingBox();
+    assert.ok(badge && badge.x + badge.width <= 360);
+    await assertFitsWidth(page);
 });

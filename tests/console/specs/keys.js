@@ -143,6 +143,65 @@ test('any two versions are compared, also large ones that have nothing in common
     await expectTexts(page.locator('.diff .gap'), ['19,900 more removed lines', '19,900 more added lines']);
 });
 
+test('every change in a long line can be seen', async ({ cluster, open, prefix }) => {
+    const key = `${prefix}line`;
+    const filler = ' word'.repeat(200);
+    await put(cluster, key, `first${filler} middle${filler} last`);
+    await put(cluster, key, `FIRST${filler} MIDDLE${filler} LAST`);
+    const page = await open(`${linkTo(key)}&view=history`);
+    await expectTexts(page.locator('.diff mark'), ['first', 'middle', 'last', 'FIRST', 'MIDDLE', 'LAST']);
+
+    // Nothing is equal here, or there is no line to compare with.
+    const other = Array.from({ length: 400 }, (_, index) => `😀${index}`).join();
+    for (const value of [other, `${other}\n${other}!`]) {
+        await put(cluster, key, value);
+        await page.reload();
+        const added = page.locator('.diff .added td:last-child');
+        const line = value.split('\n').at(-1) ?? '';
+        await added.filter({ hasText: line.slice(-3) }).getByText(/more characters/).click();
+        await until(async () => assert.equal((await added.locator('.text').allTextContents()).join(''), line));
+    }
+});
+
+test('a search offers a deleted key beside longer names, and takes a whole name', async ({ cluster, open, prefix }) => {
+    const folder = `${prefix}db/`;
+    await importKeys(cluster, ['url', 'url-replica', `${folder}nested`].map((key) => folder + key));
+    await cluster.call('DELETE', pathOf(`${folder}url`));
+    const page = await open(`#/keys/${folder}`);
+    const search = page.getByLabel('Search by prefix');
+    const deleted = page.getByRole('link', { name: 'Look for a deleted key' });
+    await search.fill(`${folder}nested`);
+    await page.getByRole('link', { name: 'Search for' }).click();
+    await expectTexts(page.locator(ROWS), [`${folder}nested`]);
+    assert.equal(await deleted.count(), 0);
+
+    for (const typed of ['url', `${folder}url`]) {
+        await goTo(page, `#/keys/${folder}?q=${typed}`);
+        await expectTexts(page.locator(ROWS), ['url-replica']);
+        await deleted.click();
+        await expectTexts(page.locator('.detail h2'), [`${folder}url`]);
+    }
+});
+
+test('a token for one key or a range finds its keys, and follows them', async ({ cluster, open, prefix }) => {
+    await importKeys(cluster, ['one', 'only', 'r', 's/a', 't'].map((key) => prefix + key));
+    const token = await cluster.token([
+        { right: 'read', key: `${prefix}one` }, { right: 'read', start: `${prefix}r`, end: `${prefix}r5` },
+        { right: 'read', start: `${prefix}s`, end: `${prefix}t` },
+    ]);
+    const page = await open('#/keys/', { token });
+    for (const [typed, found] of [['s', 's/a'], ['on', 'one'], ['r', 'r'], ['one', 'one']]) {
+        await page.getByLabel('Search by prefix').fill(prefix + typed);
+        await expectTexts(page.locator(ROWS), [prefix + found]);
+    }
+    await page.locator(ROWS).click();
+    await expectTexts(page.locator(CONTENT), ['x']);
+    await put(cluster, `${prefix}one`, 'y');
+    await expectTexts(page.locator(CONTENT), ['y']);
+    await page.getByLabel('Search by prefix').fill(`${prefix}t`);
+    await page.getByText('You need the read right to list').waitFor();
+});
+
 test('a restricted token sees its prefixes, and is offered only what it may do', async ({ cluster, open, prefix }) => {
     await importKeys(cluster, ['app/color', 'team-a1', 'secret/password'].map((key) => prefix + key));
     const token = await cluster.token([
@@ -169,7 +228,7 @@ test('without a majority the keys are still shown, with a warning', async ({ clu
     const node = await cluster.leader();
     const others = await cluster.followers();
     const page = await open('#/keys/none/', { node });
-    errors.allow(503, /\/v1\/(changes|kv|watch)\?/);
+    errors.allow(503, /\/v1\/(changes|kv|usage|watch)\?/);
     await cluster.pause(...others);
     await goTo(page, linkTo(`${prefix}color`));
     await page.getByText('No leader confirms this data').waitFor();

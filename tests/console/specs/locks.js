@@ -49,6 +49,37 @@ test('a lock shows its holder, token and queue in order, follows a release, and 
     await page.getByText('No lock is held').waitFor();
 });
 
+test('two long queues stay open, and a lease names its locks', async ({ cluster, open, prefix }) => {
+    const { id: lease } = await cluster.call('POST', '/v1/leases', { json: { ttl: '10m' } });
+    const { id: shared } = await cluster.call('POST', '/v1/leases', { json: { ttl: '10m' } });
+    const names = [`${prefix}a`, `${prefix}b`];
+    const waiting = new AbortController();
+    for (const name of names) {
+        await cluster.call('PUT', pathOf(name), { json: { owner: 'holder', lease } });
+        for (let index = 0; index < 11; index++) {
+            const json = { owner: `waiter-${index}`, lease: shared };
+            cluster.fetch('PUT', `${pathOf(name)}?wait=10m`, { json, signal: waiting.signal }).catch(() => undefined);
+        }
+        await until(async () => assert.equal((await cluster.call('GET', pathOf(name))).waiters, 11));
+    }
+    const page = await open('#/locks');
+    await page.getByLabel('Search by prefix').fill(prefix);
+    await expectTexts(page.locator('.queues tbody th'), names);
+    for (const owners of [23, 24]) {
+        await press(page, 'Show 1 more');
+        await until(async () => assert.equal(await page.locator(OWNERS).count(), owners));
+    }
+    waiting.abort();
+
+    await put(cluster, `${prefix}key`, 'x', `?lease=${lease}`);
+    await page.getByRole('link', { name: lease, exact: true }).first().click();
+    await expectTexts(page.locator('.lease .rows a'), [...names, `${prefix}key`]);
+    await expectTexts(page.locator('.lease .pager .hint'), ['1 key, 2 locks or elections']);
+    await page.close();
+    await cluster.call('DELETE', `/v1/leases/${shared}`);
+    await cluster.call('DELETE', `/v1/leases/${lease}`);
+});
+
 test('a lease counts down, lists its keys, and is shown to have ended', async ({ cluster, open, prefix, errors }) => {
     const { id } = await cluster.call('POST', '/v1/leases', { json: { ttl: '10m' } });
     await put(cluster, prefix + MARKUP, 'x', `?lease=${id}`);

@@ -107,13 +107,13 @@ public record Overview(Survey survey) {
     }
 
     /** The leader's link decides, because the fault may be with the node that asked. */
-    private boolean isInContact(Survey.Member voter) {
+    public boolean isInContact(Survey.Member member) {
         return leadersReport().stream()
                 .flatMap(report -> report.getLinksList().stream())
-                .filter(link -> link.getTo().equals(voter.id()))
+                .filter(link -> link.getTo().equals(member.id()))
                 .map(link -> link.getState().equals("up") || !link.getRelay().isEmpty())
                 .findFirst()
-                .orElseGet(voter.answer()::isReachable);
+                .orElseGet(member.answer()::isReachable);
     }
 
     /** A phrase that says why the leader rejects writes that need space; empty if it accepts them. */

@@ -100,6 +100,24 @@ class OverviewApiTest extends ApiTest {
     }
 
     @Test
+    void aMemberWithoutAReportSaysWhetherTheLeaderReachesIt() {
+        for (String state : List.of("up", "down", "silent")) {
+            for (String relay : List.of("", "kv-2")) {
+                var link = StatusReport.Link.newBuilder().setTo("kv-3").setState(state).setRelay(relay);
+                JsonNode status = status(
+                        reporting(1, report("LEADER", 8, "kv-1").addLinks(link)),
+                        reporting(2, report("FOLLOWER", 8, "kv-1")),
+                        down(3));
+
+                assertThat(status.at("/members/2/reachedByLeader").toString())
+                        .isEqualTo(String.valueOf(state.equals("up") || !relay.isEmpty()));
+            }
+        }
+        JsonNode leaderless = status(reporting(1, report("PROSPECTIVE", 8, "")), down(2), down(3));
+        assertThat(leaderless.at("/members/2/reachedByLeader").toString()).isEqualTo("false");
+    }
+
+    @Test
     void aDetourNamesItsRelayAndCountsAsABrokenLink() {
         var link = StatusReport.Link.newBuilder().setTo("kv-2").setState("down").setRelay("kv-3");
         JsonNode status = status(

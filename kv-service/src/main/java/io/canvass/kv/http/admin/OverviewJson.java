@@ -58,6 +58,7 @@ final class OverviewJson {
         }, () -> {
             json.writeStringProperty("state", "unreachable");
             json.writeStringProperty("detail", ReportFields.sentence(answer.failure()));
+            json.writeBooleanProperty("reachedByLeader", overview.isInContact(member));
         });
         json.writeEndObject();
     }

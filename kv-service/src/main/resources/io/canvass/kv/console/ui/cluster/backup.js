@@ -1,4 +1,5 @@
 import { ApiError, stream } from '../core/api.js';
+import { currentStatus } from '../core/cluster.js';
 import { bytes } from '../core/format.js';
 import { html, nothing } from '../core/html.js';
 import { createDialog } from '../parts/dialog.js';
@@ -10,11 +11,22 @@ import { toast } from '../parts/toast.js';
 const PREPARE_TIMEOUT_MS = 30 * 60_000;
 const KEEP_BLOB_MS = 60_000;
 
-/** @param {import('../core/cluster.js').Status | undefined} status unknown without the monitor right */
-export function downloadBackup(status) {
+export function downloadBackup() {
     const dialog = createDialog('Download a backup');
-    let local = status?.leader === null;
+    /** Undefined if it is not known, as without the monitor right. */
+    let leader = currentStatus.value?.leader;
+    let local = leader === null;
     let busy = false;
+    /** @type {unknown} */
+    let failure = nothing;
+
+    function followLeader() {
+        if (!busy && leader !== currentStatus.value?.leader) {
+            leader = currentStatus.value?.leader;
+            local = leader === null;
+            draw(failure);
+        }
+    }
 
     async function download() {
         busy = true;
@@ -33,7 +45,8 @@ export function downloadBackup(status) {
         } catch (error) {
             busy = false;
             local ||= error instanceof ApiError && error.type === 'no-quorum';
-            draw(errorBanner('No backup was saved', error));
+            failure = errorBanner('No backup was saved', error);
+            draw(failure);
         }
     }
 
@@ -42,7 +55,9 @@ export function downloadBackup(status) {
         dialog.show(html`
             <p>The file contains all keys, values, leases and token hashes, without encryption. Keep it in a safe place.
                 The cluster keeps serving requests.</p>
-            ${local ? banner('warn', 'There is no leader', 'The backup is this node’s own copy, and may lack the latest writes.') : nothing}
+            ${!local ? nothing : banner('warn',
+                leader === null ? 'There is no leader' : 'No leader confirmed the last try',
+                'The backup is this node’s own copy, and may lack the latest writes.')}
             ${state}`, html`
             <button class="button" autofocus @click=${dialog.close}>Cancel</button>
             <button class="button primary" aria-disabled=${busy} @click=${() => busy || download()}>
@@ -50,6 +65,7 @@ export function downloadBackup(status) {
             </button>`);
     }
 
+    currentStatus.onChange(followLeader, dialog.signal);
     draw(nothing);
 }
 

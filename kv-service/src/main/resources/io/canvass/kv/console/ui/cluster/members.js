@@ -64,7 +64,7 @@ function row(member, status) {
             : html`<td class="muted detail" colspan="3">${text(member.detail ?? '')}</td>`}
             <td class="numeric action">
                 <button class="button small" aria-label="Safe to stop ${plainText(member.id)}?"
-                    ?disabled=${status.leader === null || connection.value !== 'ready'}
+                    ?disabled=${connection.value !== 'ready'}
                     @click=${() => checkSafeToStop(member.id)}>Safe to stop?</button>
             </td>
         </tr>`;

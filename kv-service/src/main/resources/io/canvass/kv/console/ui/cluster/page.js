@@ -1,4 +1,4 @@
-import { fetchStatus } from '../core/cluster.js';
+import { currentStatus, fetchStatus } from '../core/cluster.js';
 import { html, nothing, render } from '../core/html.js';
 import { poll } from '../core/poll.js';
 import { connection, identity, may } from '../core/session.js';
@@ -13,7 +13,7 @@ import { membersTable } from './members.js';
 import { picture } from './picture.js';
 import { scheduledBackups } from './scheduled-backups.js';
 import { Traffic } from './traffic.js';
-import { successors, transferLeadership } from './transfer.js';
+import { transferLeadership, whyNoTransfer } from './transfer.js';
 import { alarms, verdict } from './verdict.js';
 
 /** @typedef {import('../core/cluster.js').Status} Status */
@@ -35,12 +35,16 @@ export function mount(root, { signal }) {
     /** @type {unknown} */
     let failure;
 
-    const draw = () => render(html`
-        ${header(status)}
-        ${may('monitor') ? html`
-            ${pollError('The status could not be updated', failure)}
-            ${status ? [verdict(status, failure), overview(status, history)] : failure ? nothing : loading()}`
-        : html`<div class="card">${missingRight('monitor', 'see the cluster')}</div>`}`, root);
+    const draw = () => {
+        const confirmed = connection.value === 'ready' && failure === undefined && may('monitor');
+        currentStatus.set(confirmed ? status : undefined);
+        render(html`
+            ${header(status)}
+            ${may('monitor') ? html`
+                ${pollError('The status could not be updated', failure)}
+                ${status ? [verdict(status, failure), overview(status, history)] : failure ? nothing : loading()}`
+            : html`<div class="card">${missingRight('monitor', 'see the cluster')}</div>`}`, root);
+    };
 
     const refresh = poll(async () => {
         if (may('monitor')) {
@@ -53,6 +57,7 @@ export function mount(root, { signal }) {
 
     identity.onChange(() => { draw(); refresh(); }, signal);
     connection.onChange(() => { failure = undefined; draw(); }, signal);
+    signal.addEventListener('abort', () => currentStatus.set(undefined));
     draw();
     return {};
 }
@@ -70,11 +75,12 @@ function header(status) {
             </div>
             <div class="row">
                 ${may('admin') && status && status.quorum.voters > 1 ? html`
-                    <button class="button" ?disabled=${!ready || successors(status).length === 0}
-                        @click=${() => transferLeadership(status)}>${icon('transfer')}Transfer leadership</button>` : nothing}
+                    <button class="button" ?disabled=${!ready || whyNoTransfer(status) !== undefined}
+                        title=${whyNoTransfer(status) ?? nothing}
+                        @click=${transferLeadership}>${icon('transfer')}Transfer leadership</button>` : nothing}
                 ${may('backup') ? html`
                     <button class="button" ?disabled=${!ready}
-                        @click=${() => downloadBackup(status)}>${icon('download')}Download backup</button>` : nothing}
+                        @click=${downloadBackup}>${icon('download')}Download backup</button>` : nothing}
             </div>
         </div>`;
 }

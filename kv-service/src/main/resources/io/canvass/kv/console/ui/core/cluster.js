@@ -36,7 +36,8 @@ import { State } from './state.js';
  * @property {boolean} voter
  * @property {string} address
  * @property {string | null} url
- * @property {'reporting' | 'unreachable'} state
+ * @property {'reporting' | 'no-report' | 'unreachable'} state `no-report` if the leader reaches it, but not this node
+ * @property {boolean} [reachedByLeader]
  * @property {string} [detail]
  * @property {number} [lag]
  * @property {string} [role]
@@ -59,15 +60,38 @@ import { State } from './state.js';
 /** The other members' consoles, as last reported. They are needed once this node is gone. */
 export const neighbours = new State(/** @type {{id: string, url: string}[]} */ ([]));
 
+/** The status that the page Cluster shows, for its dialogs. It is undefined while the page cannot confirm it. */
+export const currentStatus = new State(/** @type {Status | undefined} */ (undefined));
+
 const widest = widestView((/** @type {Status} */ { members }) => members.filter(({ state }) => state === 'unreachable').length);
 
 /** @param {AbortSignal} signal */
 export async function fetchStatus(signal) {
-    const status = await widest(() => requestJson('v1/cluster/status', { signal }));
+    const status = withBrokenLinks(await widest(() => requestJson('v1/cluster/status', { signal })));
     neighbours.set(status.members.flatMap((member) => {
         const url = consoleUrl(member);
-        return url && !isThisNode(member, status) ? [{ id: member.id, url }] : [];
+        return url && member.state !== 'unreachable' && !isThisNode(member, status) ? [{ id: member.id, url }] : [];
     }));
+    return status;
+}
+
+/**
+ * If the leader reaches a member that does not answer this node, the fault is with their link, and not with the member.
+ *
+ * @param {Status} status is changed
+ */
+function withBrokenLinks(status) {
+    const links = status.members.find(({ id }) => id === status.node)?.links;
+    for (const member of status.members.filter(({ reachedByLeader }) => reachedByLeader)) {
+        member.state = 'no-report';
+        member.detail = `The leader reaches it, but ${status.node} does not. ${member.detail}`;
+        const link = links?.find(({ to }) => to === member.id);
+        if (!link) {
+            links?.push({ to: member.id, state: 'silent' });
+        } else if (link.state === 'up') {
+            link.state = 'silent';
+        }
+    }
     return status;
 }
 

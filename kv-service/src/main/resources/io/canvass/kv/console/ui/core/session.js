@@ -1,5 +1,6 @@
 // Who the user is, and whether this node answers. One request every two seconds finds out both.
 import { ApiError, requestJson, requests, token } from './api.js';
+import { fromArray } from './bytes.js';
 import { explain, finishSignIn, renewIfDue } from './provider.js';
 import { servers, TRIES } from './servers.js';
 import { State } from './state.js';
@@ -45,7 +46,28 @@ export function lastAnswerAt() {
  */
 export function may(right, name) {
     const bytes = typeof name === 'string' ? new TextEncoder().encode(name) : name;
-    return grantedPrefixes(right).some((prefix) => !bytes || prefix.every((byte, index) => bytes[index] === byte));
+    return grantedPrefixes(right).some((prefix) => !bytes || prefix.every((byte, index) => bytes[index] === byte))
+        || (bytes !== undefined && grantedRanges(right).some(({ start, end }) => {
+            const prefix = fromArray(bytes);
+            return start <= prefix && (end === undefined || (prefix < end && !end.startsWith(prefix)));
+        }));
+}
+
+/** @param {Right} right */
+function grantedRanges(right) {
+    return identity.value.rights.filter((grant) => grant.right === right).flatMap((grant) => {
+        const start = binary(grant.start, grant.start64);
+        return start === undefined ? [] : [{ start, end: binary(grant.end, grant.end64) }];
+    });
+}
+
+/**
+ * @param {Right} right
+ * @returns {import('./bytes.js').Bytes[]} the keys of the rights to one key
+ */
+export function grantedKeys(right) {
+    return identity.value.rights.filter((grant) => grant.right === right)
+        .flatMap(({ key, key64 }) => binary(key, key64) ?? []);
 }
 
 /**
@@ -66,12 +88,9 @@ export function grantedPrefixes(right) {
  * @param {Uint8Array} bytes
  */
 export function mayUseKey(right, bytes) {
-    const key = String.fromCharCode(...bytes);
-    return may(right, bytes) || identity.value.rights.filter((grant) => grant.right === right).some((grant) => {
-        const start = binary(grant.start, grant.start64);
-        const end = binary(grant.end, grant.end64);
-        return start === undefined ? key === binary(grant.key, grant.key64) : start <= key && (end === undefined || key < end);
-    });
+    const key = fromArray(bytes);
+    return may(right, bytes) || grantedKeys(right).includes(key)
+        || grantedRanges(right).some(({ start, end }) => start <= key && (end === undefined || key < end));
 }
 
 /**

@@ -6,7 +6,8 @@ import { fromJson, fromText, hex, toBase64Url, toText } from '../core/bytes.js';
 /**
  * @typedef {object} Address
  * @property {Bytes} folder
- * @property {string} [search] the start of the keys to list, after the folder
+ * @property {string} [search] the start of the keys to list, with or without the folder
+ * @property {string} [sort] `size` lists the folders, largest first
  * @property {Bytes} [key]
  * @property {string} [view] `history` of the key, or `new` without a key
  * @property {number} [revision] an earlier version of the key
@@ -21,6 +22,7 @@ export function parse({ path, query }) {
     return {
         folder: fromText(path).replace(/%([\da-f]{2})/gi, (_, digits) => String.fromCharCode(parseInt(digits, 16))),
         search: query.get('q') || undefined,
+        sort: query.get('sort') ?? undefined,
         key: keyOf(query) || undefined,
         view: query.get('view') ?? undefined,
         revision: Number.isSafeInteger(revision) && revision > 0 ? revision : undefined,
@@ -38,9 +40,10 @@ function keyOf(query) {
 }
 
 /** @param {Address} address */
-export function link({ folder, search, key, view, revision }) {
+export function link({ folder, search, sort, key, view, revision }) {
     const keyText = key && toText(key);
-    const query = Object.entries({ q: search, key: keyText, key64: key && !keyText && toBase64Url(key), view, revision })
+    const key64 = key && !keyText && toBase64Url(key);
+    const query = Object.entries({ q: search, sort, key: keyText, key64, view, revision })
         .filter(([, value]) => value)
         .map(([name, value]) => `${name}=${encode(fromText(String(value)))}`);
     return `#/keys/${encode(folder)}${query.length > 0 ? '?' : ''}${query.join('&')}`;

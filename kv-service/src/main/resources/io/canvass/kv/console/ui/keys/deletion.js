@@ -2,7 +2,7 @@
 import { toArray } from '../core/bytes.js';
 import { number } from '../core/format.js';
 import { html, nothing } from '../core/html.js';
-import { mayUseKey } from '../core/session.js';
+import { identity, mayUseKey } from '../core/session.js';
 import { State } from '../core/state.js';
 import { confirm } from '../parts/confirm.js';
 import { banner } from '../parts/states.js';
@@ -11,7 +11,10 @@ import { text } from '../parts/text.js';
 import { toast } from '../parts/toast.js';
 import * as store from './store.js';
 
-/** @typedef {{key: import('../core/bytes.js').Bytes, condition: store.Condition, unsure?: boolean, reason?: string}} Deletion */
+/**
+ * @typedef {{principal: string, key: import('../core/bytes.js').Bytes, condition: store.Condition, unsure?: boolean,
+ *     reason?: string}} Deletion
+ */
 
 /** @type {State<Deletion[]>} */
 export const failedDeletions = new State(/** @type {Deletion[]} */ ([]));
@@ -28,7 +31,8 @@ export async function askToDelete(key, { revision, clusterId }) {
             until that is compacted.</p>`;
     const agreed = await confirm({ title: 'Delete this key?', body, action: 'Delete', tone: 'danger' });
     if (agreed) {
-        await send({ key, condition: { revision, clusterId, attempt: store.newAttempt() } });
+        const { principal } = identity.value;
+        await send({ principal, key, condition: { revision, clusterId, attempt: store.newAttempt() } });
     }
     return agreed;
 }
@@ -46,7 +50,7 @@ async function send(deletion) {
         const unsure = !conflict && (deletion.unsure || store.isOutcomeUnknown(error));
         const reason = conflict ? `The key has changed since revision ${number(condition.revision)}.`
             : error instanceof Error ? error.message : String(error);
-        failedDeletions.set([...without(key), { key, condition, unsure, reason }]);
+        failedDeletions.set([...without(key), { ...deletion, unsure, reason }]);
     }
 }
 
@@ -56,7 +60,8 @@ function without(key) {
 }
 
 export function deletionBanners() {
-    return failedDeletions.value.filter(({ key }) => mayUseKey('write', toArray(key))).map((deletion) => {
+    const own = failedDeletions.value.filter(({ principal }) => principal === identity.value.principal);
+    return own.filter(({ key }) => mayUseKey('write', toArray(key))).map((deletion) => {
         const { key, condition, unsure, reason = '' } = deletion;
         return banner('warn', unsure ? html`It is not known whether ${name(key)} was deleted` : html`${name(key)} was not deleted`, html`
             ${text(reason)} ${unsure ? `Trying again is safe: it deletes only revision ${number(condition.revision)}.` : nothing}

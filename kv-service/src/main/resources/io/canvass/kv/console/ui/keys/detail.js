@@ -20,7 +20,7 @@ import { ValueView } from './value.js';
 
 /** @typedef {import('./address.js').Address} Address */
 /** @typedef {import('../core/remote.js').Scope} Scope */
-/** @typedef {{changed: () => void, focus: (selector: string) => void}} Host the page around the key */
+/** @typedef {{changed: () => void, focus: (selector: string) => void, sign: () => unknown}} Host the page around it */
 
 export class Detail {
     /** @type {Editor | undefined} */
@@ -112,7 +112,7 @@ export class Detail {
                 : past ? whenRead(past, 'This version could not be read', (old) => this.#version(old, html`
                     ${banner('info', `This is the version of revision ${number(old.revision)}`, html`
                         <div class="row">${this.#restoreButton(old, entry, here)}<a href=${link(here)}>Show the current value</a></div>`)}`))
-                : entry.revision ? this.#version(entry, nothing) : this.#missing(entry, here)}`;
+                : entry.revision ? this.#version(entry, this.#host.sign()) : this.#missing(entry, here)}`;
     }
 
     /**
@@ -188,6 +188,7 @@ export class Detail {
      */
     #missing(entry, here) {
         return empty('file', 'This key does not exist', html`
+            ${this.#host.sign()}
             <p ?hidden=${store.isLong(this.#key)}>If it was deleted recently, it can be restored from
                 <a href=${link({ ...here, view: 'history' })}>its earlier versions</a>.</p>
             ${this.#may('write') ? html`<button class="button edit" @click=${() => this.#edit(entry)}>${icon('plus')}Create it</button>` : nothing}`);

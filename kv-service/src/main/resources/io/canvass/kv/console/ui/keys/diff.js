@@ -1,13 +1,14 @@
 // The difference between two values. The search for it and the part that is shown both have limits.
 import { toText } from '../core/bytes.js';
 import { count } from '../core/format.js';
-import { guard, html, nothing } from '../core/html.js';
+import { find, guard, html, keyed, nothing, render } from '../core/html.js';
 import { diffArrays } from '../lib/diff.js';
 import { hanging, multilineText } from '../parts/text.js';
 import { hexRow, indentJson, offsetOf, rowsOf } from './formats.js';
 
 const CONTEXT_LINES = 3;
 const MAX_EDITS = 400;
+const MAX_WORD_EDITS = 100;
 const MAX_SEARCHED_LINES = 50_000;
 const MAX_BLOCK_LINES = 100;
 const MAX_ROWS = 400;
@@ -36,7 +37,9 @@ export function difference(before, after) {
                         <td>${binary ? offsetOf(row.index) : row.index + 1}</td>
                         <td>${{ same: '', added: '+', removed: '−' }[row.kind]}</td>
                         <td .style=${hanging(binary ? '' : row.line)}>${binary
-                            ? html`<span class="bytes">${hexRow(row.line)}</span>` : marked(row.line, row.other)}</td>
+                            ? html`<span class="bytes">${hexRow(row.line)}</span>`
+                            : row.kind === 'same' ? multilineText(shortened(row.line, MAX_CHANGED_CHARS, 0))
+                            : marked(row.line, row.other)}</td>
                     </tr>`)}
                 </table>
             </div>
@@ -111,7 +114,8 @@ function split(before, after) {
 function compare(old, now) {
     const [head, tail] = commonEnds(old, now);
     const [removed, added] = [old.slice(head, old.length - tail), now.slice(head, now.length - tail)];
-    const middle = search(removed, added) ?? [{ value: removed, removed: true }, { value: added, added: true }];
+    const middle = search(removed, added, MAX_EDITS)
+        ?? [{ value: removed, removed: true }, { value: added, added: true }];
     return [{ value: old.slice(0, head) }, ...middle, { value: old.slice(old.length - tail) }];
 }
 
@@ -120,15 +124,16 @@ function compare(old, now) {
  *
  * @param {string[]} removed
  * @param {string[]} added
- * @returns {Block[] | undefined} nothing if the lines differ too much
+ * @param {number} maxEdits
+ * @returns {Block[] | undefined} nothing if they differ too much
  */
-function search(removed, added) {
+function search(removed, added, maxEdits) {
     const [a, b] = [removed.length, added.length];
-    if (a === 0 || b === 0 || a + b > MAX_SEARCHED_LINES || Math.abs(a - b) > MAX_EDITS) {
+    if (a === 0 || b === 0 || a + b > MAX_SEARCHED_LINES || Math.abs(a - b) > maxEdits) {
         return undefined;
     }
     const tooMany = new Error('Too many edits');
-    let left = (MAX_EDITS * MAX_EDITS) / 2;
+    let left = (maxEdits * maxEdits) / 2;
     const comparator = (/** @type {string} */ one, /** @type {string} */ other) => {
         if (one !== other && --left < 0) {
             throw tooMany;
@@ -194,21 +199,54 @@ function layOut(blocks) {
 }
 
 /**
- * Marks the part of a line that differs from the line on the other side, and shortens a long line around it.
+ * Marks the parts of a line that differ from the line on the other side, and shortens a long line around them.
  *
  * @param {string} line
  * @param {string | undefined} other
  */
 function marked(line, other) {
     if (other === undefined) {
-        return multilineText(clip(line, MAX_CHANGED_CHARS));
+        return folded(line);
     }
     const [head, tail] = commonEnds(line, other);
     const start = wordBoundary(line, head, -1);
     const end = wordBoundary(line, line.length - tail, 1);
-    const before = start > CONTEXT_CHARS ? `…${line.slice(start - CONTEXT_CHARS, start).replace(/^[\udc00-\udfff]/, '')}` : line.slice(0, start);
-    const changed = multilineText(clip(line.slice(start, end), MAX_CHANGED_CHARS));
-    return [multilineText(before), html`<mark>${changed}</mark>`, multilineText(clip(line.slice(end), CONTEXT_CHARS))];
+    return [
+        multilineText(shortened(line.slice(0, start), 0, CONTEXT_CHARS)),
+        markedWords(line.slice(start, end), other.slice(start, other.length - (line.length - end))),
+        multilineText(shortened(line.slice(end), CONTEXT_CHARS, 0)),
+    ];
+}
+
+/**
+ * A long part may have several changes with much equal text between them.
+ *
+ * @param {string} part
+ * @param {string} other
+ */
+function markedWords(part, other) {
+    const words = (/** @type {string} */ text) => text.match(/[\p{L}\p{N}_]{1,1000}|[^]/gu) ?? [];
+    const long = Math.max(part.length, other.length) > MAX_CHANGED_CHARS;
+    const blocks = (long && search(words(part), words(other), MAX_WORD_EDITS)) || [{ value: [part], removed: true }];
+    return blocks.filter(({ added }) => !added).map(({ value, removed }) => removed
+        ? html`<mark>${folded(value.join(''))}</mark>`
+        : multilineText(shortened(value.join(''), CONTEXT_CHARS, CONTEXT_CHARS)));
+}
+
+/**
+ * Shows both ends of a long changed text, and the rest on request.
+ *
+ * @param {string} text
+ */
+function folded(text) {
+    if (text.length <= MAX_CHANGED_CHARS) {
+        return multilineText(text);
+    }
+    const [first, rest, last] = cut(text, CONTEXT_CHARS, CONTEXT_CHARS);
+    const fill = (/** @type {{target: Element}} */ { target }) =>
+        render(multilineText(rest), find(target, 'span', HTMLElement));
+    return [multilineText(first), keyed(rest, html`<details @toggle=${fill}
+        ><summary>${count(rest.length, 'more character')}</summary><span></span></details>`), multilineText(last)];
 }
 
 /**
@@ -227,9 +265,28 @@ function wordBoundary(line, from, step) {
 }
 
 /**
+ * Leaves out the middle of a text that has not changed.
+ *
  * @param {string} text
- * @param {number} length
+ * @param {number} head
+ * @param {number} tail
  */
-function clip(text, length) {
-    return text.length > length ? `${text.slice(0, length).replace(/[\ud800-\udbff]$/, '')}…` : text;
+function shortened(text, head, tail) {
+    if (text.length <= head + tail + 1) {
+        return text;
+    }
+    const [first, , last] = cut(text, head, tail);
+    return `${first}…${last}`;
+}
+
+/**
+ * Splits a text into its start, its middle and its end, but never within a surrogate pair.
+ *
+ * @param {string} text
+ * @param {number} head
+ * @param {number} tail
+ */
+function cut(text, head, tail) {
+    const [from, to] = [head, text.length - tail].map((at) => /[\udc00-\udfff]/.test(text.charAt(at)) ? at - 1 : at);
+    return [text.slice(0, from), text.slice(from, to), text.slice(to)];
 }

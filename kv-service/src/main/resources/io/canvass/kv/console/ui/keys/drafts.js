@@ -1,6 +1,5 @@
 // Unsaved edits. They outlast navigation and a reload, and end with the tab.
-import { fromText, toArray } from '../core/bytes.js';
-import { identity, mayUseKey } from '../core/session.js';
+import { identity } from '../core/session.js';
 
 const STORED = 'canvass.draft ';
 
@@ -27,11 +26,10 @@ const kept = new Map(Object.entries(sessionStorage).filter(([item]) => item.star
 const tooLarge = new WeakSet();
 
 export const drafts = {
-    /** A draft contains the key's value, so another principal sees it only with the right to read that key. */
-    all: () => [...kept.values()].filter(({ principal, key, name }) => principal === identity.value.principal
-        || mayUseKey('read', toArray(name ? fromText(name.text) : key))),
+    /** Those of another principal stay hidden until it signs in again. */
+    all: () => [...kept.values()].filter(({ principal }) => principal === identity.value.principal),
     /** @param {Bytes} key */
-    get: (key) => drafts.all().findLast((draft) => draft.key === key),
+    get: (key) => drafts.all().find((draft) => draft.key === key),
     /** @param {Draft} draft whether it exceeds the browser's storage, so that a reload would lose its latest changes */
     isTooLarge: (draft) => tooLarge.has(draft),
     /** @param {Draft} draft */

@@ -68,6 +68,8 @@ export class Editor {
     #changedBy;
     /** @type {store.Entry | undefined} the version that the text started from, if this page has seen it */
     #base;
+    /** @type {Slot<Remote<store.Entry>>} that version from the history, as after a reload */
+    #storedBase;
     /** @type {store.Entry | undefined} the key that a new key's name turned out to belong to */
     #taken;
     #theirs;
@@ -86,6 +88,7 @@ export class Editor {
         this.#events = events;
         this.#theirs = new ValueView(draft.key, scope.draw);
         this.#changedBy = new Slot(scope);
+        this.#storedBase = new Slot(scope);
         this.#problem = new Remote(() => this.#check(), scope);
     }
 
@@ -93,7 +96,7 @@ export class Editor {
     view(latest = this.#taken) {
         const draft = this.#draft;
         const conflict = this.#conflictWith(latest);
-        this.#base = [latest, this.#base].find((entry) => entry && store.isSameVersion(entry, draft));
+        this.#findBase(latest, conflict);
         const submit = (/** @type {Event} */ event) => {
             event.preventDefault();
             const form = /** @type {HTMLElement} */ (event.currentTarget);
@@ -136,8 +139,26 @@ export class Editor {
             </form>`;
     }
 
+    /**
+     * @param {store.Entry | undefined} latest
+     * @param {store.Entry | undefined} conflict
+     */
+    #findBase(latest, conflict) {
+        const { key, revision } = this.#draft;
+        this.#base = [latest, this.#base, this.#storedBase.content?.value]
+            .find((entry) => entry && store.isSameVersion(entry, this.#draft));
+        const missing = !this.#base && conflict?.revision && key ? revision : 0;
+        this.#storedBase.show(missing, (scope) =>
+            missing ? new Remote(() => store.getVersion(key, missing, scope.signal), scope) : undefined);
+    }
+
+    /** The node checks the name of a new key. */
+    #mayWrite() {
+        return Boolean(this.#draft.name) || mayUseKey('write', toArray(this.#draft.key));
+    }
+
     #canSave() {
-        return !this.#saving && !this.#checking
+        return !this.#saving && !this.#checking && this.#mayWrite()
             && connection.value === 'ready' && Boolean(this.#draft.typed ?? this.#draft.file);
     }
 
@@ -160,7 +181,9 @@ export class Editor {
             conflict || refused ? banner('warn', title, html`${this.#author(conflict)}
                 ${unsure ? 'Your text is kept.' : 'Nothing was overwritten, and your text is kept.'}
                 ${conflict && !this.#draft.unsure
-                    ? guard([conflict, this.#pauses], () => this.#mergeButton(conflict)) : nothing}`) : nothing,
+                    ? guard([conflict, this.#pauses, this.#base], () => this.#mergeButton(conflict)) : nothing}`)
+                : nothing,
+            this.#mayWrite() ? nothing : banner('warn', 'You may no longer change this key', 'Your text is kept.'),
             unsure ? banner('warn', 'It is not known whether the key was saved', html`
                 No confirmation arrived. Saving again is safe: the change is applied at most once.`) : nothing,
             this.#error && !refused ? errorBanner(this.#draft.unsure ? 'The last try failed' : 'The key was not saved', this.#error) : nothing,

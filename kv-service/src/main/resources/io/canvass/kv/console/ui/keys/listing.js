@@ -1,21 +1,22 @@
 // One page of a folder, or of the keys with a prefix.
-import { fromArray, toArray } from '../core/bytes.js';
+import { fromArray, fromText, toArray, toText } from '../core/bytes.js';
 import { bytes, count } from '../core/format.js';
 import { html, keyed, nothing, repeat } from '../core/html.js';
 import { Remote } from '../core/remote.js';
-import { grantedPrefixes, may } from '../core/session.js';
+import { grantedKeys, grantedPrefixes, may, mayUseKey } from '../core/session.js';
 import { icon } from '../parts/icons.js';
-import { empty, missingRight } from '../parts/states.js';
+import { empty, loading, missingRight } from '../parts/states.js';
 import { name, Pages, whenRead } from '../parts/store.js';
 import { folderOf, link } from './address.js';
 import * as store from './store.js';
 import { Usage } from './usage.js';
 
 /** @typedef {import('./address.js').Address} Address */
+/** @typedef {{rows: store.Row[], more: boolean, after: string | undefined}} Page */
 
 export class Listing {
-    #pages = new Pages(() => this.refresh());
-    /** @type {Remote<{rows: store.Row[], more: boolean, after: string | undefined}> | undefined} */
+    #pages;
+    /** @type {Remote<Page> | undefined} */
     #page;
     #prefix;
     #usage;
@@ -26,11 +27,12 @@ export class Listing {
      */
     constructor(range, scope) {
         this.#prefix = range.prefix;
+        this.#pages = new Pages(() => this.refresh(), { id: JSON.stringify(range), signal: scope.signal });
         this.#usage = new Usage(range.prefix, scope);
         this.#page = !may('read', toArray(range.prefix)) ? undefined : new Remote(async () => {
             const after = this.#pages.start;
             const page = await store.list({ ...range, after }, scope.signal);
-            if (page.rows.some(({ folder }) => folder) && !store.isLong(range.prefix)) {
+            if (range.separator && !store.isLong(range.prefix)) {
                 this.#usage.refresh();
             }
             return { ...page, after };
@@ -43,36 +45,89 @@ export class Listing {
 
     /** @param {Address} address */
     view(address) {
-        return !this.#page ? this.#granted(address) : whenRead(this.#page, 'The keys could not be listed', ({ rows, more, after }) => {
-            if (rows.length === 0 && after === undefined) {
-                return address.search ? empty('search', 'No key starts with', html`
-                        <p class="mono">${name(this.#prefix)}</p>
-                        <a href=${link({ ...address, key: this.#prefix, view: 'history', revision: undefined })}
-                            ?hidden=${store.isLong(this.#prefix)}>Look for a deleted key of this name</a>`)
-                    : empty('folder', address.folder ? 'This folder is empty' : 'No keys yet', 'New keys appear here at once.');
-            }
-            const folders = rows.filter(({ folder }) => folder).length;
-            const counts = [folders > 0 && count(folders, 'folder'), (rows.length > folders || folders === 0) && count(rows.length - folders, 'key')];
+        return !this.#page ? this.#granted(address) : whenRead(this.#page, 'The keys could not be listed', (page) => {
+            const { largest } = this.#usage;
+            const sortable = !address.search && !store.isLong(this.#prefix) && largest?.length !== 0;
+            const bySize = sortable && address.sort === 'size';
+            const hasFolders = largest !== undefined || page.rows.some(({ folder }) => folder);
             return html`
-                ${list(rows, address, after, this.#usage)}
-                ${this.#pages.view(counts.filter(Boolean).join(', '), more ? rows.at(-1)?.key : undefined)}`;
+                ${sortable && (bySize || hasFolders) ? order(address, bySize) : nothing}
+                ${!bySize ? this.#byName(page, address) : !largest ? loading()
+                    : list(largest.map((key) => ({ key, folder: true })), address, 'size', this.#usage)}
+                ${this.#usage.summary()}`;
         });
     }
 
     /**
-     * The API does not filter a listing by rights, so the page offers the prefixes that the token may read.
+     * @param {Page} page
+     * @param {Address} address
+     */
+    #byName({ rows: listed, more, after }, address) {
+        const next = more ? listed.at(-1)?.key : undefined;
+        const deleted = this.#usage.deleted.filter((key) => key > (after ?? '') && (next === undefined || key < next)
+            && !listed.some((row) => row.key === key));
+        const rows = [...listed, ...deleted.map((key) => ({ key, folder: true }))]
+            .sort((a, b) => a.key < b.key ? -1 : 1);
+        if (rows.length === 0 && after === undefined) {
+            return address.search ? empty('search', 'No key starts with', html`
+                    <p class="mono">${name(this.#prefix)}</p>${this.#otherSearches(address)}`)
+                : empty('folder', address.folder ? 'This folder is empty' : 'No keys yet',
+                    'New keys appear here at once.');
+        }
+        const folders = rows.filter(({ folder }) => folder).length;
+        const keys = rows.length - folders;
+        const counts = [folders > 0 && count(folders, 'folder'), (keys > 0 || folders === 0) && count(keys, 'key')];
+        const missed = address.search && after === undefined && rows[0].key !== this.#prefix;
+        return html`
+            ${list(rows, address, after, this.#usage)}
+            ${this.#pages.view(counts.filter(Boolean).join(', '), next)}
+            ${missed ? html`<div class="pager small">${this.#otherSearches(address)}</div>` : nothing}`;
+    }
+
+    /**
+     * A search that starts with the folder is taken as a whole name, but a subfolder can have the same name.
+     *
+     * @param {Address} address
+     */
+    #otherSearches(address) {
+        const { folder, search = '' } = address;
+        const nested = folder && fromText(search) === this.#prefix ? toText(folder + this.#prefix) : undefined;
+        return html`
+            <a href=${link({ ...address, key: this.#prefix, view: 'history', revision: undefined })}
+                ?hidden=${store.isLong(this.#prefix)}>Look for a deleted key of this name</a>
+            ${nested ? html`<div><a href=${link({ ...address, search: nested })}
+                >Search for <span class="mono">${name(fromText(nested))}</span></a></div>` : nothing}`;
+    }
+
+    /**
+     * The API does not filter a listing by rights, so the page offers the prefixes and keys that the token may read.
      *
      * @param {Address} address
      */
     #granted(address) {
-        const prefixes = [...new Set(grantedPrefixes('read').map(fromArray))].filter((prefix) => prefix.startsWith(this.#prefix)).sort();
-        if (prefixes.length === 0) {
+        const searched = address.search && mayUseKey('read', toArray(this.#prefix)) ? [this.#prefix] : [];
+        const prefixes = new Set(grantedPrefixes('read').map(fromArray));
+        const rows = [...new Set([...prefixes, ...grantedKeys('read'), ...searched])]
+            .filter((key) => key.startsWith(this.#prefix)).sort().map((key) => ({ key, folder: prefixes.has(key) }));
+        if (rows.length === 0) {
             return missingRight('read', this.#prefix ? html`list <span class="mono">${name(this.#prefix)}</span>` : 'browse keys');
         }
         return html`
-            ${list(prefixes.map((key) => ({ key, folder: true })), address, undefined, this.#usage)}
-            <p class="pager hint">Your token may read only these prefixes.</p>`;
+            ${list(rows, address, undefined, this.#usage)}
+            <p class="pager hint">Your token may read these names. It may not list the others.</p>`;
     }
+}
+
+/**
+ * @param {Address} address
+ * @param {boolean} bySize
+ */
+function order(address, bySize) {
+    return html`
+        <nav class="segmented order" aria-label="Order">
+            <a href=${link({ ...address, sort: undefined })} aria-current=${bySize ? nothing : 'true'}>By name</a>
+            <a href=${link({ ...address, sort: 'size' })} aria-current=${bySize ? 'true' : nothing}>Largest folders</a>
+        </nav>`;
 }
 
 /**
@@ -81,11 +136,12 @@ export class Listing {
  * @param {string | undefined} page a new page starts at its top
  * @param {Usage} usage
  */
-function list(rows, { folder, search, key: selected }, page, usage) {
+function list(rows, { folder, search, sort, key: selected }, page, usage) {
     const shared = folderOf(folder).length;
     return keyed(page, html`
         <ul class="rows" @keydown=${moveFocus}>${repeat(rows, ({ key }) => key, ({ key, folder: isFolder, size, lease }) => html`
-            <li><a href=${link(isFolder ? { folder: key } : { folder, search, key })} aria-current=${!isFolder && key === selected ? 'true' : nothing}>
+            <li><a href=${link(isFolder ? { folder: key, sort } : { folder, search, key })}
+                aria-current=${!isFolder && key === selected ? 'true' : nothing}>
                 ${icon(isFolder ? 'folder' : 'file')}
                 <span class="mono">${name(key.slice(shared) || key)}</span>
                 ${lease ? html`<span class="muted" title="Has a lease">${icon('clock')}<span class="visually-hidden">has a lease</span></span>` : nothing}

@@ -1,6 +1,7 @@
 // The page Keys: a list on one side, and a key, a new key or the recent changes on the other.
 import { fromArray, fromText, toArray } from '../core/bytes.js';
 import { find, html, keyed, nothing, render } from '../core/html.js';
+import { poll } from '../core/poll.js';
 import { Slot, unconfirmed } from '../core/remote.js';
 import { connection, grantedPrefixes, identity, may, mayUseKey } from '../core/session.js';
 import { icon } from '../parts/icons.js';
@@ -16,6 +17,8 @@ import { Instances } from './instances.js';
 import { Listing } from './listing.js';
 import { MAX_SHORT_KEY_BYTES } from './store.js';
 import { Watch } from './watch.js';
+
+const UNWATCHED_EVERY_MS = 2000;
 
 /** @typedef {import('./address.js').Address} Address */
 
@@ -69,6 +72,12 @@ class KeysPage {
         identity.onChange(() => this.#refresh(), signal);
         this.#draw();
         this.#searchField().value = address.search ?? '';
+        // A token for one key can watch no prefix.
+        poll(async () => {
+            if (!this.#paused && !this.#watch.content) {
+                this.#detail.content?.refresh();
+            }
+        }, { everyMs: UNWATCHED_EVERY_MS, signal, onError: reportError });
     }
 
     /**
@@ -98,7 +107,6 @@ class KeysPage {
     #refresh() {
         this.#listing.content?.refresh();
         this.#detail.content?.refresh();
-        this.#instances.content?.refresh();
         this.#draw();
     }
 
@@ -115,18 +123,23 @@ class KeysPage {
     /** Keeps the parts that still fit the address and the token, and replaces the others. */
     #updateParts() {
         const { folder, search, key, view } = this.#address;
-        const range = search ? { prefix: folder + fromText(search) } : { prefix: folder, separator: '/' };
+        const typed = fromText(search ?? '');
+        const range = typed ? { prefix: typed.startsWith(folder) ? typed : folder + typed }
+            : { prefix: folder, separator: '/' };
         const creating = view === 'new' && !key;
         const watched = this.#paused ? undefined : [folder, range.prefix, key]
             .map((prefix) => prefix?.slice(0, MAX_SHORT_KEY_BYTES))
             .find((prefix) => prefix !== undefined && may('read', toArray(prefix)));
-        const host = { changed: () => this.#refresh(), focus: (/** @type {string} */ selector) => this.#focus(selector) };
+        const host = {
+            changed: () => this.#refresh(),
+            focus: (/** @type {string} */ selector) => this.#focus(selector),
+            sign: () => key && this.#instances.content?.sign(key),
+        };
         const { principal } = identity.value;
         this.#listing.show([range, principal, may('read', toArray(range.prefix))], (scope) => new Listing(range, scope));
         this.#detail.show([key, principal, key && mayUseKey('read', toArray(key))], (scope) => key ? new Detail(key, scope, host) : undefined);
-        const overview = !key && !creating;
-        this.#instances.show([folder, principal, overview],
-            (scope) => overview ? new Instances(folder, scope) : undefined);
+        this.#instances.show([key ?? folder, !key, identity.value, creating], (scope) =>
+            creating ? undefined : new Instances(key ?? folder, key ? 'key' : 'folder', scope, () => this.#paused));
         this.#watch.show([watched, principal], ({ signal }) => watched === undefined ? undefined : new Watch(watched, host.changed, signal));
         this.#newKey.show([creating, principal], (scope) => !creating ? undefined : new Editor(drafts.get('') ?? newDraft(folder), scope, {
             refused: host.changed,

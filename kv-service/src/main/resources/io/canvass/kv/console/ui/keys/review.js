@@ -23,7 +23,8 @@ import { problemText } from './syntax.js';
 export async function review(draft, { key, value, problem }, { latest, conflict }) {
     const invalid = problem?.verdict === 'error';
     const invisible = !conflict && hasInvisible(draft.name?.text ?? '');
-    if (!conflict && draft.revision === 0 && !problem && !invisible) {
+    const folder = !conflict && draft.name !== undefined && key.endsWith('/');
+    if (!conflict && draft.revision === 0 && !problem && !invisible && !folder) {
         return true;
     }
     const replaced = conflict ?? (latest && isSameVersion(latest, draft) ? latest : undefined);
@@ -33,6 +34,8 @@ export async function review(draft, { key, value, problem }, { latest, conflict 
         ${problem ? banner('warn', problemText(problem), 'Applications may refuse this value.') : nothing}
         ${invisible ? html`<p>The marked spaces or characters are part of the key.
             A program that leaves them out will not find it.</p>` : nothing}
+        ${folder ? html`<p>This name ends with a slash, as a folder does. Folders need not be created.
+            For a key in this folder, add its name.</p>` : nothing}
         ${note ? html`<p>${note}</p>` : nothing}
         ${draft.lease && (draft.detach || (conflict && !conflict.lease))
             ? html`<p><b>It will have no lease and will not expire.</b></p>` : nothing}
@@ -40,7 +43,8 @@ export async function review(draft, { key, value, problem }, { latest, conflict 
             : !replaced && draft.revision
                 ? html`<p class="muted">The current value could not be compared.</p>` : nothing}`;
     return confirm({
-        title: invisible ? 'Create a key with invisible characters?' : title,
+        title: invisible ? 'Create a key with invisible characters?'
+            : folder ? 'Create a key with the name of a folder?' : title,
         body,
         action: invalid ? `${action} anyway` : action,
         tone: invalid || conflict?.revision ? 'danger' : 'primary',

@@ -13,7 +13,7 @@ const SHOWN_PLACES = 11;
 const SHOWN_VALUE_BYTES = 200;
 
 export class EtcdQueues {
-    #pages = new Pages(() => this.refresh());
+    #pages;
     #page;
     #kind;
     #prefix;
@@ -26,6 +26,7 @@ export class EtcdQueues {
     constructor(kind, prefix, scope) {
         this.#kind = kind;
         this.#prefix = prefix;
+        this.#pages = new Pages(() => this.refresh(), { id: `etcd ${kind} ${prefix}`, signal: scope.signal });
         this.#page = new Remote(() => findQueues(kind, prefix, this.#pages.start, scope.signal), scope);
     }
 

@@ -3,26 +3,29 @@ import { ApiError } from '../core/api.js';
 import { fromJson } from '../core/bytes.js';
 import { count, number } from '../core/format.js';
 import { html, nothing, repeat } from '../core/html.js';
-import { read, Remote } from '../core/remote.js';
+import { read, Remote, Slot } from '../core/remote.js';
 import { linkToKey } from '../keys/address.js';
 import { icon } from '../parts/icons.js';
 import { empty } from '../parts/states.js';
 import { name, Pages, whenRead } from '../parts/store.js';
 import { text } from '../parts/text.js';
-import { leaseLink, remaining, timeToLive } from './cells.js';
+import { KINDS, leaseLink, remaining, timeToLive } from './cells.js';
+import { findLocks } from './lease-locks.js';
 
 const PER_PAGE = 50;
+const READS_PER_SEARCH = 5;
 
 /** @typedef {{id: string, ttl: string, expiresInMs: number | null, attached: number, anonymous: boolean, ending: boolean}} Lease */
 /** @typedef {Lease & {keys: {key?: string, key64?: string}[], next?: string, readAt: number}} LeaseWithKeys */
 
 export class Leases {
-    #pages = new Pages(() => this.refresh());
+    #pages;
     /** @type {Remote<{items: Lease[], next?: string, readAt: number}>} */
     #page;
 
     /** @param {import('../core/remote.js').Scope} scope */
     constructor(scope) {
+        this.#pages = new Pages(() => this.refresh(), { id: 'leases', signal: scope.signal });
         this.#page = new Remote(async () => ({
             readAt: performance.now(),
             .../** @type {{items: Lease[]}} */ (await read('v1/leases', { limit: PER_PAGE, cursor: this.#pages.start }, scope.signal)),
@@ -64,6 +67,9 @@ export class OneLease {
     #pages = new Pages(() => this.refresh());
     /** @type {Remote<LeaseWithKeys | null>} null if there is no such lease */
     #lease;
+    /** @type {Slot<Remote<import('./lease-locks.js').LeasedLock[]>>} */
+    #locks;
+    #refreshes = 0;
     #id;
 
     /**
@@ -72,11 +78,16 @@ export class OneLease {
      */
     constructor(id, scope) {
         this.#id = id;
+        this.#locks = new Slot(scope);
         this.#lease = new Remote(async (last) => last === null || !/^[\da-f]{1,16}$/.test(id) ? null : this.#read(scope.signal), scope);
     }
 
     refresh() {
         this.#lease.refresh();
+        // The search is large, so it is repeated less often.
+        if (++this.#refreshes % READS_PER_SEARCH === 0) {
+            this.#locks.content?.refresh();
+        }
     }
 
     /** @param {AbortSignal} signal */
@@ -106,6 +117,18 @@ export class OneLease {
     /** @param {LeaseWithKeys} lease */
     #facts(lease) {
         const keys = lease.keys.map(({ key, key64 }) => fromJson(key, key64));
+        const others = lease.attached - keys.length;
+        const search = this.#locks.show(others, (scope) =>
+            others > 0 ? new Remote(() => findLocks(lease.id, scope.signal), scope) : undefined);
+        const locks = search?.error ? [] : search?.value ?? [];
+        // With several pages of keys, the number of locks is not known.
+        const whole = lease.next === undefined && this.#pages.start === undefined;
+        const summary = [
+            count(keys.length, 'key'),
+            whole && others > 0 && count(others, 'lock or election', 'locks or elections'),
+            whole && (search?.value || search?.error) && locks.length < others
+                && `of which the console cannot name ${number(others - locks.length)}`,
+        ];
         return html`
             <dl class="facts card-body">
                 <div><dt>TTL</dt><dd>${timeToLive(lease.ttl)}</dd></div>
@@ -113,11 +136,14 @@ export class OneLease {
                 <div><dt>Origin</dt><dd>${originOf(lease)}</dd></div>
                 <div><dt>Expires in</dt><dd>${expiry(lease, lease.readAt)}</dd></div>
             </dl>
-            ${keys.length === 0 ? nothing : html`
-                <ul class="rows">${repeat(keys, String, (key) => html`
+            ${keys.length + locks.length === 0 ? nothing : html`
+                <ul class="rows">${locks.map((lock) => html`
+                    <li><a href="#/locks/${lock.kind}" title=${KINDS[lock.kind].noun}
+                        >${icon(KINDS[lock.kind].icon)}<span class="mono">${name(lock.name)}</span></a></li>`)}
+                    ${repeat(keys, String, (key) => html`
                     <li><a href=${linkToKey(key)}>${icon('file')}<span class="mono">${name(key)}</span></a></li>`)}
                 </ul>`}
-            ${this.#pages.view(count(keys.length, 'key'), lease.next)}`;
+            ${this.#pages.view(summary.filter(Boolean).join(', '), lease.next)}`;
     }
 }
 

@@ -14,9 +14,9 @@ const MAX_WAITERS = 1000;
 /** @typedef {Place & {name?: string, name64?: string, expiresInMs: number | null, waiters: number, waiting: Place[]}} Queue */
 
 export class Queues {
-    /** @type {import('../core/bytes.js').Bytes | undefined} the name whose whole queue is shown */
-    #expanded;
-    #pages = new Pages(() => this.refresh());
+    /** @type {Set<import('../core/bytes.js').Bytes>} the names whose whole queues are shown */
+    #expanded = new Set();
+    #pages;
     #page;
     #kind;
     #prefix;
@@ -29,6 +29,7 @@ export class Queues {
     constructor(kind, prefix, scope) {
         this.#kind = kind;
         this.#prefix = prefix;
+        this.#pages = new Pages(() => this.refresh(), { id: `${kind} ${prefix}`, signal: scope.signal });
         this.#page = new Remote(() => this.#read(scope.signal), scope);
     }
 
@@ -43,7 +44,7 @@ export class Queues {
         /** @type {{items: Queue[], next?: string}} */
         const { items, next } = await read(`v1/${this.#kind}`, query, signal);
         /** @type {(queue: Queue) => Promise<Queue> | Queue} */
-        const complete = (queue) => nameOf(queue) === this.#expanded && queue.waiters > queue.waiting.length
+        const complete = (queue) => this.#expanded.has(nameOf(queue)) && queue.waiters > queue.waiting.length
             ? read(`v1/${this.#kind}64/${toBase64Url(nameOf(queue))}`, { limit: MAX_WAITERS }, signal) : queue;
         return { queues: await Promise.all(items.map(complete)), next, readAt };
     }
@@ -81,7 +82,7 @@ export class Queues {
     #rows(queue, readAt) {
         const hidden = queue.waiters - queue.waiting.length;
         const expand = () => {
-            this.#expanded = nameOf(queue);
+            this.#expanded.add(nameOf(queue));
             this.refresh();
         };
         return html`

@@ -1,7 +1,9 @@
 import { html, render } from '../core/html.js';
+import { identity } from '../core/session.js';
 
 /**
  * A modal dialog that appears with the first `show`. Escape closes it, and the focus returns to where it was.
+ * It belongs to one view and one user, so it also closes when either changes.
  *
  * @param {unknown} title
  */
@@ -13,6 +15,9 @@ export function createDialog(title) {
         element.remove();
         closed.abort();
     });
+    const { principal } = identity.value;
+    identity.onChange(() => identity.value.principal === principal || element.close(), closed.signal);
+    addEventListener('hashchange', () => element.close(), { signal: closed.signal });
     return {
         /** Aborts when the dialog has closed. */
         signal: closed.signal,

@@ -54,11 +54,26 @@ export function pager(summary, buttons) {
 export class Pages {
     /** @type {string[]} */
     #starts = [];
+    #id = '';
     #turned;
 
-    /** @param {() => void} turned */
-    constructor(turned) {
+    /**
+     * @param {() => void} turned
+     * @param {{id: string, signal: AbortSignal}} [list] keeps the page in the browser's history, for Back and a reload
+     */
+    constructor(turned, list) {
         this.#turned = turned;
+        if (list) {
+            this.#id = list.id;
+            this.#starts = history.state?.[list.id] ?? [];
+            addEventListener('hashchange', () => this.#remember(), { signal: list.signal });
+        }
+    }
+
+    #remember() {
+        if (this.#id && (this.#starts.length > 0 || history.state?.[this.#id])) {
+            history.replaceState({ ...history.state, [this.#id]: this.#starts }, '');
+        }
     }
 
     /** Undefined on the first page. */
@@ -75,6 +90,7 @@ export class Pages {
         /** @param {string[]} starts */
         const turn = (starts) => () => {
             this.#starts = starts;
+            this.#remember();
             this.#turned();
         };
         const paged = this.start !== undefined || next !== undefined;
