@@ -272,10 +272,12 @@ final class Acquisition implements Open {
 
     /** Pauses only when the wait has broken once for each node. */
     private void waitBroke(CanvassLock claimant) {
-        if (brokenWaits.incrementAndGet() % calls.nodes().size() != 0) {
+        int broken = brokenWaits.incrementAndGet();
+        if (broken % calls.nodes().size() != 0) {
             findPlace(claimant);
         } else {
-            pause(Duration.ofMillis(calls.pauseMillis(Backoff.FIRST_PAUSE_MILLIS)), () -> findPlace(claimant));
+            long millis = Backoff.millis(broken / calls.nodes().size() - 1, Optional.empty());
+            pause(Duration.ofMillis(calls.pauseMillis(millis)), () -> findPlace(claimant));
         }
     }
 
@@ -284,7 +286,8 @@ final class Acquisition implements Open {
     }
 
     private void pauseWithinWait(Runnable next) {
-        pause(nextWait().compareTo(PAUSE) < 0 ? nextWait() : PAUSE, next);
+        long millis = Backoff.withJitter(PAUSE.toMillis());
+        pause(nextWait().toMillis() < millis ? nextWait() : Duration.ofMillis(millis), next);
     }
 
     private void pause(Duration time, Runnable next) {

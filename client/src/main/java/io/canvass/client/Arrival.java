@@ -1,5 +1,6 @@
 package io.canvass.client;
 
+import java.io.IOException;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
@@ -23,6 +24,7 @@ final class Arrival {
     private boolean result;
     private long bytes;
     private long lastNanos;
+    private boolean abandoned;
 
     /** Closes the connection of every foreign response. */
     Arrival() {
@@ -34,6 +36,16 @@ final class Arrival {
         this.maxForeignBytes = maxForeignBytes;
     }
 
+    /** The response to a probe has no request ID, and may have no length. */
+    static Arrival ofProbe() {
+        return new Arrival(Integer.MAX_VALUE);
+    }
+
+    /** No call awaits the response. It is read only if it is short, so that it does not take the link from others. */
+    synchronized void abandon() {
+        abandoned = true;
+    }
+
     /** Takes the headers, and returns whether to read the body. The body of another server may have no end. */
     synchronized boolean begin(int status, HttpHeaders headers) {
         boolean wanted = Reply.mayBeFromCanvass(status, headers);
@@ -42,16 +54,19 @@ final class Arrival {
         }
         result = wanted && status < 300;
         lastNanos = System.nanoTime();
-        return wanted || headers.firstValue("Content-Length")
+        return wanted || maxForeignBytes == Integer.MAX_VALUE || headers.firstValue("Content-Length")
                 .filter(length -> length.matches("[0-9]{1,9}") && Integer.parseInt(length) <= maxForeignBytes)
                 .isPresent();
     }
 
-    synchronized void add(int count) throws ForeignResponseException {
+    synchronized void add(int count) throws IOException {
         bytes += count;
         lastNanos = System.nanoTime();
         if (unmarked.isPresent() && bytes > MAX_UNMARKED_BYTES) {
             throw new ForeignResponseException(unmarked.get());
+        }
+        if (abandoned && bytes > MAX_UNMARKED_BYTES) {
+            throw new IOException("No call awaits the response");
         }
     }
 
@@ -90,7 +105,7 @@ final class Arrival {
                 try {
                     add(buffers.stream().mapToInt(ByteBuffer::remaining).sum());
                     body.onNext(buffers);
-                } catch (ForeignResponseException e) {
+                } catch (IOException e) {
                     body.onError(e);
                     cancel.run();
                 }

@@ -47,6 +47,7 @@ final class Attempts {
         private final URI route;
         private final boolean detour;
         private final Arrival arrival;
+        private long sentNanos;
         private Runnable distrust = () -> {};
         private @Nullable CompletableFuture<Reply> exchange;
 
@@ -69,7 +70,7 @@ final class Attempts {
             return exchange != null;
         }
 
-        /** Closes the connection. */
+        /** Sends nothing more, and closes the connection unless a {@link SocketPool} can keep it. */
         void cancel() {
             if (exchange != null) {
                 exchange.cancel(true);
@@ -82,6 +83,20 @@ final class Attempts {
         Duration usual = calls.nodes().patience(timeout);
         Duration share = request.isUrgent() ? timeout.dividedBy(calls.nodes().inOrder().size() + 1L) : usual;
         return share.compareTo(usual) < 0 ? share : usual;
+    }
+
+    /**
+     * The wait before a further attempt. It is longer if the cluster has been slow, or if a second attempt is silent
+     * too, but only while each route can still have its turn.
+     */
+    long silenceNanos(long leftNanos) {
+        long least = patience().toNanos();
+        long wanted = Math.max(calls.nodes().patience().measuredNanos(), open.size() > 1 ? 2 * least : least);
+        if (wanted <= least) {
+            return least;
+        }
+        int untried = Math.max(calls.nodes().round(), calls.nodes().inOrder().size()) - count;
+        return Math.max(least, Math.min(wanted, Math.min(leftNanos / 2, leftNanos - untried * least)));
     }
 
     /** Ends an attempt if there are too many. The oldest stays, because its node may be slow but working. */
@@ -144,30 +159,13 @@ final class Attempts {
     }
 
     /** @param finished runs on a worker or the caller's thread, with the response or the failure */
-    @SuppressWarnings("FutureReturnValueIgnored")
     void send(Attempt attempt, String secret, BiConsumer<@Nullable Reply, @Nullable Throwable> finished) {
-        Optional.ofNullable(suspects.remove(attempt.route)).ifPresent(Runnable::run);
-        if (calls.sockets().takes(attempt.route, request)) {
-            CompletableFuture<Reply> response = new CompletableFuture<>();
-            // Only a cancellation completes the response on another thread than a worker or the caller.
-            response.whenComplete((reply, failure) -> {
-                if (response.isCancelled()) {
-                    calls.execute(() -> finished.accept(reply, failure));
-                } else {
-                    finished.accept(reply, failure);
-                }
-            });
-            calls.sockets().send(attempt.route, request, secret, attempt.arrival, response);
-            attempt.distrust = () -> calls.sockets().distrust(attempt.route);
-            attempt.exchange = response;
-            return;
-        }
-        Connections.Exchange<Reply> exchange = calls.connections().send(
-                Calls.request(attempt.route, request, secret).build(), attempt.arrival::subscriber,
-                (response, body) -> new Reply(response.statusCode(), response.headers(), body));
-        attempt.distrust = () -> calls.connections().distrust(exchange.pool());
-        attempt.exchange = exchange.response();
-        exchange.response().whenCompleteAsync(finished, calls::execute);
+        Optional<Runnable> suspect = Optional.ofNullable(suspects.remove(attempt.route));
+        suspect.ifPresent(Runnable::run);
+        attempt.sentNanos = System.nanoTime();
+        Calls.Sent sent = calls.attempt(attempt.route, request, secret, attempt.arrival, suspect.isPresent(), finished);
+        attempt.distrust = sent.distrust();
+        attempt.exchange = sent.response();
     }
 
     boolean isOpen(Attempt attempt) {
@@ -199,6 +197,9 @@ final class Attempts {
 
     /** A node that waited for an election was passed over as slow, and the next in line may be the hung leader. */
     void answered(Attempt attempt, Reply reply) {
+        if (request.isSmall() && reply.body().length <= DirectSockets.MAX_BODY_BYTES) {
+            calls.nodes().patience().took(System.nanoTime() - attempt.sentNanos);
+        }
         if (suitsLeader()) {
             reply.headers().firstValue("Kv-Leader").ifPresent(leader ->
                     calls.nodes().leader().answered(attempt.route, reply.headers().firstValue("Kv-Served-By").orElse(""), leader));

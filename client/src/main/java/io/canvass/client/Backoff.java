@@ -28,8 +28,8 @@ final class Backoff {
     }
 
     /** Between half and one and a half times the pause, so that clients that failed together do not return together. */
-    static long withJitter(long millis) {
-        return millis / 2 + ThreadLocalRandom.current().nextLong(millis + 1);
+    static long withJitter(long pause) {
+        return pause / 2 + ThreadLocalRandom.current().nextLong(pause + 1);
     }
 
     /** The pause after so many failed rounds, without jitter. */

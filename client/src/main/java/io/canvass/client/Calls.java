@@ -10,13 +10,19 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
+
+import org.jspecify.annotations.Nullable;
 
 /** Sends requests with failover, and owns the client's threads. Thread-safe. */
 final class Calls implements AutoCloseable {
@@ -29,7 +35,9 @@ final class Calls implements AutoCloseable {
     private final AtomicInteger watchesInOutage = new AtomicInteger();
     private volatile Optional<String> cluster = Optional.empty();
     private final CallObserver observer;
-    private final ExecutorService workers = Executors.newCachedThreadPool(task -> daemon("canvass-client-worker", task));
+    /** An idle client has no worker between its renewals. */
+    private final ExecutorService workers = new ThreadPoolExecutor(0, Integer.MAX_VALUE, 500, TimeUnit.MILLISECONDS,
+            new SynchronousQueue<>(), task -> daemon("canvass-client-worker", task));
     private final Set<Call> inFlight = ConcurrentHashMap.newKeySet();
     private final ClusterTime clusterTime = new ClusterTime();
     private final Nodes nodes;
@@ -52,7 +60,7 @@ final class Calls implements AutoCloseable {
     /** @param pauses sees each pause between attempts, in milliseconds, and returns its actual length */
     Calls(HttpClient.Builder http, Nodes nodes, Supplier<String> token, Duration timeout, CallObserver observer, LongUnaryOperator pauses) {
         this.pauses = pauses;
-        this.connections = new Connections(http.executor(this::execute));
+        this.connections = new Connections(http.executor(this::execute), nodes.patience());
         this.sockets = new DirectSockets(this, nodes);
         this.observer = observer;
         this.nodes = nodes;
@@ -106,6 +114,52 @@ final class Calls implements AutoCloseable {
             observed.accept(failure == null ? "ok" : result.isCancelled() ? "interrupted" : Results.reason(failure).type());
         });
         return result;
+    }
+
+    /**
+     * One attempt in flight.
+     *
+     * @param distrust makes the route's next attempt avoid the connections that may be as silent as this one
+     */
+    record Sent(CompletableFuture<Reply> response, Runnable distrust) {}
+
+    /**
+     * Sends one attempt with the transport that suits it.
+     *
+     * @param fresh whether an earlier attempt on this route was silent
+     * @param finished runs on a worker or the caller's thread, with the response or the failure
+     */
+    @SuppressWarnings("FutureReturnValueIgnored")
+    Sent attempt(URI route, Request request, String secret, Arrival arrival, boolean fresh,
+            BiConsumer<@Nullable Reply, @Nullable Throwable> finished) {
+        if (sockets.takes(route, request)) {
+            CompletableFuture<Reply> response = new CompletableFuture<>();
+            // Only a cancellation completes the response on another thread than a worker or the caller.
+            response.whenComplete((reply, failure) -> {
+                if (response.isCancelled()) {
+                    execute(() -> finished.accept(reply, failure));
+                } else {
+                    finished.accept(reply, failure);
+                }
+            });
+            long sentNanos = System.nanoTime();
+            sockets.send(route, request, secret, arrival, fresh, response);
+            return new Sent(response, () -> sockets.distrust(route, sentNanos));
+        }
+        Connections.Exchange<Reply> exchange = connections.send(
+                request(route, request, secret).build(), arrival::subscriber,
+                (response, body) -> new Reply(response.statusCode(), response.headers(), body));
+        exchange.response().whenCompleteAsync(finished, this::execute);
+        return new Sent(exchange.response(), () -> connections.distrust(exchange.pool()));
+    }
+
+    /** Runs a task that may block after the delay, or never if the client closes. */
+    Future<?> later(long nanos, Runnable task) {
+        try {
+            return timer.schedule(() -> execute(task), nanos, TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
     /** The request for a transfer that makes its own attempts. It calls the token supplier on this thread. */

@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
 
 import org.jspecify.annotations.Nullable;
 
@@ -114,8 +115,8 @@ public final class CanvassClient implements AutoCloseable {
         }
 
         /**
-         * Sends every request with the JDK's HTTP client, for example for an agent that instruments it. By default, small reads and
-         * writes use this client's own sockets, which need less CPU time.
+         * Sends every request with the JDK's HTTP client, for example for an agent that instruments it. By default,
+         * small requests use this client's own sockets, which need less CPU time.
          */
         public Builder jdkHttpClientOnly() {
             jdkHttpClientOnly = true;
@@ -130,16 +131,15 @@ public final class CanvassClient implements AutoCloseable {
 
         /** Creates the client without opening a connection. */
         public CanvassClient build() {
-            HttpClient.Builder http = HttpClient.newBuilder()
-                    .version(HttpClient.Version.HTTP_1_1)
-                    .connectTimeout(Nodes.CONNECT_TIMEOUT);
+            HttpClient.Builder http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
             Nodes cluster = new Nodes(nodes, patience);
-            if (cluster.anyUsesHttps()) {
-                http.sslContext(DeferredTls.withNames(sslContext, cluster.addresses()));
-            } else {
-                DeferredTls.applyTo(http);
-            }
             Calls calls = new Calls(http, cluster, token, timeout, observer);
+            if (cluster.anyUsesHttps()) {
+                calls.connections().use(DeferredTls.withNames(sslContext, cluster.addresses()));
+            } else {
+                http.sslParameters(new SSLParameters());
+                calls.connections().use(DeferredTls.unused());
+            }
             if (jdkHttpClientOnly) {
                 calls.sockets().turnOff();
             }

@@ -1,6 +1,5 @@
 package io.canvass.client;
 
-import java.net.http.HttpClient;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.function.BiFunction;
@@ -34,12 +33,14 @@ final class DeferredTls extends SSLContextSpi {
     /** @param context null for the JVM's default */
     static SSLContext withNames(@Nullable SSLContext context, Addresses addresses) {
         SSLContext actual = context == null ? jvmDefault() : context;
+        // A context that is not initialized fails here, and not in each request.
+        SSLSocketFactory unused = actual.getSocketFactory();
         return new SSLContext(new DeferredTls(() -> actual, addresses::nameOf), actual.getProvider(), actual.getProtocol()) {};
     }
 
-    /** Use this only if no node has an HTTPS URL, because it also replaces the default TLS parameters. */
-    static void applyTo(HttpClient.Builder http) {
-        http.sslContext(new SSLContext(new DeferredTls(DeferredTls::jvmDefault, (host, port) -> host), null, "TLS") {}).sslParameters(new SSLParameters());
+    /** For a client without an HTTPS URL. The JDK's HTTP client loads it unless it also gets TLS parameters. */
+    static SSLContext unused() {
+        return new SSLContext(new DeferredTls(DeferredTls::jvmDefault, (host, port) -> host), null, "TLS") {};
     }
 
     private static SSLContext jvmDefault() {

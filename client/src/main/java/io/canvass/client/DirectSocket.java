@@ -20,8 +20,6 @@ import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
-import org.jspecify.annotations.Nullable;
-
 /** One blocking connection to a node. One thread uses it at a time, but any thread may close it. */
 final class DirectSocket {
     private static final int CONNECT_MILLIS = (int) Nodes.CONNECT_TIMEOUT.toMillis();
@@ -29,8 +27,8 @@ final class DirectSocket {
     private final SocketChannel channel;
     private OutputStream out = OutputStream.nullOutputStream();
     private ReplyReader in = new ReplyReader(InputStream.nullInputStream());
-    private long usedNanos;
-    private @Nullable SSLContext connectedWith;
+    private long usedNanos = System.nanoTime();
+    private volatile boolean awaitsReply;
 
     DirectSocket() throws ConnectException {
         try {
@@ -40,18 +38,8 @@ final class DirectSocket {
         }
     }
 
-    boolean uses(SSLContext tls) {
-        return tls.equals(connectedWith);
-    }
-
-    /** Whether it is neither connected nor closed. */
-    boolean isNew() {
-        return !channel.isConnected() && channel.isOpen();
-    }
-
     /** Throws the same exceptions as the JDK's HTTP client. They tell a {@link Call} that nothing was sent. */
     void connect(URI node, SSLContext tls) throws ConnectException, HttpConnectTimeoutException, SSLHandshakeException {
-        connectedWith = tls;
         boolean secure = node.getScheme().equals("https");
         int defaultPort = secure ? 443 : 80;
         InetSocketAddress address = new InetSocketAddress(node.getHost(), node.getPort() < 0 ? defaultPort : node.getPort());
@@ -100,9 +88,16 @@ final class DirectSocket {
 
     Reply exchange(byte[] request, Arrival arrival) throws IOException {
         out.write(request);
+        awaitsReply = true;
         Reply reply = in.read(arrival);
+        awaitsReply = false;
         usedNanos = System.nanoTime();
         return reply;
+    }
+
+    /** Whether the whole request has left. */
+    boolean awaitsReply() {
+        return awaitsReply;
     }
 
     boolean isReusable() {

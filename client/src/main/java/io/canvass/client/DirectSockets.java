@@ -1,50 +1,34 @@
 package io.canvass.client;
 
-import java.io.IOException;
 import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends small reads and writes on blocking sockets. The JDK's HTTP client needs several times the CPU time for
- * them, and this client must not depend on a library. Thread-safe.
+ * Sends small requests on blocking sockets. The JDK's HTTP client needs several times the CPU time for them, and closes
+ * the connection of each attempt that loses. This client must not depend on a library. Thread-safe.
  */
 final class DirectSockets {
     /** A node can refuse a request without reading its body. A body of this size is written without waiting for the node. */
     static final int MAX_BODY_BYTES = 16 << 10;
 
-    /** A connection is closed after one to two of these without a request. A node would close it after a minute. */
-    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(15);
-
     private final Calls calls;
     private final Set<URI> routes;
     private final @Nullable ProxySelector proxies = ProxySelector.getDefault();
+    private final SocketPool pool;
     private volatile boolean off;
-
-    // Guarded by this.
-    /** For each route, the most recently used first. */
-    private final Map<URI, Deque<DirectSocket>> idle = new HashMap<>();
-
-    private boolean sweepScheduled;
-    private boolean closed;
 
     DirectSockets(Calls calls, Nodes nodes) {
         this.calls = calls;
+        this.pool = new SocketPool(calls);
         this.routes = nodes.urls().stream().filter(DirectSockets::needsNoSettingOfTheJdk).collect(Collectors.toUnmodifiableSet());
     }
 
@@ -65,7 +49,7 @@ final class DirectSockets {
 
     /** Everything else goes through the JDK's client, which also rejects invalid headers. */
     boolean takes(URI route, Request request) {
-        return request.isAboutKeys() && request.body().length <= MAX_BODY_BYTES && canCarry(route, request);
+        return request.isSmall() && canCarry(route, request);
     }
 
     /** Whether the route and the headers allow a direct socket. */
@@ -95,41 +79,28 @@ final class DirectSockets {
         return true;
     }
 
-    /** @param response completes on a worker or on the {@link CallerThread}. Cancelling it closes the connection */
-    void send(URI route, Request request, String secret, Arrival arrival, CompletableFuture<Reply> response) {
+    /**
+     * The response completes on a worker or on the {@link CallerThread}.
+     *
+     * @param fresh whether an earlier attempt on this route was silent
+     */
+    void send(URI route, Request request, String secret, Arrival arrival, boolean fresh,
+            CompletableFuture<Reply> response) {
         request.beginAttempt();
-        byte[] bytes = encode(route, request, secret);
-        if (!request.caller().accept(() -> sendOnCaller(route, bytes, arrival, response))) {
-            sendOnWorker(route, bytes, arrival, response);
+        ByteBuffer bytes = ByteBuffer.wrap(encode(route, request, secret));
+        SocketPool.Job job = new SocketPool.Job(target(route), bytes, arrival, response);
+        // A caller cannot leave its connection to a later call, which matters while the cluster is slow.
+        if (calls.nodes().patience().isRaised() || !request.caller().accept(() -> pool.sendOnCaller(job))) {
+            pool.sendOnWorker(job, fresh);
         }
     }
 
-    private void sendOnWorker(URI route, byte[] request, Arrival arrival, CompletableFuture<Reply> response) {
-        calls.execute(() -> {
-            try {
-                DirectSocket socket = take(route);
-                response.complete(exchange(socket == null ? new DirectSocket() : socket, route, request, arrival, response));
-            } catch (IOException | RuntimeException | Error e) {
-                response.completeExceptionally(e);
-            }
-        });
+    private SocketPool.Target target(URI route) {
+        return new SocketPool.Target(route, calls.connections().tls());
     }
 
-    /** A caller never connects, because neither a timeout nor an interrupt can end the lookup of a name. */
-    private void sendOnCaller(URI route, byte[] request, Arrival arrival, CompletableFuture<Reply> response) {
-        try {
-            DirectSocket socket = take(route);
-            if (socket == null) {
-                sendOnWorker(route, request, arrival, response);
-            } else {
-                response.complete(exchange(socket, route, request, arrival, response));
-            }
-        } catch (IOException | RuntimeException | Error e) {
-            // An interrupted caller cancels the call next. A failure would start another attempt first.
-            if (!Thread.currentThread().isInterrupted()) {
-                response.completeExceptionally(e);
-            }
-        }
+    static ByteBuffer probe(URI route) {
+        return ByteBuffer.wrap(encode(route, Request.of("GET", Probes.LIVE), ""));
     }
 
     static byte[] encode(URI route, Request request, String secret) {
@@ -148,81 +119,12 @@ final class DirectSockets {
         return ByteBuffer.allocate(headers.length + request.body().length).put(headers).put(request.body()).array();
     }
 
-    private Reply exchange(DirectSocket socket, URI route, byte[] request, Arrival arrival, CompletableFuture<Reply> response) throws IOException {
-        // A late cancellation must not close a connection that another call has taken.
-        AtomicBoolean inUse = new AtomicBoolean(true);
-        CompletableFuture<?> unused = response.whenComplete((reply, failure) -> {
-            if (inUse.getAndSet(false)) {
-                socket.close();
-            }
-        });
-        if (socket.isNew()) {
-            socket.connect(route, calls.connections().tls());
-        }
-        Reply reply = socket.exchange(request, arrival);
-        if (socket.isReusable() && inUse.getAndSet(false)) {
-            keep(route, socket);
-        }
-        return reply;
+    /** Closes the route's idle connections that have not answered since then. */
+    void distrust(URI route, long sinceNanos) {
+        pool.distrust(target(route), sinceNanos);
     }
 
-    private @Nullable DirectSocket take(URI route) {
-        for (DirectSocket socket = poll(route); socket != null; socket = poll(route)) {
-            if (socket.uses(calls.connections().tls()) && socket.isQuiet()) {
-                return socket;
-            }
-            socket.close();
-        }
-        return null;
-    }
-
-    private synchronized @Nullable DirectSocket poll(URI route) {
-        Deque<DirectSocket> sockets = idle.get(route);
-        return sockets == null ? null : sockets.pollFirst();
-    }
-
-    private synchronized void keep(URI route, DirectSocket socket) {
-        if (closed) {
-            socket.close();
-        } else {
-            idle.computeIfAbsent(route, key -> new ArrayDeque<>()).addFirst(socket);
-            scheduleSweep();
-        }
-    }
-
-    private void scheduleSweep() {
-        if (!sweepScheduled && !idle.isEmpty()) {
-            sweepScheduled = true;
-            try {
-                Future<?> unused = calls.timer().schedule(this::sweep, IDLE_NANOS, TimeUnit.NANOSECONDS);
-            } catch (RejectedExecutionException e) {
-                // The client is closing, which closes the connections.
-            }
-        }
-    }
-
-    private synchronized void sweep() {
-        for (Deque<DirectSocket> sockets : idle.values()) {
-            while (!sockets.isEmpty() && sockets.getLast().idleNanos() >= IDLE_NANOS) {
-                sockets.removeLast().close();
-            }
-        }
-        idle.values().removeIf(Deque::isEmpty);
-        sweepScheduled = false;
-        scheduleSweep();
-    }
-
-    /** Closes the route's idle connections, because a load balancer or a firewall may have silenced them all. */
-    synchronized void distrust(URI route) {
-        Deque<DirectSocket> sockets = idle.remove(route);
-        if (sockets != null) {
-            sockets.forEach(DirectSocket::close);
-        }
-    }
-
-    /** Each call closes the connections that it is using. */
-    synchronized void close() {
-        closed = true;
-        routes.forEach(this::distrust);
+    void close() {
+        pool.close();
     }
 }

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 /**
  * A lease, which this client renews until it is closed. Keys that are attached to it are deleted when it ends, for example when
@@ -24,13 +25,19 @@ public final class Lease implements AutoCloseable, Open {
         this.renewal = new Renewal(calls, ttl, sentNanos, this::renew);
     }
 
-    private Lease start() {
+    private Lease start(Consumer<Renewal> prepare) {
+        prepare.accept(renewal);
         calls.holdings().add(renewal, this);
         renewal.start();
         return this;
     }
 
     static CompletableFuture<Lease> grant(Calls calls, Duration ttl) {
+        return grant(calls, ttl, renewal -> {});
+    }
+
+    /** @param prepare runs before the renewals begin */
+    static CompletableFuture<Lease> grant(Calls calls, Duration ttl, Consumer<Renewal> prepare) {
         if (calls.holdings().isClosing()) {
             return CompletableFuture.failedFuture(CanvassException.closed(CanvassException.Outcome.NOT_APPLIED));
         }
@@ -40,7 +47,7 @@ public final class Lease implements AutoCloseable, Open {
         // An attempt in flight goes on, so that a late grant can be ended.
         CompletableFuture<?> unusedStop = result.whenComplete((lease, failure) -> request.stopAttempts());
         CompletableFuture<?> unused = calls.send(request)
-                .thenApply(reply -> new Lease(calls, reply, ttl, sentNanos).start())
+                .thenApply(reply -> new Lease(calls, reply, ttl, sentNanos).start(prepare))
                 .whenComplete((lease, failure) -> {
                     if (failure != null) {
                         result.completeExceptionally(Results.reason(failure));
@@ -49,6 +56,10 @@ public final class Lease implements AutoCloseable, Open {
                     }
                 });
         return result;
+    }
+
+    boolean isRenewing() {
+        return renewal.isRenewing();
     }
 
     /** The cluster that granted the lease. */

@@ -42,6 +42,10 @@ final class Patience {
         return least;
     }
 
+    boolean isRaised() {
+        return measuredNanos() > least.toNanos();
+    }
+
     Duration now() {
         return Duration.ofNanos(Math.max(least.toNanos(), measuredNanos()));
     }

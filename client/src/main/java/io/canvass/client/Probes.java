@@ -1,26 +1,26 @@
 package io.canvass.client;
 
 import java.net.URI;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Future;
+
+import org.jspecify.annotations.Nullable;
 
 /** Checks that the nodes where requests are waiting are alive. All requests at one node share a check. Thread-safe. */
 // Callbacks complete the result, so their own futures are not needed.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Probes {
     static final Duration INTERVAL = Duration.ofSeconds(3);
+    static final String LIVE = "/livez";
 
     /** A node counts as alive if it answers any of these tries. One silent connection must not end all waits. */
     private static final int TRIES = 3;
 
     private final Calls calls;
-    /** The checks that are running, or that succeeded within {@link Nodes#PATIENCE}. Guarded by this. */
+    /** The checks that are running, or that succeeded within one patience. Guarded by this. */
     private final Map<URI, CompletableFuture<Boolean>> checks = new HashMap<>();
 
     Probes(Calls calls) {
@@ -45,49 +45,80 @@ final class Probes {
                 forget(route);
             }
         });
-        calls.execute(() -> probe(route, alive, TRIES, Optional.empty()));
+        calls.execute(() -> probe(route, alive, TRIES, () -> {}));
         return alive;
     }
 
-    /** Whether the route's node serves requests. The result may never complete. */
+    /** Whether the route's node serves requests. */
     CompletableFuture<Boolean> isReady(URI route) {
-        return CompletableFuture.completedFuture(route).thenComposeAsync(to -> calls.connections().send(
-                Calls.request(to, Request.of("GET", "/readyz"), "").timeout(Patience.LIMIT).build(),
-                HttpResponse.BodyHandlers.discarding(), (info, body) -> info.statusCode() < 500).response(), calls::execute);
+        CompletableFuture<Boolean> ready = new CompletableFuture<>();
+        calls.execute(() -> ask(route, "/readyz", false, ready));
+        return ready;
     }
 
     private synchronized void forget(URI route) {
         checks.remove(route);
     }
 
-    private void probe(URI route, CompletableFuture<Boolean> alive, int triesLeft, Optional<Connections.Pool> suspect) {
+    private void probe(URI route, CompletableFuture<Boolean> alive, int triesLeft, Runnable distrust) {
         if (alive.isDone() || triesLeft == 0) {
             alive.complete(false);
             return;
         }
-        suspect.ifPresent(calls.connections()::distrust);
-        try {
-            Connections.Exchange<Boolean> exchange = calls.connections().send(
-                    Calls.request(route, Request.of("GET", "/livez"), "").build(), HttpResponse.BodyHandlers.discarding(),
-                    // A proxy sends these for a node that it cannot reach. It may refuse the path itself, which says nothing about the node.
-                    (info, body) -> info.statusCode() < 502 || info.statusCode() > 504);
-            exchange.response().thenAcceptAsync(reached -> {
-                if (reached) {
-                    alive.complete(true);
+        CompletableFuture<Boolean> reached = new CompletableFuture<>();
+        alive.thenRun(() -> reached.complete(false));
+        if (triesLeft == TRIES - 1 && calls.nodes().size() > 1) {
+            // While another node is silent too, the whole cluster is slow, and a wait has nowhere better to go.
+            URI other = calls.nodes().inOrder().stream().filter(one -> !one.equals(route)).findFirst().orElseThrow();
+            long sentNanos = System.nanoTime();
+            ask(other, LIVE, false, reached);
+            reached.thenAccept(answered -> {
+                if (answered) {
+                    calls.nodes().patience().took(System.nanoTime() - sentNanos);
                 }
-            }, calls::execute);
-            alive.thenRun(() -> exchange.response().cancel(true));
-            later(() -> probe(route, alive, triesLeft - 1, Optional.of(exchange.pool())));
+                later(() -> probe(route, alive, triesLeft - 1, distrust));
+            });
+            return;
+        }
+        distrust.run();
+        Runnable suspect = ask(route, LIVE, triesLeft < TRIES, reached);
+        reached.thenAccept(answered -> {
+            if (answered) {
+                alive.complete(true);
+            }
+        });
+        later(() -> probe(route, alive, triesLeft - 1, suspect));
+    }
+
+    /**
+     * Sends one probe, and returns what distrusts its connection.
+     *
+     * @param good gets the result on a worker. Completing it cancels the probe
+     */
+    private Runnable ask(URI route, String path, boolean fresh, CompletableFuture<Boolean> good) {
+        try {
+            // A proxy sends 502 to 504 for a node that it cannot reach. Its other refusals say nothing about the node.
+            Calls.Sent sent = calls.attempt(route, Request.of("GET", path), "", Arrival.ofProbe(), fresh,
+                    (reply, failure) -> good.complete(
+                            reply == null ? isPage(failure) : reply.status() < 502 || reply.status() > 504));
+            Future<?> limit = calls.later(Patience.LIMIT.toNanos(), () -> good.complete(false));
+            good.thenRun(() -> {
+                limit.cancel(false);
+                sent.response().cancel(true);
+            });
+            return sent.distrust();
         } catch (CanvassException e) {
             // The client is closed, which ends the waiting requests.
+            return () -> {};
         }
     }
 
+    /** Whether a response was too long to be read. */
+    private static boolean isPage(@Nullable Throwable failure) {
+        return failure instanceof ForeignResponseException || (failure != null && isPage(failure.getCause()));
+    }
+
     private void later(Runnable task) {
-        try {
-            calls.timer().schedule(() -> calls.execute(task), Nodes.PATIENCE.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (RejectedExecutionException e) {
-            // The client is closed, which ends the waiting requests.
-        }
+        calls.later(calls.nodes().patience().now().toNanos(), task);
     }
 }

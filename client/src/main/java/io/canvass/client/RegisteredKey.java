@@ -8,7 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -24,14 +24,13 @@ public final class RegisteredKey implements AutoCloseable, Open {
     private static final System.Logger LOG = System.getLogger(RegisteredKey.class.getName());
     /** The least time between two repairs, so that a program that keeps deleting the key causes no flood of writes. */
     private static final long PAUSE_MILLIS = 500;
+    /** How often the pause doubles while attempts fail. */
+    private static final int MAX_DOUBLINGS = 3;
 
     private final AsyncCanvassClient client;
     private final Calls calls;
     private final String key;
     private final Duration ttl;
-    private final Thread thread = Calls.daemon("canvass-registration", this::run);
-    private final Semaphore wakeUps = new Semaphore(0);
-    private final Semaphore updates = new Semaphore(0);
     private volatile boolean registered;
     private volatile @Nullable Watch watch;
     private volatile boolean watching;
@@ -39,12 +38,24 @@ public final class RegisteredKey implements AutoCloseable, Open {
     // Guarded by this.
     private byte[] value;
     private boolean closed;
+    /** Whether the key may have changed since the last attempt began. */
+    private boolean due;
+    /** Whether an attempt is in progress. There is one at a time. */
+    private boolean running;
+    private @Nullable Thread worker;
+    /** The pause after the last attempt. */
+    private Future<?> pause = CompletableFuture.completedFuture(true);
+    private long pauseEndNanos = System.nanoTime();
+    private String lastProblem = "";
     private final List<CompletableFuture<Boolean>> waiting = new ArrayList<>();
     /** The leases that may have the key. */
     private final List<Lease> leases = new ArrayList<>();
-    // Used only by the thread.
+    // Used only by the attempt in progress.
     private boolean mayTakeOver;
-    private String lastProblem = "";
+    private int failures;
+    /** The value that the key had in {@link #storedRevision}, with the current lease. */
+    private byte @Nullable [] stored;
+    private long storedRevision;
 
     RegisteredKey(Calls calls, String key, byte[] value, Duration ttl) {
         if (ttl.compareTo(Duration.ofSeconds(1)) < 0 || ttl.compareTo(Duration.ofDays(1)) > 0) {
@@ -59,10 +70,8 @@ public final class RegisteredKey implements AutoCloseable, Open {
 
     /** Returns the result of the first attempt. */
     CompletableFuture<Boolean> start() {
-        CompletableFuture<Boolean> first = nextAttempt();
         calls.opened(this);
-        thread.start();
-        return first;
+        return nextAttempt();
     }
 
     public String key() {
@@ -101,8 +110,7 @@ public final class RegisteredKey implements AutoCloseable, Open {
         }
         CompletableFuture<Boolean> result = new CompletableFuture<>();
         waiting.add(result);
-        updates.release();
-        wakeUps.release();
+        wake();
         return result;
     }
 
@@ -110,19 +118,38 @@ public final class RegisteredKey implements AutoCloseable, Open {
         return new CanvassException("client-closed", "The registration of " + Json.write(key) + " is closed.", outcome, null);
     }
 
-    private void run() {
-        try {
-            while (!isClosed()) {
-                wakeUps.acquire();
-                wakeUps.drainPermits();
-                updates.drainPermits();
-                attempt();
-                // An update ends the pause.
-                boolean unused = updates.tryAcquire(calls.pauseMillis(PAUSE_MILLIS), TimeUnit.MILLISECONDS);
+    /** Plans an attempt. An update does not wait for the end of the pause. */
+    private synchronized void wake() {
+        due = true;
+        if (!running && !closed) {
+            pause.cancel(false);
+            pause = calls.later(waiting.isEmpty() ? pauseEndNanos - System.nanoTime() : 0, this::run);
+            if (calls.timer().isShutdown()) {
+                calls.execute(this::closeAsync);
             }
-        } catch (InterruptedException e) {
-            // Only closing interrupts this thread.
-        } finally {
+        }
+    }
+
+    private void run() {
+        synchronized (this) {
+            if (running || closed || !due) {
+                return;
+            }
+            running = true;
+            due = false;
+            worker = Thread.currentThread();
+        }
+        attempt();
+        long pauseMillis = calls.pauseMillis(PAUSE_MILLIS << Math.min(failures, MAX_DOUBLINGS));
+        synchronized (this) {
+            running = false;
+            worker = null;
+            pauseEndNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pauseMillis);
+            if (due) {
+                wake();
+            }
+        }
+        if (isClosed()) {
             Optional.ofNullable(watch).ifPresent(Watch::close);
         }
     }
@@ -141,17 +168,19 @@ public final class RegisteredKey implements AutoCloseable, Open {
         try {
             boolean ours = write(wanted);
             registered = ours;
+            failures = 0;
             report(ours ? "" : "another owner has registered it. It will be registered again when that owner leaves.");
             answer(served, result -> result.complete(ours));
         } catch (RuntimeException | Error e) {
             CanvassException reason = Results.reason(e);
             registered = false;
+            failures++;
             if (reason.type().equals("client-closed")) {
                 CompletableFuture<?> unused = closeAsync();
             }
             report(reason.getMessage() + " The client keeps trying.");
             answer(served, result -> result.completeExceptionally(reason));
-            wakeUps.release();
+            wake();
         }
     }
 
@@ -164,7 +193,7 @@ public final class RegisteredKey implements AutoCloseable, Open {
     }
 
     /** Logs only the beginning and the end of a problem. */
-    private void report(String problem) {
+    private synchronized void report(String problem) {
         if (problem.isEmpty() != lastProblem.isEmpty() && !isClosed()) {
             LOG.log(problem.isEmpty() ? Level.INFO : Level.WARNING,
                     "The key " + Json.write(key) + (problem.isEmpty() ? " is registered again" : " is not registered: " + problem));
@@ -185,7 +214,7 @@ public final class RegisteredKey implements AutoCloseable, Open {
             }
         }
         Lease current = lease;
-        if (current != null && current.isValid()) {
+        if (current != null && current.isRenewing()) {
             try {
                 return write(wanted, current);
             } catch (CanvassException e) {
@@ -198,10 +227,16 @@ public final class RegisteredKey implements AutoCloseable, Open {
     }
 
     private boolean write(byte[] wanted, Lease current) {
+        boolean known = stored != null && !Arrays.equals(stored, wanted);
+        stored = null;
         if (mayTakeOver) {
-            Results.await(client.put(key, wanted, WriteOption.lease(current)));
+            put(wanted, WriteOption.lease(current));
             mayTakeOver = false;
             endLeasesBefore(current);
+            return true;
+        }
+        // An update needs no read, which matters when a whole fleet reports a change.
+        if (known && putIf(wanted, current, storedRevision)) {
             return true;
         }
         // Another cluster may have a lease with the same ID.
@@ -210,20 +245,35 @@ public final class RegisteredKey implements AutoCloseable, Open {
         if (owner.isPresent() && !owner.get().equals(current.id())) {
             return false;
         }
-        if (owner.isEmpty() || !Arrays.equals(found.orElseThrow().value(), wanted)) {
-            try {
-                Results.await(client.put(key, wanted, WriteOption.lease(current), WriteOption.ifRevision(found.map(Entry::revision).orElse(0L))));
-            } catch (PreconditionFailedException e) {
-                // The watch reports the write that came between, and so causes the next attempt.
-                return false;
-            }
+        long revision = found.map(Entry::revision).orElse(0L);
+        if (owner.isPresent() && Arrays.equals(found.orElseThrow().value(), wanted)) {
+            stored = wanted;
+            storedRevision = revision;
+        } else if (!putIf(wanted, current, revision)) {
+            wake();
+            return false;
         }
         return true;
     }
 
+    private boolean putIf(byte[] wanted, Lease current, long revision) {
+        try {
+            put(wanted, WriteOption.lease(current), WriteOption.ifRevision(revision));
+            return true;
+        } catch (PreconditionFailedException e) {
+            return false;
+        }
+    }
+
+    private void put(byte[] wanted, WriteOption... options) {
+        storedRevision = Results.await(client.put(key, wanted, options)).revision();
+        stored = wanted;
+    }
+
     private Lease newLease() {
         lease = null;
-        Lease granted = Results.await(client.lease(ttl), Lease::abandon);
+        Lease granted = Results.await(
+                Lease.grant(calls, ttl, renewal -> renewal.outlastOutages(this::renewed)), Lease::abandon);
         synchronized (this) {
             if (closed) {
                 CompletableFuture<?> unused = granted.closeAsync();
@@ -234,8 +284,14 @@ public final class RegisteredKey implements AutoCloseable, Open {
         registered = false;
         mayTakeOver = true;
         lease = granted;
-        granted.onLost(wakeUps::release);
+        granted.onLost(this::wake);
         return granted;
+    }
+
+    private void renewed(boolean valid) {
+        if (registered) {
+            report(valid ? "" : "its lease could not be renewed. The client keeps trying.");
+        }
     }
 
     /** An earlier lease ends only now, because it may still have kept the key in the store. */
@@ -265,31 +321,41 @@ public final class RegisteredKey implements AutoCloseable, Open {
             unanswered = List.copyOf(waiting);
             leases.clear();
             waiting.clear();
+            pause.cancel(false);
+            Optional.ofNullable(worker).ifPresent(Thread::interrupt);
         }
         calls.ended(this);
         lease = null;
-        thread.interrupt();
+        Optional.ofNullable(watch).ifPresent(Watch::close);
         unanswered.forEach(result -> result.completeExceptionally(closedFailure(CanvassException.Outcome.UNKNOWN)));
         // A write that is still in flight fails, or is undone, when its lease ends.
         return CompletableFuture.allOf(ending.stream().map(Lease::closeAsync).toArray(CompletableFuture<?>[]::new));
     }
 
-    /** Wakes the thread when the key may have changed. */
+    private synchronized boolean isWanted(Entry entry) {
+        Lease current = lease;
+        return current != null && entry.lease().equals(Optional.of(current.id()))
+                && Arrays.equals(entry.value(), value);
+    }
+
+    /** Causes an attempt when the key may have changed. */
     private final class Alarm implements WatchListener {
         @Override
         public void initial(List<Entry> entries, long revision) {
-            wakeUps.release();
+            wake();
         }
 
         @Override
         public void changed(long revision, List<Change> changes) {
-            wakeUps.release();
+            if (!changes.stream().allMatch(change -> change.value().filter(RegisteredKey.this::isWanted).isPresent())) {
+                wake();
+            }
         }
 
         @Override
         public void ended(CanvassException reason) {
             watching = false;
-            wakeUps.release();
+            wake();
         }
     }
 }

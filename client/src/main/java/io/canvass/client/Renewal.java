@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,8 @@ final class Renewal {
     private final long ttlNanos;
     private final Function<Duration, CompletableFuture<Boolean>> renew;
     // Guarded by this.
+    /** Set by {@link #outlastOutages}. */
+    private @Nullable Consumer<Boolean> outages;
     private long renewedNanos;
     /** Whether the renewals have ended. */
     private boolean over;
@@ -50,8 +53,24 @@ final class Renewal {
 
     synchronized Renewal start() {
         renewAt(renewedNanos + ttlNanos / RENEWALS_PER_TTL);
-        checkTime();
+        if (outages == null) {
+            checkTime();
+        }
         return this;
+    }
+
+    /**
+     * Renews until the store refuses, for a lease that guards no work. The store may keep it through an outage, and a
+     * renewal costs far less than a new lease. Call it before {@link #start}.
+     *
+     * @param listener learns after each renewal whether the lease is valid
+     */
+    synchronized void outlastOutages(Consumer<Boolean> listener) {
+        outages = listener;
+    }
+
+    synchronized boolean isRenewing() {
+        return outages == null ? isCurrent() : !over;
     }
 
     private synchronized void renewAt(long nanos) {
@@ -92,29 +111,42 @@ final class Renewal {
 
     private void renew() {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
+        Consumer<Boolean> listener;
         synchronized (this) {
-            if (!isCurrent()) {
+            if (!isRenewing()) {
                 return;
             }
             inFlight = done;
+            listener = outages;
         }
         long sentNanos = System.nanoTime();
         CompletableFuture<?> unused = attempt().whenComplete((held, failure) -> {
             done.complete(true);
-            if (failure != null) {
-                renewAt(System.nanoTime() + ttlNanos / RETRIES_PER_TTL);
-            } else if (held) {
+            if (failure == null && held) {
                 extend(sentNanos);
+            } else if (failure != null && (isCurrent() || Results.reason(failure) instanceof UnavailableException)) {
+                renewAt(System.nanoTime() + Backoff.withJitter(ttlNanos / RETRIES_PER_TTL));
             } else {
                 lose();
             }
+            if (listener != null && isRenewing()) {
+                listener.accept(isCurrent());
+            }
         });
+    }
+
+    /** A lease that outlasts outages also has the time that a holder would need to stop. */
+    private synchronized long timeoutNanos() {
+        if (outages == null) {
+            return Math.max(1, leftNanos());
+        }
+        return isCurrent() ? Math.max(0, leftNanos()) + ttlNanos / NOTICES_PER_TTL : calls.timeout().toNanos();
     }
 
     /** An exception, such as one from the application's token supplier, must not end the renewals. */
     private CompletableFuture<Boolean> attempt() {
         try {
-            return renew.apply(Duration.ofNanos(Math.max(1, leftNanos())));
+            return renew.apply(Duration.ofNanos(timeoutNanos()));
         } catch (RuntimeException | Error e) {
             GuardedTimer.report(e);
             return CompletableFuture.failedFuture(e);
@@ -123,7 +155,7 @@ final class Renewal {
 
     private synchronized void extend(long sentNanos) {
         // The application may already have seen the lock or lease expire, so a late renewal must not revive it.
-        if (isCurrent()) {
+        if (isRenewing()) {
             renewedNanos = sentNanos;
             renewAt(sentNanos + ttlNanos / RENEWALS_PER_TTL);
         }

@@ -52,7 +52,7 @@ final class Spread {
     private synchronized void arrive(Calls calls) {
         if (nodes.size() == 1) {
             // Only a new connection lets a load balancer choose again.
-            calls.sockets().distrust(home);
+            calls.sockets().distrust(home, System.nanoTime());
         }
         nodes.prefer(home);
         away = false;

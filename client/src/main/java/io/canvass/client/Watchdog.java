@@ -17,7 +17,7 @@ final class Watchdog {
 
     /** Starts another attempt if this one is slow. */
     void expectResponse(Attempts.Attempt attempt) {
-        call.schedule(attempts.patience().toNanos(), () -> unanswered(attempt));
+        call.schedule(attempts.silenceNanos(call.leftNanos()), () -> unanswered(attempt));
     }
 
     /** Fails an attempt that waits at a node if that node stops answering probes. */

@@ -15,6 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -44,6 +45,11 @@ final class RawServer implements AutoCloseable {
     }
 
     RawServer(ServerSocketFactory sockets, Script script) {
+        this(sockets, new Semaphore(Integer.MAX_VALUE), script);
+    }
+
+    /** @param handshakes each connection takes a permit before anything is read from it */
+    RawServer(ServerSocketFactory sockets, Semaphore handshakes, Script script) {
         try {
             server = sockets.createServerSocket(0, 50, InetAddress.getLoopbackAddress());
         } catch (IOException e) {
@@ -53,13 +59,14 @@ final class RawServer implements AutoCloseable {
             while (true) {
                 Socket socket = server.accept();
                 connections.add(socket);
-                threads.execute(() -> serve(socket, script));
+                threads.execute(() -> serve(socket, handshakes, script));
             }
         });
     }
 
-    private void serve(Socket socket, Script script) {
+    private void serve(Socket socket, Semaphore handshakes, Script script) {
         try (socket) {
+            handshakes.acquire();
             socket.setTcpNoDelay(true);
             DataInputStream in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
             while (true) {

@@ -6,17 +6,28 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
+import static io.canvass.client.SocketPoolTest.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Timeout(60)
+@Tag("gate")
 class RegisteredKeyTest {
     private static final Duration LONG = Duration.ofMinutes(1);
 
     /** The client's ports, by the kind of request. */
     private final Map<String, Set<Integer>> ports = new ConcurrentHashMap<>();
     private final Semaphore renewals = new Semaphore(0);
+    private final AtomicInteger grants = new AtomicInteger();
+    private final AtomicInteger reads = new AtomicInteger();
+    private volatile FakeNode.Behaviour renewal = FakeNode.answers(200, "{}");
 
     private FakeNode.Behaviour store() {
         return exchange -> {
@@ -28,7 +39,9 @@ class RegisteredKeyTest {
                 case "GET" -> FakeNode.answers(404, "{\"type\":\"/problems/key-not-found\"}");
                 default -> FakeNode.answers(200, "{\"id\":\"1\",\"revision\":5}");
             };
-            answer.answer(exchange);
+            grants.addAndGet(path.equals("/v1/leases") ? 1 : 0);
+            reads.addAndGet(kind.equals("GET") ? 1 : 0);
+            (path.endsWith("/keepalive") ? renewal : answer).answer(exchange);
             if (path.endsWith("/keepalive")) {
                 renewals.release();
             }
@@ -50,8 +63,53 @@ class RegisteredKeyTest {
                 assertThat(renewals.tryAcquire(LONG.toSeconds(), TimeUnit.SECONDS)).isTrue();
             }
 
-            assertThat(ports("GET")).containsAnyElementsOf(ports("leases"));
             assertThat(ports("PUT")).containsAnyElementsOf(ports("leases"));
+        }
+    }
+
+    private static CanvassClient client(FakeNode node) {
+        return CanvassClient.builder().nodes(node.url()).timeout(LONG).patience(LONG).build();
+    }
+
+    @Test
+    void anUpdateNeedsNoRead() {
+        try (FakeNode node = new FakeNode(store());
+                CanvassClient client = client(node);
+                RegisteredKey key = client.register("k", "v", LONG)) {
+            for (int round = 0; round < 20; round++) {
+                assertThat(key.update("v" + round)).isTrue();
+            }
+
+            assertThat(reads).as("only for the watch's initial entries").hasValueLessThan(5);
+        }
+    }
+
+    @Test
+    void theLeaseOutlastsAnOutage() throws InterruptedException {
+        try (FakeNode node = new FakeNode(store());
+                CanvassClient client = client(node);
+                RegisteredKey key = client.register("k", "v", Duration.ofSeconds(2))) {
+            renewal = FakeNode.answers(503, "{\"type\":\"/problems/no-quorum\",\"outcome\":\"not-applied\"}");
+            await(() -> !key.isRegistered());
+
+            renewal = FakeNode.answers(200, "{}");
+            await(key::isRegistered);
+
+            assertThat(grants).hasValue(1);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"404, lease-not-found", "403, forbidden"})
+    void aLeaseThatTheStoreRefusesIsReplaced(int status, String type) throws InterruptedException {
+        try (FakeNode node = new FakeNode(store());
+                CanvassClient client = client(node);
+                RegisteredKey key = client.register("k", "v", Duration.ofSeconds(1))) {
+            renewal = FakeNode.answers(status, "{\"type\":\"/problems/" + type + "\"}");
+            await(() -> grants.get() > 1);
+
+            renewal = FakeNode.answers(200, "{}");
+            await(key::isRegistered);
         }
     }
 }
