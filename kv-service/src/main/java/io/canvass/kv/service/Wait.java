@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 import io.canvass.kv.security.DeniedException;
 import io.canvass.kv.store.model.RequiredPermission;
@@ -15,11 +17,12 @@ public final class Wait implements AutoCloseable {
 
     private final Waits waits;
     private final Admitted request;
-    private final List<RequiredPermission> needs;
     private final Runnable release;
     private final int number;
     /** Completes with the reason if the node cannot serve. The wait then ends, even if the node recovers. */
     private final CompletableFuture<String> outage = new CompletableFuture<>();
+    private volatile List<RequiredPermission> needs;
+    private volatile BooleanSupplier due = () -> false;
     private volatile boolean clientLeft;
 
     // Guarded by this.
@@ -41,6 +44,20 @@ public final class Wait implements AutoCloseable {
         this.needs = needs;
         this.release = release;
         this.number = waits.begun.incrementAndGet();
+    }
+
+    /** Adds a right that the caller must keep. Only the request's own thread may call it. */
+    public void require(RequiredPermission need) {
+        needs = Stream.concat(needs.stream(), Stream.of(need)).toList();
+    }
+
+    /** Lets the node's check of all waits wake this one, which costs less than a timer. The test must not block. */
+    public void wakeWhen(BooleanSupplier test) {
+        due = test;
+    }
+
+    boolean isDue() {
+        return due.getAsBoolean();
     }
 
     /** Completes at the next {@link #wake}, or at once if there was one since the last sleep. */

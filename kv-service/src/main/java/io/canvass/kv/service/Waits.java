@@ -24,11 +24,11 @@ import org.springframework.context.event.EventListener;
 
 /**
  * Keeps track of the waiting requests: long polls, lock and election queues, streams and reads that wait for a revision.
- * Once a second, it wakes those that must end. Thread-safe.
+ * Once a second, it wakes those that must end or have work. Thread-safe.
  */
 public final class Waits {
     /** The interval between checks. Checking a connection costs a system call. */
-    private static final long CHECK_NANOS = Duration.ofSeconds(1).toNanos();
+    public static final long CHECK_NANOS = Duration.ofSeconds(1).toNanos();
 
     public final Host host;
     public final Security security;
@@ -144,7 +144,7 @@ public final class Waits {
         Optional<String> outage = outage();
         for (Wait wait : open) {
             outage.ifPresent(wait::shed);
-            if (wait.endNow().isPresent()) {
+            if (wait.endNow().isPresent() || wait.isDue()) {
                 wait.wake();
             }
         }

@@ -118,12 +118,15 @@ public final class ProblemReplies {
 
     /** Returns the last line of a failed NDJSON stream: the problem, wrapped in {@code {"error":{…}}}. */
     public byte[] errorLine(HttpServletRequest request, Problem problem) {
+        return KvJson.object(json -> writeError(json, request, problem));
+    }
+
+    /** Writes the problem as the member {@code error}. */
+    public void writeError(JsonGenerator json, HttpServletRequest request, Problem problem) {
         count(problem);
-        return KvJson.object(json -> {
-            json.writeObjectPropertyStart("error");
-            write(json, problem, Occurrence.of(request), reads.view(), request);
-            json.writeEndObject();
-        });
+        json.writeObjectPropertyStart("error");
+        write(json, problem, Occurrence.of(request), reads.view(), request);
+        json.writeEndObject();
     }
 
     /** Returns the body for a request that was not parsed. Its caller counts as not authenticated. Does not block. */

@@ -12,11 +12,13 @@ import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.KeyPath;
 import io.canvass.kv.http.request.QueryParameters;
+import io.canvass.kv.http.request.RawPath;
 import io.canvass.kv.http.watch.EventStreams;
 import io.canvass.kv.http.watch.EventWriter;
 import io.canvass.kv.service.Consistency;
 import io.canvass.kv.service.ReadBarrier;
 import io.canvass.kv.service.streams.StreamEvents;
+import io.canvass.kv.service.streams.StreamMonitor;
 import io.canvass.kv.service.streams.Watches;
 import io.canvass.kv.service.streams.Watches.StreamOptions;
 import io.canvass.kv.store.KvQueries;
@@ -29,7 +31,7 @@ import org.springframework.stereotype.Component;
 
 /** {@code GET /v1/locks/{name}/watch} and the same for elections: streams the state of a queue. */
 @Component
-final class QueueStreams implements Endpoints {
+final class QueueStreams implements Endpoints, EventStreams.OfQueues {
     private final Watches watches;
     private final ReadBarrier reads;
     private final EventStreams streams;
@@ -43,24 +45,30 @@ final class QueueStreams implements Endpoints {
     @Override
     public List<Endpoint> endpoints() {
         return Arrays.stream(QueueKind.values())
-                .flatMap(kind -> kind.path().templates().stream().map(template -> endpoint(kind, template)))
+                .flatMap(kind -> kind.path().templates().stream().map(this::endpoint))
                 .toList();
     }
 
-    private Endpoint endpoint(QueueKind kind, String template) {
-        return Endpoint.of(template + KeyPath.WATCH, "GET", Access.to(Right.LOCK),
-                (request, response) -> watch(kind, QueueClaim.name(kind, request), request, response));
+    private Endpoint endpoint(String template) {
+        return Endpoint.of(template + KeyPath.WATCH, "GET", Access.to(Right.LOCK), this::watch);
     }
 
-    private void watch(QueueKind kind, Bytes name, HttpServletRequest request, HttpServletResponse response)
-            throws IOException {
-        Events out = new Events(request, response, kind, name);
+    private void watch(HttpServletRequest request, HttpServletResponse response) throws IOException {
         StreamOptions options = streams.options(QueryParameters.parse(request.getQueryString(), EventStreams.PARAMETERS));
-
-        Watches.Opened<StreamEvents.OfQueue> opened = watches.open(new WatchFilter.Queue(kind.space(), name), options);
+        EventStreams.Watch<?> watch = open(RawPath.of(request), watches.stream(options), request, response);
         Replies.stamp(request, response, reads.view());
         response.setHeader("Kv-Consistency", Consistency.LOCAL.word());
-        streams.send(opened, out, OptionalLong.empty(), request);
+        streams.send(watch, request);
+    }
+
+    @Override
+    public EventStreams.Watch<?> open(
+            String rawPath, StreamMonitor stream, HttpServletRequest request, HttpServletResponse response) {
+        QueueKind kind = rawPath.startsWith("/v1/elections") ? QueueKind.ELECTION : QueueKind.LOCK;
+        Bytes name = kind.path().parse(rawPath);
+        Events out = new Events(request, response, kind, name);
+        return new EventStreams.Watch<>(
+                watches.open(new WatchFilter.Queue(kind.space(), name), stream), out, OptionalLong.empty());
     }
 
     private static final class Events extends EventWriter implements StreamEvents.OfQueue {

@@ -10,11 +10,15 @@ import io.canvass.kv.http.request.Durations;
 import io.canvass.kv.http.request.OpenStreams;
 import io.canvass.kv.http.request.Parking;
 import io.canvass.kv.http.request.QueryParameters;
+import io.canvass.kv.replica.Replication.ClusterView;
 import io.canvass.kv.service.Admitted;
 import io.canvass.kv.service.ReadBarrier;
+import io.canvass.kv.service.Waiting;
+import io.canvass.kv.service.streams.StreamMonitor;
 import io.canvass.kv.service.streams.Watches;
 import io.canvass.kv.service.streams.Watches.StreamOptions;
 import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
 import org.springframework.stereotype.Component;
 
 /** What all event streams share: their options, and how they begin. */
@@ -48,18 +52,39 @@ public final class EventStreams {
     }
 
     /**
-     * Sends the stream. This must be the handler's last statement.
+     * An opened watch and its writer.
      *
      * @param id where the client would resume if the connection broke before the first event
      */
-    public <W extends EventWriter> void send(Watches.Opened<? super W> opened, W out, OptionalLong id, HttpServletRequest request)
-            throws IOException {
+    public record Watch<W extends EventWriter>(Watches.Opened<? super W> opened, W out, OptionalLong id) {
+        Waiting start(ClusterView view) throws IOException {
+            out.connected(view, id);
+            return opened.start().apply(out);
+        }
+    }
+
+    /** Opens the watches of locks and elections. */
+    public interface OfQueues {
+        Watch<?> open(String rawPath, StreamMonitor stream, HttpServletRequest request, HttpServletResponse response);
+    }
+
+    /** Sends a stream of one watch. This must be the handler's last statement. */
+    public void send(Watch<?> watch, HttpServletRequest request) throws IOException {
+        if (begin(watch.out(), request)) {
+            Waiting stream = watch.start(reads.view());
+            watch.out().flush();
+            Parking.drive(request, stream, () -> {});
+        }
+    }
+
+    /** Sets the headers, and returns whether events follow. */
+    boolean begin(EventWriter out, HttpServletRequest request) {
         out.describe();
         if (request.getMethod().equals("HEAD")) {
-            return;
+            return false;
         }
         Admitted.current().orElseThrow().onClose(open.enter(request)::close);
-        out.connected(reads.view(), id);
-        Parking.drive(request, opened.start().apply(out), () -> {});
+        out.begin();
+        return true;
     }
 }

@@ -3,6 +3,7 @@ package io.canvass.kv.http.watch;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 
@@ -31,6 +32,8 @@ public abstract class EventWriter implements StreamEvents {
     private final HttpServletResponse response;
     /** Server-sent events, for a browser's {@code EventSource}. Otherwise one JSON object per line, which begins with its type. */
     private final boolean sse;
+    /** The number of the watch, if the stream has several. Their events have no IDs, because each has its position. */
+    private OptionalInt watch = OptionalInt.empty();
 
     /** @throws ProblemException 406 if {@code Accept} excludes both formats, 400 if it is malformed */
     protected EventWriter(HttpServletRequest request, HttpServletResponse response) {
@@ -51,6 +54,10 @@ public abstract class EventWriter implements StreamEvents {
         return events >= lines;
     }
 
+    void number(int position) {
+        watch = OptionalInt.of(position);
+    }
+
     /** Sets the stream's headers, but sends nothing. */
     void describe() {
         response.setContentType(sse ? MediaType.TEXT_EVENT_STREAM_VALUE : MediaType.APPLICATION_NDJSON_VALUE);
@@ -60,11 +67,14 @@ public abstract class EventWriter implements StreamEvents {
         response.setHeader("X-Accel-Buffering", "no");
     }
 
+    /** After a stream has ended, its client should choose a node again. */
+    void begin() {
+        response.setHeader("Connection", "close");
+    }
+
     /** @param id where the client would resume if the connection broke now */
     void connected(ClusterView view, OptionalLong id) throws IOException {
-        // After a stream has ended, its client should choose a node again.
-        response.setHeader("Connection", "close");
-        if (sse) {
+        if (sse && watch.isEmpty()) {
             text(": connected " + view.nodeId() + " epoch " + view.epoch() + "\nretry: " + RETRY_MILLIS + "\n"
                     + (id.isPresent() ? "id: " + id.getAsLong() + "\n\n" : "\n"));
         } else {
@@ -75,11 +85,17 @@ public abstract class EventWriter implements StreamEvents {
                 json.writeStringProperty("clusterId", view.clusterId());
             });
         }
-        flush();
     }
 
     /** @param id where the client resumes after this event; empty to keep the previous position */
     protected void event(String name, OptionalLong id, Consumer<JsonGenerator> members) throws IOException {
+        write(name, watch.isPresent() ? OptionalLong.empty() : id, json -> {
+            watch.ifPresent(number -> json.writeNumberProperty("watch", number));
+            members.accept(json);
+        });
+    }
+
+    private void write(String name, OptionalLong id, Consumer<JsonGenerator> members) throws IOException {
         if (sse) {
             text("event: " + name + "\n" + (id.isPresent() ? "id: " + id.getAsLong() + "\n" : "") + "data: ");
         }
@@ -109,7 +125,7 @@ public abstract class EventWriter implements StreamEvents {
             case REVOKED -> "revoked";
             case LEADER_LOST -> "leader-lost";
         };
-        event("goodbye", OptionalLong.empty(), json -> json.writeStringProperty("reason", word));
+        write("goodbye", OptionalLong.empty(), json -> json.writeStringProperty("reason", word));
     }
 
     @Override

@@ -13,20 +13,26 @@ import java.util.stream.Stream;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.calls.ReadParameters;
 import io.canvass.kv.http.calls.Replies;
+import io.canvass.kv.http.error.ProblemReplies;
 import io.canvass.kv.http.problem.Excerpt;
+import io.canvass.kv.http.problem.Problem;
+import io.canvass.kv.http.problem.Refusals;
 import io.canvass.kv.http.request.Access;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.KeyPath;
 import io.canvass.kv.http.request.KeySpans;
 import io.canvass.kv.http.request.Parking;
+import io.canvass.kv.http.request.PendingReply;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.service.GuardedQueries;
 import io.canvass.kv.service.ReadBarrier;
 import io.canvass.kv.service.ReadOptions;
 import io.canvass.kv.service.streams.StreamEvents;
+import io.canvass.kv.service.streams.StreamMonitor;
 import io.canvass.kv.service.streams.Watches;
 import io.canvass.kv.service.streams.Watches.KeyWatch;
+import io.canvass.kv.service.streams.Watches.StreamOptions;
 import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.Right;
@@ -36,9 +42,10 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import org.springframework.stereotype.Component;
 
-/** {@code GET /v1/watch}: streams this node's applied changes. */
+/** {@code GET /v1/watch}: streams this node's applied changes, for one watch or for several. */
 @Component
 final class WatchStreams implements Endpoints {
+    private static final String PATH = "/v1/watch";
     private static final String LAST_EVENT_ID = "Last-Event-ID";
 
     private static final long MAX_REVISION = 999_999_999_999_999_999L;
@@ -46,48 +53,127 @@ final class WatchStreams implements Endpoints {
     private static final List<String> PARAMETERS = List.of(
             "prefix", "prefix64", "key", "key64", "start", "start64", "end", "end64", "from-revision", "initial", "prev",
             "events");
-    private static final List<String> KNOWN =
-            ReadParameters.streamParametersAnd(Stream.concat(PARAMETERS.stream(), EventStreams.PARAMETERS.stream()).toList());
+    private static final String WATCHES = "watches";
+    private static final int MAX_WATCHES = 64;
+    private static final Pattern TARGET =
+            Pattern.compile("/v1/watch(\\?[!-~]*)?|/v1/(locks|elections)[!-~&&[^?]]+/watch");
+    /** The statuses that concern one watch. Any other refuses the whole stream, because another node may serve it. */
+    private static final Set<Integer> OWN_FAULTS = Set.of(400, 403, 404, 410);
+    private static final List<String> KNOWN = ReadParameters.streamParametersAnd(
+            Stream.of(PARAMETERS, List.of(WATCHES), EventStreams.PARAMETERS).flatMap(List::stream).toList());
 
     private final Watches watches;
     private final ReadBarrier reads;
     private final GuardedQueries queries;
     private final EventStreams streams;
+    private final EventStreams.OfQueues queues;
+    private final ProblemReplies problems;
     private final ReadOptions plain;
 
-    WatchStreams(Watches watches, ReadBarrier reads, GuardedQueries queries, EventStreams streams, KvProperties settings) {
+    WatchStreams(
+            Watches watches, ReadBarrier reads, GuardedQueries queries, EventStreams streams,
+            EventStreams.OfQueues queues, ProblemReplies problems, KvProperties settings) {
         this.watches = watches;
         this.reads = reads;
         this.queries = queries;
         this.streams = streams;
+        this.queues = queues;
+        this.problems = problems;
         this.plain = ReadOptions.local(settings);
     }
 
     @Override
     public List<Endpoint> endpoints() {
-        return List.of(Endpoint.of("/v1/watch", "GET", Access.to(Right.READ), this::watch));
+        return List.of(Endpoint.of(PATH, "GET", Access.to(Right.READ, Right.LOCK), this::watch));
     }
 
     private void watch(HttpServletRequest request, HttpServletResponse response) throws IOException {
         QueryParameters query = QueryParameters.parse(request.getQueryString(), KNOWN);
-        KeyWatch wanted = parse(request, query);
-        ReadOptions options = ReadParameters.of(query, plain);
-        KeyEvents out = new KeyEvents(request, response, wanted.previous());
-        watches.requireAllowed(wanted);
+        StreamOptions options = streams.options(query);
+        PendingReply.Step send;
+        if (query.text(WATCHES).isPresent()) {
+            List<String> targets = targets(query, request);
+            KeyEvents out = new KeyEvents(request, response, Previous.WITHOUT);
+            send = () -> sendAll(targets, options, out, request, response);
+        } else {
+            KeyWatch wanted = parse(query, lastEventId(request), options);
+            KeyEvents out = new KeyEvents(request, response, wanted.previous());
+            watches.requireAllowed(wanted);
+            send = () -> streams.send(open(wanted, watches.stream(options), out), request);
+        }
+        ReadOptions read = ReadParameters.of(query, plain);
         watches.requireInService();
-
-        Parking.after(request, reads.fresh(options), freshness -> {
+        Parking.after(request, reads.fresh(read), freshness -> {
             Replies.stamp(request, response, reads.view());
             Replies.label(response, freshness, queries.revision());
-            Watches.Opened<StreamEvents.OfKeys> opened = watches.open(wanted);
-            OptionalLong id = wanted.initial() ? OptionalLong.empty() : OptionalLong.of(opened.from() - 1);
-            streams.send(opened, out, id, request);
+            send.run();
         });
     }
 
-    private KeyWatch parse(HttpServletRequest request, QueryParameters query) {
+    private EventStreams.Watch<?> open(KeyWatch wanted, StreamMonitor stream, KeyEvents out) {
+        Watches.Opened<StreamEvents.OfKeys> opened = watches.open(wanted, stream);
+        OptionalLong id = wanted.initial() ? OptionalLong.empty() : OptionalLong.of(opened.from() - 1);
+        return new EventStreams.Watch<>(opened, out, id);
+    }
+
+    private static List<String> targets(QueryParameters query, HttpServletRequest request) {
+        query.requireAbsent("each of the 'watches' has its own", PARAMETERS.toArray(String[]::new));
+        if (lastEventId(request).isPresent()) {
+            throw QueryParameters.invalid(LAST_EVENT_ID + " cannot resume several watches. Give each a from-revision.");
+        }
+        List<String> targets = List.of(query.text(WATCHES).orElseThrow().split(" ", -1));
+        if (targets.size() > MAX_WATCHES) {
+            throw QueryParameters.invalid("The request has " + targets.size() + " watches, but a stream takes at most "
+                    + MAX_WATCHES + ". Open another stream.");
+        }
+        targets.stream().filter(TARGET.asMatchPredicate().negate()).findFirst().ifPresent(wrong -> {
+            throw QueryParameters.invalid("The query parameter 'watches' has '" + Excerpt.of(wrong) + "'. It must have"
+                    + " percent-encoded targets such as /v1/watch?prefix=a/ or /v1/locks/a/watch,"
+                    + " with one space between them.");
+        });
+        return targets;
+    }
+
+    /** Opens all watches before it sends anything, so that a node that is full can still refuse the request. */
+    private void sendAll(
+            List<String> targets, StreamOptions options, KeyEvents out, HttpServletRequest request,
+            HttpServletResponse response) throws IOException {
+        StreamMonitor stream = watches.stream(options);
+        stream.reportCatchUp();
+        List<PendingReply.Step> starts = new ArrayList<>();
+        for (String target : targets) {
+            int number = starts.size();
+            try {
+                EventStreams.Watch<?> watch;
+                if (target.startsWith(PATH)) {
+                    String query = target.substring(Math.min(target.length(), PATH.length() + 1));
+                    KeyWatch wanted = parse(QueryParameters.parse(query, PARAMETERS), OptionalLong.empty(), options);
+                    watch = open(wanted, stream, new KeyEvents(request, response, wanted.previous()));
+                } else {
+                    watch = queues.open(target, stream, request, response);
+                }
+                watch.out().number(number);
+                starts.add(() -> watch.start(reads.view()));
+            } catch (RuntimeException e) {
+                Problem problem =
+                        Refusals.problemOf(e).filter(own -> OWN_FAULTS.contains(own.status())).orElseThrow(() -> e);
+                starts.add(() -> {
+                    out.number(number);
+                    out.event("refused", OptionalLong.empty(), json -> problems.writeError(json, request, problem));
+                });
+            }
+        }
+        if (streams.begin(out, request)) {
+            for (PendingReply.Step start : starts) {
+                start.run();
+            }
+            out.flush();
+            Parking.drive(request, stream, () -> {});
+        }
+    }
+
+    private static KeyWatch parse(QueryParameters query, OptionalLong resumed, StreamOptions options) {
         KeySpan span = span(query);
-        OptionalLong resumed = lastEventId(request);
         long from = query.count("from-revision", 0, MAX_REVISION);
         boolean initial = query.flag("initial");
         if (initial && from > 0) {
@@ -99,7 +185,7 @@ final class WatchStreams implements Endpoints {
                 ? OptionalLong.of(resumed.getAsLong() + 1)
                 : from > 0 ? OptionalLong.of(from) : OptionalLong.empty();
         Previous previous = query.flag("prev") ? Previous.WITH : Previous.WITHOUT;
-        return new KeyWatch(span, first, initial && resumed.isEmpty(), previous, kinds(query), streams.options(query));
+        return new KeyWatch(span, first, initial && resumed.isEmpty(), previous, kinds(query), options);
     }
 
     private static OptionalLong lastEventId(HttpServletRequest request) {

@@ -1,12 +1,11 @@
 package io.canvass.kv.service.streams;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.OptionalLong;
 
 import io.canvass.kv.service.GuardedQueries;
-import io.canvass.kv.service.Waiting;
+import io.canvass.kv.service.streams.StreamMonitor.Step;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.model.RangeQuery;
 import io.canvass.kv.store.model.RevisionCompactedException;
@@ -16,13 +15,9 @@ import io.canvass.kv.watch.WatchGroup;
 import io.canvass.kv.watch.Watcher;
 
 /** Sends the existing keys of a range if the client asked for them, and then its changes. Not thread-safe. */
-final class KeyStream implements Waiting {
-    /** After this many bytes, a stream lets other streams take their turn. */
+final class KeyStream implements StreamMonitor.Source {
+    /** After this many bytes, a watch lets the others take their turn. */
     private static final long STEP_BYTES = 64L << 10;
-    /**
-     * A write that fails after this time was blocked, because the client did not read. A disconnect fails it at once.
-     */
-    private static final long BLOCKED_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final WatchGroup group;
     private final Watcher watcher;
@@ -30,48 +25,46 @@ final class KeyStream implements Waiting {
     private final StreamEvents.OfKeys out;
     private final StreamMonitor monitor;
 
-    /** The first page of existing keys, until it is sent. */
+    /** The first page of existing keys, if it was read at the start and is not sent yet. */
     private Optional<KvQueries.RangePage> first;
     /** The query for the next page of existing keys. Empty once all are sent. */
     private Optional<RangeQuery> unsent;
 
-    /** The existing keys: the query for them, and its first page. */
-    record Existing(RangeQuery query, KvQueries.RangePage first) {}
-
     KeyStream(
-            WatchGroup group, Watcher watcher, Optional<Existing> existing, GuardedQueries queries, StreamEvents.OfKeys out,
-            StreamMonitor monitor) {
+            WatchGroup group, Watcher watcher, Optional<RangeQuery> existing, Optional<KvQueries.RangePage> first,
+            GuardedQueries queries, StreamEvents.OfKeys out, StreamMonitor monitor) {
         this.group = group;
         this.watcher = watcher;
-        this.first = existing.map(Existing::first);
-        this.unsent = existing.map(keys -> keys.query().at(keys.first().revision()));
+        this.first = first;
+        this.unsent = existing;
         this.queries = queries;
         this.out = out;
         this.monitor = monitor;
     }
 
     @Override
-    public Optional<CompletableFuture<?>> advance() throws IOException {
-        long beganNanos = monitor.host.nanoTime();
+    public StreamEvents out() {
+        return out;
+    }
+
+    @Override
+    public OptionalLong progress() {
+        return unsent.isPresent() ? OptionalLong.empty() : OptionalLong.of(group.through(watcher));
+    }
+
+    @Override
+    public Step step() throws IOException {
         try {
             return unsent.isPresent() ? sendExisting() : follow();
         } catch (RevisionCompactedException e) {
             out.compacted(e.compactRevision());
-            out.flush();
-            return Optional.empty();
-        } catch (RuntimeException e) {
-            return monitor.failed(e);
-        } catch (IOException e) {
-            if (monitor.host.nanoTime() - beganNanos >= BLOCKED_NANOS) {
-                monitor.countLagging();
-            }
-            throw e;
+            return Step.END;
         }
     }
 
-    private Optional<CompletableFuture<?>> sendExisting() throws IOException {
-        if (monitor.mustEnd()) {
-            return Optional.empty();
+    private Step sendExisting() throws IOException {
+        if (monitor.isRevoked()) {
+            return Step.END;
         }
         RangeQuery query = unsent.orElseThrow();
         KvQueries.RangePage page = first.orElseGet(() -> queries.range(query));
@@ -83,14 +76,17 @@ final class KeyStream implements Waiting {
         if (unsent.isEmpty()) {
             out.synced(page.revision());
         }
-        return monitor.pause();
+        return Step.MORE;
     }
 
-    private Optional<CompletableFuture<?>> follow() throws IOException {
+    private Step follow() throws IOException {
         for (long bytes = 0; bytes < STEP_BYTES; ) {
             Delivery next = group.poll();
+            if (next instanceof Delivery.Idle) {
+                return Step.IDLE;
+            }
             if (monitor.isRevoked()) {
-                return Optional.empty();
+                return Step.END;
             }
             if (next instanceof Delivery.Events events) {
                 for (KvQueries.RevisionChanges revision : events.revisions()) {
@@ -99,27 +95,19 @@ final class KeyStream implements Waiting {
                 }
             } else if (next instanceof Delivery.Compacted(Watcher _, long compactRevision)) {
                 throw new RevisionCompactedException(group.through(watcher) + 1, compactRevision);
-            } else if (next instanceof Delivery.End end) {
-                return end(end);
-            }
-            if (monitor.mustEnd()) {
-                return Optional.empty();
-            }
-            monitor.sendProgressIfDue(group.through(watcher));
-            if (!(next instanceof Delivery.Events)) {
-                return next instanceof Delivery.Idle ? monitor.sleep() : monitor.pause();
+            } else {
+                return next instanceof Delivery.End end ? end(end) : Step.MORE;
             }
         }
-        return monitor.pause();
+        return Step.MORE;
     }
 
-    private Optional<CompletableFuture<?>> end(Delivery.End end) throws IOException {
+    private Step end(Delivery.End end) throws IOException {
         switch (end) {
             case COMPACTED -> out.compacted(queries.compactRevision());
             case REVOKED -> out.goodbye(StreamEvents.Goodbye.REVOKED);
             case SHUTDOWN, DAMAGED -> monitor.goodbye(end);
         }
-        out.flush();
-        return Optional.empty();
+        return Step.END;
     }
 }

@@ -2,13 +2,12 @@ package io.canvass.kv.service.streams;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.service.GuardedQueries;
-import io.canvass.kv.service.Waiting;
+import io.canvass.kv.service.streams.StreamMonitor.Step;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.watch.ChangeSignal;
 import io.canvass.kv.watch.WatchFilter;
@@ -17,7 +16,7 @@ import io.canvass.kv.watch.WatchFilter;
  * Sends the state of a lock or election, first immediately and then after each change. A slow client skips to the newest
  * state, so nothing is buffered for it. Not thread-safe.
  */
-final class QueueStream implements Waiting {
+final class QueueStream implements StreamMonitor.Source {
     /** Maximum number of waiters listed in an event. */
     private static final int SHOWN = 100;
 
@@ -42,28 +41,29 @@ final class QueueStream implements Waiting {
     }
 
     @Override
-    public Optional<CompletableFuture<?>> advance() throws IOException {
+    public StreamEvents out() {
+        return out;
+    }
+
+    @Override
+    public OptionalLong progress() {
+        return OptionalLong.of(shownRevision);
+    }
+
+    @Override
+    public Step step() throws IOException {
         changed |= signal.poll();
-        if (monitor.isRevoked()) {
-            return Optional.empty();
+        if (changed && monitor.isRevoked()) {
+            return Step.END;
         }
         if (signal.end().isPresent()) {
-            monitor.goodbye(signal.end().get());
-            return Optional.empty();
+            return monitor.goodbye(signal.end().get());
         }
         if (changed) {
-            try {
-                show(queries.lock(queue.space(), queue.name(), SHOWN));
-            } catch (RuntimeException e) {
-                return monitor.failed(e);
-            }
+            show(queries.lock(queue.space(), queue.name(), SHOWN));
             changed = false;
         }
-        if (monitor.mustEnd()) {
-            return Optional.empty();
-        }
-        monitor.sendProgressIfDue(shownRevision);
-        return monitor.sleep();
+        return Step.IDLE;
     }
 
     private void show(KvQueries.LockQueue now) throws IOException {

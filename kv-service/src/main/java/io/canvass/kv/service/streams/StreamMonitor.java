@@ -2,40 +2,73 @@ package io.canvass.kv.service.streams;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 import io.canvass.kv.service.ReadBarrier;
 import io.canvass.kv.service.Refusal;
 import io.canvass.kv.service.Wait;
+import io.canvass.kv.service.Waiting;
+import io.canvass.kv.service.Waits;
 import io.canvass.kv.service.streams.StreamEvents.Goodbye;
 import io.canvass.kv.store.model.DamagedStateException;
 import io.canvass.kv.watch.Delivery;
 import io.canvass.kv.watch.WatchHub;
 import io.canvass.raft.runtime.Host;
 
-/** Sends a stream's progress events, and decides when it sleeps and when it ends. Not thread-safe. */
-final class StreamMonitor {
-    /** The interval between checks for a leader, and between attempts to read on an overloaded node. */
-    private static final long LOOK_NANOS = Duration.ofSeconds(1).toNanos();
+/**
+ * One stream. It lets its watches take turns, sends their progress events, and decides when it sleeps and when it ends.
+ * The end of one watch ends the stream. Not thread-safe.
+ */
+public final class StreamMonitor implements Waiting {
+    /** The interval between attempts to read on an overloaded node. */
+    private static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();
+    /** A write that fails after this time was blocked, because the client did not read. A disconnect is faster. */
+    private static final long BLOCKED_NANOS = Duration.ofSeconds(1).toNanos();
     private static final Optional<CompletableFuture<?>> AT_ONCE = Optional.of(CompletableFuture.completedFuture(true));
 
-    final Host host;
-    private final StreamEvents out;
+    final Wait wait;
+    private final Host host;
     private final Watches.StreamOptions options;
-    private final Wait wait;
     private final ReadBarrier reads;
     private final WatchHub hub;
     private final long leaderlessNanos;
-    private long progressNanos;
-    private long leaderSeenNanos;
+    private final List<Source> sources = new ArrayList<>(1);
+    private int turn;
+    private boolean owesProgress;
+    private volatile long progressNanos;
+    private volatile long leaderSeenNanos;
+    // Used while the watches are opened.
+    int keyWatches;
+    boolean lacksLeader;
+
+    enum Step {
+        MORE,
+        IDLE,
+        OVERLOADED,
+        END
+    }
+
+    /** One watch of the stream. */
+    interface Source {
+        StreamEvents out();
+
+        /** Sends a limited part of what is due. */
+        Step step() throws IOException;
+
+        /** The revision up to which all events have been written; empty if there is none yet. */
+        OptionalLong progress();
+    }
 
     /** @param leaderless how long a stream that requires a leader continues without one */
     StreamMonitor(
-            Host host, StreamEvents out, Watches.StreamOptions options, Wait wait, ReadBarrier reads, WatchHub hub,
-            Duration leaderless) {
+            Host host, Watches.StreamOptions options, Wait wait, ReadBarrier reads, WatchHub hub, Duration leaderless) {
         this.host = host;
-        this.out = out;
         this.options = options;
         this.wait = wait;
         this.reads = reads;
@@ -43,9 +76,76 @@ final class StreamMonitor {
         this.leaderlessNanos = leaderless.toNanos();
         this.progressNanos = host.nanoTime();
         this.leaderSeenNanos = progressNanos;
+        wait.wakeWhen(() -> hasLostLeader() || isProgressDue());
     }
 
-    /** Returns true, after telling the client, if the caller has lost its right. Check this before each event. */
+    /** The first progress is sent as soon as the watches have caught up. A client may then replace its stream. */
+    public void reportCatchUp() {
+        owesProgress = true;
+    }
+
+    StreamMonitor add(Source source) {
+        sources.add(source);
+        return this;
+    }
+
+    @Override
+    public Optional<CompletableFuture<?>> advance() throws IOException {
+        long beganNanos = host.nanoTime();
+        try {
+            return sources.isEmpty() ? Optional.empty() : takeTurns();
+        } catch (IOException e) {
+            if (host.nanoTime() - beganNanos >= BLOCKED_NANOS) {
+                hub.countLagging();
+            }
+            throw e;
+        }
+    }
+
+    private Optional<CompletableFuture<?>> takeTurns() throws IOException {
+        Set<Step> steps = EnumSet.noneOf(Step.class);
+        for (int i = 0; i < sources.size() && !steps.contains(Step.MORE) && !steps.contains(Step.END); i++) {
+            steps.add(step(sources.get(turn)));
+            turn = (turn + 1) % sources.size();
+        }
+        if (steps.contains(Step.END) || mustEnd()) {
+            out().flush();
+            return Optional.empty();
+        }
+        boolean caughtUp = owesProgress && !steps.contains(Step.MORE);
+        if (!steps.contains(Step.OVERLOADED) && (caughtUp || isProgressDue())) {
+            sendProgress();
+        }
+        out().flush();
+        if (steps.contains(Step.MORE)) {
+            return AT_ONCE;
+        }
+        if (steps.contains(Step.OVERLOADED)) {
+            return Optional.of(wait.sleep(RETRY_NANOS));
+        }
+        long interval = options.progressInterval().toNanos();
+        return Optional.of(hasOwnTimer() ? wait.sleep(progressNanos + interval - host.nanoTime()) : wait.sleep());
+    }
+
+    /** A failed read may be the first to notice a lost right or damage, which ends the stream as usual. */
+    private Step step(Source source) throws IOException {
+        try {
+            return source.step();
+        } catch (DamagedStateException e) {
+            return goodbye(Goodbye.DAMAGED);
+        } catch (RuntimeException e) {
+            Refusal refusal = Refusal.from(e)
+                    .filter(known -> known.isDenial() || known.kind() == Refusal.Kind.OVERLOADED)
+                    .orElseThrow(() -> e);
+            return refusal.isDenial() ? goodbye(Goodbye.REVOKED) : Step.OVERLOADED;
+        }
+    }
+
+    private StreamEvents out() {
+        return sources.getFirst().out();
+    }
+
+    /** Returns true, after telling the client, if the caller has lost a right. Check this before each event. */
     boolean isRevoked() throws IOException {
         if (wait.isAllowed()) {
             return false;
@@ -55,7 +155,7 @@ final class StreamMonitor {
     }
 
     /** Returns true, after telling the client, if the stream must end. */
-    boolean mustEnd() throws IOException {
+    private boolean mustEnd() throws IOException {
         Optional<Wait.End> end = wait.end();
         if (end.isPresent()) {
             switch (end.get()) {
@@ -67,69 +167,52 @@ final class StreamMonitor {
             }
             return true;
         }
+        if (hasLostLeader()) {
+            goodbye(Goodbye.LEADER_LOST);
+            return true;
+        }
+        return false;
+    }
+
+    private boolean hasLostLeader() {
         long now = host.nanoTime();
         if (!options.requireLeader() || !reads.view().leaderId().isEmpty()) {
             leaderSeenNanos = now;
         }
-        if (now - leaderSeenNanos < leaderlessNanos) {
-            return false;
+        return now - leaderSeenNanos >= leaderlessNanos;
+    }
+
+    /** Other streams are woken by the node's check of all waits. */
+    private boolean hasOwnTimer() {
+        return options.progressInterval().toNanos() < 2 * Waits.CHECK_NANOS;
+    }
+
+    /** Without a timer, progress is due at the nearest check. */
+    private boolean isProgressDue() {
+        long early = hasOwnTimer() ? 0 : Waits.CHECK_NANOS / 2;
+        return host.nanoTime() - progressNanos >= options.progressInterval().toNanos() - early;
+    }
+
+    private void sendProgress() throws IOException {
+        progressNanos = host.nanoTime();
+        owesProgress = false;
+        for (Source source : sources) {
+            OptionalLong revision = source.progress();
+            if (revision.isPresent()) {
+                source.out().progress(revision.getAsLong());
+            }
         }
-        goodbye(Goodbye.LEADER_LOST);
-        return true;
     }
 
-    /** @param revision the revision up to which all events have been written */
-    void sendProgressIfDue(long revision) throws IOException {
-        long now = host.nanoTime();
-        if (now - progressNanos >= options.progressInterval().toNanos()) {
-            progressNanos = now;
-            out.progress(revision);
-            out.flush();
-        }
+    Step goodbye(Delivery.End end) throws IOException {
+        return goodbye(end == Delivery.End.DAMAGED ? Goodbye.DAMAGED : Goodbye.SHUTDOWN);
     }
 
-    /** Sleeps until there is a change, or until a progress event or a check for a leader is due. */
-    Optional<CompletableFuture<?>> sleep() throws IOException {
-        out.flush();
-        long nanos = progressNanos + options.progressInterval().toNanos() - host.nanoTime();
-        return Optional.of(wait.sleep(options.requireLeader() ? Math.min(nanos, Math.min(LOOK_NANOS, leaderlessNanos)) : nanos));
-    }
-
-    /** Lets other streams take their turn. */
-    Optional<CompletableFuture<?>> pause() throws IOException {
-        out.flush();
-        return AT_ONCE;
-    }
-
-    /**
-     * Handles a failed read. It may be the first to notice a lost right or damage, which ends the stream as usual. An
-     * overloaded node tries again later. Any other failure is thrown.
-     */
-    Optional<CompletableFuture<?>> failed(RuntimeException failure) throws IOException {
-        if (failure instanceof DamagedStateException || Refusal.from(failure).filter(Refusal::isDenial).isPresent()) {
-            goodbye(failure instanceof DamagedStateException ? Goodbye.DAMAGED : Goodbye.REVOKED);
-            return Optional.empty();
-        }
-        if (Refusal.from(failure).filter(refusal -> refusal.kind() == Refusal.Kind.OVERLOADED).isEmpty()) {
-            throw failure;
-        }
-        out.flush();
-        return mustEnd() ? Optional.empty() : Optional.of(wait.sleep(LOOK_NANOS));
-    }
-
-    void countLagging() {
-        hub.countLagging();
-    }
-
-    void goodbye(Delivery.End end) throws IOException {
-        goodbye(end == Delivery.End.DAMAGED ? Goodbye.DAMAGED : Goodbye.SHUTDOWN);
-    }
-
-    private void goodbye(Goodbye reason) throws IOException {
+    private Step goodbye(Goodbye reason) throws IOException {
         if (reason != Goodbye.SHUTDOWN && reason != Goodbye.DAMAGED) {
             hub.countGoodbye(reason);
         }
-        out.goodbye(reason);
-        out.flush();
+        out().goodbye(reason);
+        return Step.END;
     }
 }

@@ -65,10 +65,10 @@ public final class Watches {
     }
 
     /**
-     * A stream that is admitted but has sent nothing.
+     * A watch that is admitted but has sent nothing.
      *
      * @param from the first revision whose changes it sends
-     * @param start returns the stream's steps; call it at most once
+     * @param start adds the watch to its stream, and returns the stream's steps; call it at most once
      */
     public record Opened<E extends StreamEvents>(long from, Function<E, Waiting> start) {}
 
@@ -99,27 +99,45 @@ public final class Watches {
         waits.requireInService();
     }
 
+    /** Begins a stream without watches. */
+    public StreamMonitor stream(StreamOptions options) {
+        return new StreamMonitor(host, options, waits.begin(), reads, hub, leaderless);
+    }
+
     /** Opens a stream of keys. Pass the read barrier first. */
     public Opened<StreamEvents.OfKeys> open(KeyWatch wanted) {
+        return open(wanted, stream(wanted.options()));
+    }
+
+    /** Opens one of a stream's watches. */
+    public Opened<StreamEvents.OfKeys> open(KeyWatch wanted, StreamMonitor stream) {
         requireAllowed(wanted);
-        requireReached(wanted.from());
+        requireReached(wanted.from(), stream);
         Admitted request = Admitted.current().orElseThrow();
         try {
-            // Check the limit before reading the first page, to keep refusals cheap.
-            hub.requireRoom();
+            boolean isFirst = stream.keyWatches == 0;
+            if (isFirst) {
+                // Check the limit before reading the first page, to keep refusals cheap.
+                hub.requireRoom();
+            }
             RangeQuery all = RangeQuery.of(wanted.span(), PAGE_ITEMS, PAGE_BYTES);
-            Optional<KeyStream.Existing> existing =
-                    wanted.initial() ? Optional.of(new KeyStream.Existing(all, queries.range(all))) : Optional.empty();
-            long from = wanted.from().orElse(existing.map(keys -> keys.first().revision()).orElseGet(queries::revision) + 1);
+            // The request has memory for one page.
+            Optional<KvQueries.RangePage> first =
+                    wanted.initial() && isFirst ? Optional.of(queries.range(all)) : Optional.empty();
+            long from = wanted.from().orElse(first.map(KvQueries.RangePage::revision).orElseGet(queries::revision) + 1);
             if (!wanted.initial()) {
                 hub.requireHistory(from);
             }
-            Wait wait = waits.begin(RequiredPermission.on(Right.READ, wanted.span()));
-            WatchGroup group = hub.group(WatchGroup.Mode.SINGLE, new Meter(request), wait::wake);
+            Optional<RangeQuery> existing = wanted.initial() ? Optional.of(all.at(from - 1)) : Optional.empty();
+            Meter meter = new Meter(request, stream.keyWatches % WatchGroup.WATCHERS_PER_PLACE == 0);
+            WatchGroup group = hub.group(WatchGroup.Mode.SINGLE, meter, stream.wait::wake);
             Watcher watcher = group.add(0, new Watcher.Options(wanted.span(), from, wanted.kinds(), wanted.previous()), 0).watcher();
             // Closing waits for the hub and for a poll, which may be reading the disk.
             request.onClose(() -> host.execute(group::close));
-            return new Opened<>(from, out -> new KeyStream(group, watcher, existing, queries, out, monitor(out, wanted.options(), wait)));
+            stream.keyWatches++;
+            stream.wait.require(RequiredPermission.on(Right.READ, wanted.span()));
+            return new Opened<>(
+                    from, out -> stream.add(new KeyStream(group, watcher, existing, first, queries, out, stream)));
         } catch (RevisionCompactedException e) {
             throw Refusal.of(Refusal.Kind.REVISION_COMPACTED, "Revision " + e.revision() + " has been compacted; the history"
                             + " begins at revision " + e.compactRevision() + ". Nothing was sent. Start again with initial=true.")
@@ -129,19 +147,19 @@ public final class Watches {
         }
     }
 
-    /** Opens a stream of one lock or election. */
-    public Opened<StreamEvents.OfQueue> open(WatchFilter.Queue queue, StreamOptions options) {
+    /** Opens a stream's watch of one lock or election. */
+    public Opened<StreamEvents.OfQueue> open(WatchFilter.Queue queue, StreamMonitor stream) {
         RequiredPermission need = RequiredPermission.on(Right.LOCK, queue.name());
         security.requireCurrent(need);
         reads.awaitFreshness(Consistency.LOCAL);
-        KeyPoll.Subscribed to;
         try {
-            to = subscribe(queue, need);
+            ChangeSignal signal = subscribe(queue, stream.wait).signal();
+            stream.wait.require(need);
+            return new Opened<>(
+                    queries.revision(), out -> stream.add(new QueueStream(queue, signal, queries, out, stream)));
         } catch (WatchRefusedException e) {
             throw refusal(e);
         }
-        return new Opened<>(
-                queries.revision(), out -> new QueueStream(queue, to.signal(), queries, out, monitor(out, options, to.sleeper())));
     }
 
     /**
@@ -156,7 +174,8 @@ public final class Watches {
     /** Empty if the node is stopping. */
     Optional<KeyPoll.Subscribed> subscribe(Bytes key) {
         try {
-            return Optional.of(subscribe(new WatchFilter.Key(key), RequiredPermission.on(Right.READ, key)));
+            Wait wait = waits.begin(RequiredPermission.on(Right.READ, key));
+            return Optional.of(subscribe(new WatchFilter.Key(key), wait));
         } catch (WatchRefusedException e) {
             if (e.why() == WatchRefusedException.Why.TOO_MANY) {
                 throw refusal(e);
@@ -165,28 +184,24 @@ public final class Watches {
         }
     }
 
-    private KeyPoll.Subscribed subscribe(WatchFilter filter, RequiredPermission need) {
-        Wait wait = waits.begin(need);
+    private KeyPoll.Subscribed subscribe(WatchFilter filter, Wait wait) {
         ChangeSignal signal = hub.changeSignal(filter, wait::wake);
         Admitted.current().orElseThrow().onClose(signal::close);
         return new KeyPoll.Subscribed(signal, wait);
-    }
-
-    private StreamMonitor monitor(StreamEvents out, StreamOptions options, Wait wait) {
-        return new StreamMonitor(host, out, options, wait, reads, hub, leaderless);
     }
 
     /**
      * Refuses a start revision that the cluster has not reached. This node may just be behind, so it checks with the leader.
      * Without a leader, the stream starts and waits.
      */
-    private void requireReached(OptionalLong from) {
-        if (from.isEmpty() || from.getAsLong() <= queries.revision() + 1) {
+    private void requireReached(OptionalLong from, StreamMonitor stream) {
+        if (from.isEmpty() || stream.lacksLeader || from.getAsLong() <= queries.revision() + 1) {
             return;
         }
         try {
             reads.awaitFreshness(Consistency.LINEARIZABLE);
         } catch (Refusal e) {
+            stream.lacksLeader = true;
             return;
         }
         long revision = queries.revision();
@@ -209,7 +224,7 @@ public final class Watches {
     }
 
     /** Counts what a watch is sending as its request's result. */
-    private record Meter(Admitted request) implements WatchGroup.Meter {
+    private record Meter(Admitted request, boolean takesPlaces) implements WatchGroup.Meter {
         @Override
         public KvQueries.FeedPage read(Supplier<KvQueries.FeedPage> page) {
             return request.scan(page, WatchGroup::heapOf);
