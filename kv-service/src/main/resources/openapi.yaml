@@ -1248,8 +1248,8 @@ paths:
         - name: watches
           in: query
           description: >-
-            Instead of the parameters above, up to 64 targets such as /v1/watch?prefix=a/ or /v1/locks/a/watch, separated
-            by spaces. Each event has the position of its target in the field watch.
+            Instead of the parameters above, up to 64 targets such as /v1/watch?prefix=a/ or /v1/locks/a/watch,
+            separated by spaces. Each event has the position of its target in the field watch.
           schema: {type: string}
         - {$ref: '#/components/parameters/require-leader'}
         - {$ref: '#/components/parameters/progress'}

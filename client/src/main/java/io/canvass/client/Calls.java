@@ -16,7 +16,6 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
@@ -32,7 +31,7 @@ final class Calls implements AutoCloseable {
     private final DirectSockets sockets;
     private final Lanes lanes = new Lanes(this::execute);
     private final Probes probes = new Probes(this);
-    private final AtomicInteger watchesInOutage = new AtomicInteger();
+    private final WatchGroups watches = new WatchGroups(this);
     private volatile Optional<String> cluster = Optional.empty();
     private final CallObserver observer;
     /** An idle client has no worker between its renewals. */
@@ -206,9 +205,8 @@ final class Calls implements AutoCloseable {
         return probes;
     }
 
-    /** An outage is logged once, however many watches it affects. */
-    AtomicInteger watchesInOutage() {
-        return watchesInOutage;
+    WatchGroups watches() {
+        return watches;
     }
 
     Nodes nodes() {

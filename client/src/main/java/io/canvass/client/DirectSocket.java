@@ -100,6 +100,12 @@ final class DirectSocket {
         return awaitsReply;
     }
 
+    /** Sends the connection's last request, and returns when its response has begun. */
+    WatchStream.Response stream(byte[] request) throws IOException {
+        out.write(request);
+        return in.stream();
+    }
+
     boolean isReusable() {
         return in.isReusable();
     }

@@ -1,9 +1,8 @@
 package io.canvass.client;
 
-import java.io.IOException;
 import java.util.Optional;
 
-/** The position of a {@link Watch}, and the meaning of its events. Except for {@link #revision}, only the watch's thread uses it. */
+/** The position of a {@link Watch}, and the meaning of its events. The thread of its group uses it. */
 interface Feed {
     long UNKNOWN = -1;
 
@@ -16,12 +15,15 @@ interface Feed {
      * @param cluster empty if the response does not name it
      * @throws CanvassException if the position is not valid in that cluster
      */
-    void accepted(Optional<String> cluster) throws IOException;
+    void accepted(Optional<String> cluster);
 
-    /** @throws IOException if the stream should be resumed */
-    void take(String kind, JsonObject event) throws IOException;
+    /** Takes an event, and leaves anything that may block to {@link Watch#deliver}. */
+    void take(String kind, JsonObject event, Watch watch);
 
-    /** Whether the listener has received all that it is promised before the watch's start returns. */
+    /** Whether a new stream would have to repeat events. */
+    boolean isLoading();
+
+    /** Whether all has arrived that the listener is promised before the watch's start returns. Thread-safe. */
     boolean hasBegun();
 
     /**

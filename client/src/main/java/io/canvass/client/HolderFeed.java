@@ -1,6 +1,5 @@
 package io.canvass.client;
 
-import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -10,13 +9,17 @@ import java.util.function.Supplier;
  * therefore only causes a linearizable read. Nothing depends on a revision, so the watch also follows a replaced cluster.
  */
 final class HolderFeed implements Feed {
+    private static final long RETRY_MILLIS = 500;
+
     private final String path;
     private final String member;
     private final Supplier<Optional<String>> read;
     private final HolderListener listener;
+    private long revision = UNKNOWN;
+    private volatile boolean begun;
+    // Used only by the watch's deliveries.
     private Optional<String> reported = Optional.empty();
-    private boolean begun;
-    private volatile long revision = UNKNOWN;
+    private boolean retrying;
 
     /** @param member the field that names the holder */
     HolderFeed(String path, String member, Supplier<Optional<String>> read, HolderListener listener) {
@@ -45,37 +48,47 @@ final class HolderFeed implements Feed {
     }
 
     @Override
-    public void accepted(Optional<String> cluster) throws IOException {
-        report();
-    }
+    public void accepted(Optional<String> cluster) {}
 
     @Override
-    public void take(String kind, JsonObject event) throws IOException {
+    public void take(String kind, JsonObject event, Watch watch) {
         if (kind.equals("change")) {
-            if (!event.object("holder").flatMap(holder -> holder.string(member)).equals(reported)) {
-                report();
-            }
             revision = event.number("revision");
+            Optional<String> shown = event.object("holder").flatMap(holder -> holder.string(member));
+            watch.deliver(() -> {
+                if (!retrying && !(begun && shown.equals(reported))) {
+                    report(watch);
+                }
+            });
         }
     }
 
-    private void report() throws IOException {
+    private void report(Watch watch) {
         Optional<String> holder;
         try {
             holder = read.get();
+            retrying = false;
         } catch (CanvassException e) {
             // After a refused token, the watch's next request decides whether it ends.
-            if (e instanceof UnavailableException || e.getCause() instanceof ForeignResponseException
-                    || (begun && Tokens.isCauseOf(e))) {
-                throw new IOException(e);
+            retrying = e instanceof UnavailableException || e.getCause() instanceof ForeignResponseException
+                    || (begun && Tokens.isCauseOf(e));
+            if (!retrying) {
+                throw e;
             }
-            throw e;
+            watch.deliverAfter(RETRY_MILLIS, () -> report(watch));
+            return;
         }
         if (!begun || !holder.equals(reported)) {
             listener.changed(holder);
         }
         reported = holder;
         begun = true;
+        watch.begin();
+    }
+
+    @Override
+    public boolean isLoading() {
+        return false;
     }
 
     @Override

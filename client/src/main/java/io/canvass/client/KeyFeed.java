@@ -12,10 +12,10 @@ final class KeyFeed implements Feed {
     /** Collects the changes of a large revision, which arrive in several events. */
     private final List<Change> parts = new ArrayList<>();
     private final List<Entry> previous = new ArrayList<>();
-    /** The last revision that was reported completely. */
-    private volatile long revision;
+    /** The last revision that has arrived completely. */
+    private long revision;
     private Optional<String> cluster;
-    private boolean begun;
+    private volatile boolean begun;
 
     /** @param current the cluster that answered the client last */
     KeyFeed(WatchTarget target, WatchListener listener, Optional<String> current) {
@@ -27,10 +27,9 @@ final class KeyFeed implements Feed {
 
     @Override
     public Request request() {
-        // A node without a majority refuses a linearizable start, so an accepted watch is current.
-        Request request = target.request().query("consistency", "linearizable").expecting(cluster);
+        Request request = target.request().expecting(cluster);
         if (revision != UNKNOWN) {
-            return request.header("Last-Event-ID", Long.toString(revision));
+            return request.query("from-revision", revision + 1);
         }
         return target.hasInitial() ? request.query("initial", "true") : request;
     }
@@ -58,7 +57,7 @@ final class KeyFeed implements Feed {
     }
 
     @Override
-    public void take(String kind, JsonObject event) {
+    public void take(String kind, JsonObject event, Watch watch) {
         long at = event.number("revision");
         switch (kind) {
             case "connected" -> {
@@ -69,12 +68,13 @@ final class KeyFeed implements Feed {
             }
             case "item" -> initial.add(Entry.of(event, at));
             case "synced" -> {
-                listener.initial(List.copyOf(initial), at);
+                List<Entry> entries = List.copyOf(initial);
+                watch.deliver(() -> listener.initial(entries, at));
                 initial.clear();
                 revision = at;
                 begun = true;
             }
-            case "change" -> change(at, event);
+            case "change" -> change(at, event, watch);
             case "progress" -> revision = at;
             case "compacted" -> throw new RevisionCompactedException(
                     "revision-compacted",
@@ -86,20 +86,27 @@ final class KeyFeed implements Feed {
         }
     }
 
-    private void change(long at, JsonObject event) {
+    private void change(long at, JsonObject event, Watch watch) {
         for (JsonObject change : event.objects("changes")) {
             parts.add(Change.of(change, at));
             change.object("prev").ifPresent(entry -> previous.add(Entry.of(entry, 0)));
         }
         if (!event.isTrue("more")) {
             if (!previous.isEmpty()) {
-                listener.previous(at, List.copyOf(previous));
+                List<Entry> replaced = List.copyOf(previous);
+                watch.deliver(() -> listener.previous(at, replaced));
                 previous.clear();
             }
-            listener.changed(at, List.copyOf(parts));
+            List<Change> changes = List.copyOf(parts);
+            watch.deliver(() -> listener.changed(at, changes));
             parts.clear();
             revision = at;
         }
+    }
+
+    @Override
+    public boolean isLoading() {
+        return (revision == UNKNOWN && target.hasInitial()) || !parts.isEmpty();
     }
 
     @Override

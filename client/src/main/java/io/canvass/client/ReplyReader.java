@@ -53,6 +53,50 @@ final class ReplyReader {
         return new Reply(status, headers, !wanted || status == 204 || status == 304 ? new byte[0] : body(headers));
     }
 
+    /** Blocks until the headers have arrived. The body is read as it comes. */
+    WatchStream.Response stream() throws IOException {
+        int status;
+        HttpHeaders headers;
+        do {
+            status = status();
+            headers = headers();
+        } while (status < 200);
+        boolean chunked = headers.firstValue("Transfer-Encoding").isPresent();
+        Optional<String> declared = headers.firstValue("Content-Length");
+        long length = chunked ? 0 : declared.isPresent() ? number(declared.get(), 10) : Long.MAX_VALUE;
+        return new WatchStream.Response(status, headers, new InputStream() {
+            private long left = length;
+            private boolean moreChunks = chunked;
+            private boolean inChunk;
+
+            @Override
+            public int read() throws IOException {
+                byte[] one = new byte[1];
+                return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+            }
+
+            @Override
+            public int read(byte[] target, int offset, int wanted) throws IOException {
+                if (left == 0 && moreChunks) {
+                    if (inChunk && !line().isEmpty()) {
+                        throw new ProtocolException("A chunk of the response is longer than announced");
+                    }
+                    left = chunkSize();
+                    inChunk = true;
+                    moreChunks = left > 0;
+                }
+                if (left == 0 || !hasInput()) {
+                    return -1;
+                }
+                int taken = (int) Math.min(left, Math.min(wanted, limit - position));
+                System.arraycopy(buffer, position, target, offset, taken);
+                position += taken;
+                left -= taken;
+                return taken;
+            }
+        });
+    }
+
     /** Whether another request may follow the response that was just read. */
     boolean isReusable() {
         return persistent && position == limit;

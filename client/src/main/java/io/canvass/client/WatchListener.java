@@ -3,7 +3,7 @@ package io.canvass.client;
 import java.util.List;
 import java.util.Optional;
 
-/** Receives the events of a {@link Watch}, one at a time, on the watch's thread. */
+/** Receives the events of a {@link Watch}, one at a time, on the client's threads. */
 public interface WatchListener {
     /**
      * Receives the existing keys, if the watch requested them. Called at the start, and again if compaction caused the watch to
@@ -21,7 +21,7 @@ public interface WatchListener {
     void changed(long revision, List<Change> changes);
 
     /**
-     * Called whenever a node has accepted the watch, before the events from that node.
+     * Called when a node has accepted the watch, at first and after each interruption, before its events.
      *
      * @param clusterId see {@link CanvassClient#clusterId}
      */

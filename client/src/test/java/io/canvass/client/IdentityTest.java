@@ -81,12 +81,13 @@ class IdentityTest {
     }
 
     private void stream(HttpExchange exchange) throws IOException {
-        String last = exchange.getRequestHeaders().getFirst("Last-Event-ID");
-        if (last != null && Long.parseLong(last) > revision) {
+        String from = exchange.getRequestURI().getQuery().replaceFirst(".*from-revision=([0-9]+).*|.*", "$1");
+        if (!from.isEmpty() && Long.parseLong(from) > revision + 1) {
             FakeNode.answers(400, "{\"type\":\"/problems/revision-in-future\"}").answer(exchange);
             return;
         }
-        String event = last != null ? "change" : exchange.getRequestURI().getQuery().contains("initial") ? "synced" : "progress";
+        boolean initial = exchange.getRequestURI().getQuery().contains("initial");
+        String event = !from.isEmpty() ? "change" : initial ? "synced" : "progress";
         FakeNode.streams("{\"event\":\"connected\"}\n{\"event\":\"" + event + "\",\"revision\":" + revision + "}\n").answer(exchange);
         streams.add(exchange);
     }

@@ -181,7 +181,13 @@ class TokenChangeTest {
             default -> new Tokens.Fixed("fixed");
         };
         AtomicBoolean first = new AtomicBoolean(true);
-        try (FakeNode node = new FakeNode(exchange -> (late.get() ? DENIES : brief).answer(exchange));
+        try (FakeNode node = new FakeNode(exchange -> {
+                    boolean denied = late.get();
+                    if (first.getAndSet(false)) {
+                        late.set(true);
+                    }
+                    (denied ? DENIES : brief).answer(exchange);
+                });
                 CanvassClient client = client(node, token)) {
             client.watch("a", new WatchListener() {
                 @Override
@@ -189,7 +195,6 @@ class TokenChangeTest {
 
                 @Override
                 public void connected(Optional<String> cluster) {
-                    late.set(first.getAndSet(false));
                     events.add("connected");
                 }
 

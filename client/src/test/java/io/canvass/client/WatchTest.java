@@ -2,12 +2,14 @@ package io.canvass.client;
 
 import java.io.IOException;
 import java.net.URI;
+import java.net.http.HttpClient;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -27,6 +29,7 @@ class WatchTest {
     private static final String CHANGE = "{\"event\":\"change\",\"revision\":5,\"changes\":[{\"type\":\"put\",\"key\":\"k\",\"value\":\"v\"}]}\n";
 
     private final BlockingQueue<String> seen = new LinkedBlockingQueue<>();
+    private final List<String> queries = new CopyOnWriteArrayList<>();
 
     private static void send(HttpExchange exchange, String text) throws IOException {
         exchange.sendResponseHeaders(200, 0);
@@ -85,6 +88,7 @@ class WatchTest {
     void aConnectionThatBreaksWithinAnEventIsResumed() throws Exception {
         AtomicInteger connections = new AtomicInteger();
         try (FakeNode node = new FakeNode(exchange -> {
+                    queries.add(exchange.getRequestURI().getQuery());
                     if (connections.incrementAndGet() == 1) {
                         send(exchange, CONNECTED + CHANGE.substring(0, 30));
                         exchange.close();
@@ -95,7 +99,7 @@ class WatchTest {
                 CanvassClient client = patient(node);
                 Watch watch = client.watch("k", listener(() -> {}))) {
             assertThat(next()).isEqualTo("changed 5");
-            assertThat(node.requests().get(1).getFirst("Last-Event-ID")).isEqualTo("4");
+            assertThat(queries.get(1)).contains("from-revision=5");
             assertThat(watch.revision()).isBetween(4L, 5L);
         }
     }
@@ -116,12 +120,12 @@ class WatchTest {
     @Test
     void aWatchOfOneKeyBeginsAfterARevision() throws Exception {
         try (FakeNode node = new FakeNode(exchange -> {
-                    seen.add(exchange.getRequestURI().getQuery() + " " + exchange.getRequestHeaders().getFirst("Last-Event-ID"));
+                    seen.add(exchange.getRequestURI().getQuery());
                     send(exchange, CONNECTED + CHANGE);
                 });
                 CanvassClient client = patient(node)) {
             client.watch(WatchTarget.key("k").after(4), listener(() -> {}));
-            assertThat(next()).startsWith("key64=aw&").endsWith(" 4");
+            assertThat(next()).startsWith("key64=aw&from-revision=5&");
             assertThat(next()).isEqualTo("changed 5");
         }
     }
@@ -155,6 +159,7 @@ class WatchTest {
     @Test
     void anOutageIsReportedAndLoggedOnce() throws Exception {
         AtomicInteger connections = new AtomicInteger();
+        List<String> logged = new CopyOnWriteArrayList<>();
         Logger log = Logger.getLogger(Watch.class.getName());
         try (FakeNode node = new FakeNode(exchange -> {
                     int number = connections.incrementAndGet();
@@ -165,7 +170,7 @@ class WatchTest {
                     }
                 });
                 CanvassClient client = patient(node)) {
-            log.setFilter(line -> line.getMessage().contains(node.url()) && !seen.add(line.getLevel().getName()));
+            log.setFilter(line -> line.getMessage().contains(node.url()) && !logged.add(line.getLevel().getName()));
             client.watch("k", new WatchListener() {
                 @Override
                 public void connected(Optional<String> clusterId) {
@@ -182,8 +187,9 @@ class WatchTest {
                     seen.add("changed");
                 }
             });
-            assertThat(List.of(next(), next(), next(), next(), next(), next()))
-                    .containsExactly("connected", "WARNING", "disconnected", "INFO", "connected", "changed");
+            assertThat(List.of(next(), next(), next(), next()))
+                    .containsExactly("connected", "disconnected", "connected", "changed");
+            assertThat(logged).containsExactly("WARNING", "INFO");
         } finally {
             log.setFilter(null);
         }
@@ -197,12 +203,49 @@ class WatchTest {
                     if (exchange.getRequestURI().getPath().equals("/v1/elections/e/watch")) {
                         send(exchange, CONNECTED + holder.replace("%s", "a") + holder.replace("%s", "b") + holder.replace("%s", "c"));
                     } else {
-                        FakeNode.answers(200, reads.incrementAndGet() <= 2 ? "{\"candidate\":\"b\"}" : "{\"candidate\":\"c\"}").answer(exchange);
+                        String name = reads.incrementAndGet() == 1 ? "b" : "c";
+                        FakeNode.answers(200, "{\"candidate\":\"" + name + "\"}").answer(exchange);
                     }
                 });
                 CanvassClient client = patient(node)) {
             client.election("e").watchHolder(leader -> seen.add(leader.orElse("")));
             assertThat(List.of(next(), next())).containsExactly("b", "c");
+        }
+    }
+
+    @Test
+    void aFullNodeIsLeftAloneForTheTimeThatItAsks() throws InterruptedException {
+        AtomicInteger requests = new AtomicInteger();
+        try (FakeNode node = new FakeNode(exchange -> {
+                    exchange.getResponseHeaders().set("Retry-After", "5");
+                    (requests.incrementAndGet() <= 3 ? FakeNode.answers(429, "{}") : FakeNode.streams(CONNECTED))
+                            .answer(exchange);
+                });
+                CanvassClient client = new CanvassClient(new Calls(
+                        HttpClient.newBuilder(), new Nodes(List.of(node.url()), Duration.ofHours(1)), () -> "",
+                        Duration.ofHours(1), CallObserver.NONE, millis -> {
+                            seen.add("pause " + millis);
+                            return 0;
+                        }))) {
+            client.watch("k", listener(() -> {}));
+            assertThat(next()).isEqualTo("pause 5000");
+        }
+    }
+
+    /** The node needs forty times the client's least patience. */
+    @Test
+    void aStartWaitsAsLongAsOtherAnswersTake() {
+        try (FakeNode node = new FakeNode(exchange -> {
+                    new CompletableFuture<Boolean>().completeOnTimeout(true, 400, TimeUnit.MILLISECONDS).join();
+                    send(exchange, CONNECTED);
+                })) {
+            Calls calls = new Calls(HttpClient.newBuilder(), new Nodes(List.of(node.url()), Duration.ofMillis(10)),
+                    () -> "", Duration.ofHours(1), CallObserver.NONE);
+            calls.nodes().patience().took(Patience.LIMIT.toNanos());
+            try (CanvassClient client = new CanvassClient(calls)) {
+                client.watch("k", listener(() -> {}));
+                assertThat(node.requests()).hasSize(1);
+            }
         }
     }
 

@@ -8,6 +8,7 @@ import io.canvass.client.CanvassClient;
 import io.canvass.client.DeniedException;
 import io.canvass.client.HeldLock;
 import io.canvass.client.PreconditionFailedException;
+import io.canvass.client.PrefixCache;
 import io.canvass.client.WriteOption;
 import io.canvass.kv.e2e.harness.Access;
 
@@ -26,10 +27,13 @@ final class JavaClientOfRelease {
                 .sslContext(Objects.requireNonNull(access.tls())).timeout(Duration.ofMinutes(1)).token(access.token()).build();
     }
 
+    /** The last release serves one watch for each client, which is enough for kvctl during an upgrade. */
     static void checkWatches(List<String> urls, Access access) {
-        try (CanvassClient client = client(urls, access)) {
-            client.register(NAME, "v", Duration.ofMinutes(5));
-            assertThat(client.cache(NAME).get(NAME)).isPresent();
+        try (CanvassClient client = client(urls, access); CanvassClient owner = client(urls, access)) {
+            owner.register(NAME, "v", Duration.ofMinutes(5));
+            try (PrefixCache cache = client.cache(NAME)) {
+                assertThat(cache.get(NAME)).isPresent();
+            }
             client.lock(NAME).watchHolder(holder -> assertThat(holder).isEmpty()).close();
         }
     }
