@@ -2208,6 +2208,7 @@ components:
         voter: {type: boolean}
         state: {type: string, examples: [reporting, not-reporting, unreachable]}
         detail: {type: string, description: Why there is no report}
+        reachedByLeader: {type: boolean, description: Whether the leader reaches this unreachable member}
         fault: {type: string, description: Why this voter does not count towards the failure tolerance}
         slow: {type: string, description: 'For how long this leader has been slow, and why it stays'}
         lag: {type: integer, format: int64}
