@@ -2,6 +2,7 @@ package io.canvass.spring;
 
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -61,7 +62,8 @@ final class HealthCheck {
             if (status != null) {
                 details.put("revision", status.revision());
                 details.put("refusedRevision", status.refusedRevision());
-                details.values().removeIf(Long.valueOf(0)::equals);
+                details.put("restart", status.restart().stream().limit(ConfigStatus.MAX_NAMES).toList());
+                details.values().removeIf(value -> value.equals(0L) || value.equals(List.of()));
             }
             failure.ifPresent(reason -> {
                 details.put("error", reason.getClass().getName() + ": " + reason.getMessage());

@@ -2,21 +2,26 @@ package io.canvass.spring;
 
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import io.canvass.client.CanvassClient;
 import io.canvass.client.Entry;
 import io.canvass.client.WriteOption;
 import io.canvass.spring.config.LiveProperties;
@@ -26,12 +31,16 @@ import io.canvass.test.CanvassServer;
 import io.canvass.test.CanvassTest;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.autoconfigure.context.PropertyPlaceholderAutoConfiguration;
 import org.springframework.boot.autoconfigure.task.TaskExecutionProperties;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -40,14 +49,19 @@ import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+import org.springframework.core.env.Environment;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.Resource;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.security.crypto.encrypt.Encryptors;
 import org.springframework.util.Assert;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** What an instance reports, and how it answers a proposal. */
@@ -57,6 +71,8 @@ import static org.awaitility.Awaitility.await;
 class ConfigAskIT {
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final String GOOD = "shop.limit: 5\n";
+    private static final String USUAL = "web: {page-size: 20, greeting: hello, cron: 0 0 3 * * *}\n";
+    private static final String STAGING = "---\nspring.config.activate.on-profile: staging\n";
     private static final String DAMAGED = "password: '{cipher}" + "ab".repeat(32) + "'\n";
     private static final List<Object> LOADED = new CopyOnWriteArrayList<>();
 
@@ -110,9 +126,102 @@ class ConfigAskIT {
         }
     }
 
+    record Partner(String name, URL url, Path folder) {
+        Partner {
+            Assert.noNullElements(new Object[] {name, url, folder}, "Incomplete");
+            LOADED.add(url.toString());
+        }
+    }
+
+    record Group(int size) {}
+
+    @ConfigurationProperties(prefix = "trade", ignoreUnknownFields = false)
+    record Trade(@Nullable File file, @Nullable Group group, @DefaultValue List<Partner> partners, String token,
+            int rate) {}
+
+    @ConfigurationProperties("cache")
+    record Cache(int size) {}
+
+    /** Stands for a connection pool. */
+    static class Pool {
+        Pool() {
+            LOADED.add("pool");
+        }
+
+        void setTimeout(long millis) {
+            LOADED.add(millis);
+        }
+    }
+
+    static class Web {
+        @Value("${web.page-size}")
+        int pageSize;
+        @Value("${web.greeting}")
+        String greeting = "";
+        @Value("${web.home:http://localhost/}")
+        @Nullable URL home;
+        @Value("${web.shared:1}")
+        int shared;
+        @Value("${web.banner:false}")
+        boolean banner;
+
+        @Scheduled(cron = "${web.cron}")
+        void nightly() {}
+    }
+
+    @EnableScheduling
+    @EnableConfigurationProperties({Trade.class, Cache.class, TaskExecutionProperties.class})
+    @ImportAutoConfiguration(PropertyPlaceholderAutoConfiguration.class)
+    @Import(Web.class)
+    static class Usual {
+        @Bean
+        @ConfigurationProperties("pool")
+        Pool pool() {
+            return new Pool();
+        }
+
+        @Bean
+        @ConditionalOnProperty({"web.banner", "export.enabled"})
+        Object exporter() {
+            return "";
+        }
+
+        @Bean
+        Object client(Cache cache, Environment environment, @Value("${client.url:}") String url) {
+            return cache.size() + url + environment.getProperty("web.shared");
+        }
+    }
+
+    /** Waits for its own first report. */
+    static class Slow {
+        @Bean
+        Object slow(CanvassClient client, @Value("${reports}") String reports, @Value("${fails}") boolean fails) {
+            LOADED.add(await().atMost(LIMIT).until(() -> client.list(reports).findAny(), Optional::isPresent)
+                    .orElseThrow());
+            Assert.state(!fails, "The start fails");
+            return "";
+        }
+    }
+
+    static class FailingRunner {
+        @Bean
+        ApplicationRunner runner(CanvassClient client, @Value("${reports}") String reports) {
+            return arguments -> {
+                LOADED.add(await().atMost(LIMIT).until(() -> client.list(reports)
+                        .filter(report -> !report.text().contains("starting")).findAny(), Optional::isPresent)
+                        .orElseThrow().key());
+                throw new IllegalStateException("The runner fails");
+            };
+        }
+    }
+
     private ConfigurableApplicationContext start(String... settings) {
-        folder.put("shop.yml", GOOD);
-        var app = folder.start(App.class, Stream.concat(Stream.of(settings), Stream.of("canvass.config.report=true",
+        return start(App.class, GOOD, settings);
+    }
+
+    private ConfigurableApplicationContext start(Class<?> configuration, String text, String... settings) {
+        folder.put("shop.yml", text);
+        var app = folder.start(configuration, Stream.concat(Stream.of(settings), Stream.of("canvass.config.report=true",
                 "encrypt.key=key", "local.secret=hunter2"))
                 .toArray(String[]::new));
         awaitReport(report -> report.path("revision").asLong() > 0);
@@ -162,9 +271,9 @@ class ConfigAskIT {
         try (var app = start()) {
             List<String> sources = sources(app);
             assertThat(refusal("shop.limit: ${local.secret}")).isEqualTo("shop.limit does not fit its type");
-            assertThat(refusal("shop.limit: 1001")).isEqualTo("shop is rejected by the application");
+            assertThat(refusal("shop.limit: 1001")).isEqualTo("shop.limit is rejected by the application");
             assertThat(refusal("banner.width: 80")).isEqualTo("banner.width is rejected by the application");
-            assertThat(refusal(GOOD + "size: ${local.secret}")).endsWith("sizes does not fit its type");
+            assertThat(refusal(GOOD + "size: ${local.secret}")).isEqualTo("size does not fit its type");
             assertThat(refusal("logging.level.a: ${local.secret}")).isEqualTo("logging.level.a does not fit its type");
             assertThat(refusal("spring.task.execution.pool.core-size: 7o")).endsWith("core-size does not fit its type");
             assertThat(refusal(DAMAGED + "another: '{cipher}0'")).endsWith("cannot be decrypted: password");
@@ -176,7 +285,7 @@ class ConfigAskIT {
             assertThat(refusal("a: 1\n---\nlogging.level.asked: trace\n---\nshop.limit: 1000")).isEmpty();
 
             String importer = "spring.config.import: db.yml\n";
-            assertThat(ask("shop.yml", importer, "db.yml", "size: 7o").path("refusal").asString()).contains("sizes");
+            assertThat(ask("shop.yml", importer, "db.yml", "size: 7o").path("refusal").asString()).contains("size ");
             JsonNode answer = ask("shop.yml", importer, "db.yml", "size: 7", "billing.yml", "shop.limit: 7o");
             assertThat(answer.path("refusal").asString()).isEmpty();
             assertThat(answer.path("files").toString()).contains("shop.yml", "db.yml").doesNotContain("billing");
@@ -194,6 +303,129 @@ class ConfigAskIT {
         await().atMost(LIMIT).until(() -> reports().isEmpty());
     }
 
+    private static List<String> names(JsonNode parent, String list) {
+        return parent.path(list).valueStream().map(JsonNode::asString).toList();
+    }
+
+    @AfterEach
+    void forgetLoaded() {
+        LOADED.clear();
+    }
+
+    @Test
+    void aMistakeThatWouldStopTheNextStartIsRefusedByName() throws IOException {
+        try (var app = start(Usual.class, USUAL)) {
+            LOADED.clear();
+            assertThat(refusal(USUAL.replace("20", "2o"))).isEqualTo("web.page-size does not fit its type");
+            assertThat(refusal(USUAL.replace("greeting", "greting"))).startsWith("web.greeting is missing");
+            assertThat(refusal(USUAL.replace("hello", "'${UNSET}'"))).startsWith("web.greeting is missing, or has a");
+            assertThat(refusal(USUAL.replace("0 0 3", "0 3"))).isEqualTo("web.cron is not a valid cron expression");
+            String partner = "trade.partners: [{name: a, folder: /a, url: 'https://a/'}]\n";
+            for (var mistake : Map.of(
+                    "pool.timeout: 30s", "pool.timeout does not fit its type",
+                    "web.home: htps://a/", "web.home does not fit its type",
+                    partner.replace("https", "htps"), "trade.partners[0].url does not fit its type",
+                    "trade.token: ${UNSET}", "trade.token has a placeholder without a value",
+                    "trade.rat: 1", "trade.rat is not a property that the application knows",
+                    "trade.group.size: 2o", "trade.group.size does not fit its type",
+                    "trade: {file: a, group.size: 2o}", "trade.group.size does not fit its type",
+                    "trade: {partners: [{url: 'https://a/'}], rate: 2o}", "trade.rate does not fit its type")
+                    .entrySet()) {
+                assertThat(refusal(USUAL + mistake.getKey())).as(mistake.getKey()).isEqualTo(mistake.getValue());
+            }
+            assertThat(refusal(USUAL.replace("0 0 3 * * *", "'-'") + partner
+                    + "pool.timeout: 30\ntrade.token: Hello ${name}\nlogging.pattern.console: ${PID}")).isEmpty();
+            assertThat(LOADED).doesNotContain("pool", 30L, "https://a/");
+
+            // A running instance refuses nothing that only a start reads.
+            folder.change(app, "shop.yml", "web: {page-size: 2o, cron: never}\npool.timeout: 30s");
+            assertThat(StoredFolder.health(app)).startsWith("UP");
+            assertThat(refusal(USUAL.replace("20", "3o"))).isEqualTo("web.page-size does not fit its type");
+            assertThat(refusal(USUAL)).isEmpty();
+        }
+    }
+
+    @Test
+    void eachChangedPropertyIsCheckedOrNamed() throws IOException {
+        try (var app = start(Usual.class, USUAL + "idle: 1\n" + STAGING + "gone: 1", "outranked=1")) {
+            // Actuator reads the values of each source in this way.
+            app.getEnvironment().getPropertySources().stream().filter(source -> source.getName().startsWith("canvass:"))
+                    .forEach(source -> source.getProperty("idle"));
+            assertThat(app.getEnvironment().getProperty("later")).isNull();
+            JsonNode answer = ask("shop.yml", """
+                    web: {page-size: 50, greeting: hi, cron: 0 0 4 * * *, shared: 2, banner: true, page-sise: 1}
+                    web.home: https://a/
+                    trade: {rate: '${base}', token: a}
+                    base: 2
+                    cache.size: 0
+                    client.url: 'jdbc:nothing'
+                    pool.timeout: 1
+                    spring.task.execution.pool.max-size: 0
+                    logging.level.a: warn
+                    later: 1
+                    idle: 2
+                    outranked: 2
+                    ---
+                    spring.config.activate.on-profile: staging
+                    web.greeting: ${UNSET}
+                    trade.group.size: 2o
+                    """);
+            assertThat(names(answer, "checked")).as(answer.toString()).containsExactly(
+                    "base", "logging.level.a", "trade.rate", "trade.token", "web.cron", "web.home", "web.page-size");
+            assertThat(names(answer, "unchecked")).containsExactly("cache.size", "client.url", "later", "pool.timeout",
+                    "spring.task.execution.pool.max-size", "web.banner", "web.greeting", "web.shared");
+            assertThat(names(answer, "unread"))
+                    .containsExactly("gone", "idle", "outranked", "trade.group.size", "web.page-sise");
+            assertThat(names(answer, "restart")).containsExactly("cache.size", "client.url", "pool.timeout",
+                    "spring.task.execution.pool.max-size", "web.banner", "web.cron", "web.greeting", "web.home",
+                    "web.page-size", "web.shared");
+
+            JsonNode many = ask("shop.yml", USUAL + IntStream.range(0, 150)
+                    .mapToObj(i -> "\"a\\n" + i + "x".repeat(300) + "\": 1\n").collect(Collectors.joining()));
+            assertThat(many.path("unreadCount").asInt()).isEqualTo(152);
+            assertThat(names(many, "unread")).hasSize(100).allMatch(name -> name.matches("[ -~]{200}"));
+        }
+    }
+
+    @Test
+    void aPendingRestartIsShownUntilTheOldValueReturns() {
+        try (var app = start(Usual.class, USUAL)) {
+            folder.change(app, "shop.yml", USUAL.replace("20", "50") + "trade.rate: 1\nlogging.level.a: warn");
+            folder.change(app, "shop.yml", USUAL.replace("20", "50") + "trade.rate: 2\ncache.size: 1");
+            assertThat(StoredFolder.health(app)).startsWith("UP").contains("restart=[cache.size, web.page-size]");
+            awaitReport(report -> names(report, "restart").equals(List.of("cache.size", "web.page-size")));
+            folder.change(app, "shop.yml", USUAL + "trade.rate: 2");
+            assertThat(StoredFolder.health(app)).doesNotContain("restart");
+            awaitReport(report -> report.path("restartCount").asInt(-1) == 0);
+        }
+    }
+
+    @Test
+    void anInstanceReportsWhileItStartsAndAFailedStartLeavesNoReport() {
+        String reports = "reports=" + beside + "instances/";
+        assertThatThrownBy(() -> start(Slow.class, GOOD, reports, "fails=true")).hasRootCauseMessage("The start fails");
+        assertThat(reports()).isEmpty();
+        try (var app = start(Slow.class, GOOD, reports, "fails=false")) {
+            Entry first = (Entry) LOADED.get(1);
+            JsonNode starting = JsonMapper.shared().readTree(first.value());
+            assertThat(starting.path("starting").asBoolean()).isTrue();
+            assertThat(names(starting, "reads")).isEmpty();
+            assertThat(names(starting, "willRead")).contains(folder.prefix + "shop.yml");
+            folder.change(app, "shop.yml", "shop.limit: 6");
+            assertThat(reports()).extracting(Entry::key).containsExactly(first.key());
+            assertThat(folder.client.history(first.key())).allMatch(version -> version.value().isPresent());
+        }
+    }
+
+    @Test
+    void aRunnerThatFailsCountsAsAFailedStart() {
+        assertThatThrownBy(() -> start(FailingRunner.class, GOOD, "reports=" + beside + "instances/"))
+                .hasStackTraceContaining("The runner fails");
+        await().atMost(LIMIT).until(() -> reports().isEmpty());
+        assertThat(folder.client.history((String) LOADED.get(0)).stream().flatMap(version -> version.value().stream())
+                .findFirst().orElseThrow().text()).contains("\"starting\":true", "\"stopping\":true");
+    }
+
     @Test
     void aCheckLoadsNothingThatTheProposalNamesAndRunsNoExpression() throws IOException {
         try (var app = start()) {
@@ -205,9 +437,12 @@ class ConfigAskIT {
                     """;
             JsonNode answer = ask("shop.yml", named.replace("%s", "6"));
             assertThat(answer.path("refusal").asString()).isEmpty();
-            assertThat(answer.path("unchecked").toString()).contains("shop.type", "shop.file", "shop.pages", "Global");
-            assertThat(refusal(named.replace("%s", "1001"))).isNotEmpty();
-            assertThat(LOADED).isEmpty();
+            assertThat(names(answer, "unchecked")).containsExactly(
+                    "banner.text", "global.color", "kind", "shop.file", "shop.pages[0]", "shop.pages[1]", "shop.type");
+            assertThat(refusal(named.replace("%s", "7o"))).isEqualTo("shop.limit does not fit its type");
+            // The constructor may have rejected a stand-in.
+            assertThat(names(ask("shop.yml", named.replace("%s", "1001")), "unchecked")).contains("shop.limit");
+            assertThat(LOADED).containsOnly(Path.of(""));
             assertThat(Global.color).isEmpty();
             assertThat(System.getProperty("asked")).isNull();
 
@@ -217,7 +452,6 @@ class ConfigAskIT {
             assertThat(ask("shop.yml", "shop: {type: java.util.BitSet, pages: [b, c, d]}").toString())
                     .contains("\"refusal\":\"\"", "shop.pages").doesNotContain("shop.type");
         } finally {
-            LOADED.clear();
             Global.color = "";
         }
     }

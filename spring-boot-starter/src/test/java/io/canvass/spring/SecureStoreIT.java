@@ -132,6 +132,23 @@ class SecureStoreIT {
         }
     }
 
+    @Test
+    void anInstanceThatMayNotReportIsStaleAndFollowsTheStore(@TempDir Path folder) throws Exception {
+        String token = UUID.randomUUID().toString();
+        try (CanvassServer server = CanvassServer.start("kv.security.authentication=true",
+                "kv.security.admin-token-file=" + Files.writeString(folder.resolve("token"), token));
+                CanvassClient operator = CanvassClient.builder().nodes(server.url()).token(token).build()) {
+            operator.put("app/color", "red");
+            operator.admin().putRole("app", List.of(Auth.Right.read("app/"), Auth.Right.write("app/")));
+            try (var app = Applications.start(App.class, "spring.config.import=canvass:app/",
+                    "canvass.config.report=true", "canvass.nodes=" + server.url(), "canvass.token="
+                            + operator.admin().createToken("app", List.of("app"), Optional.empty()).secret())) {
+                StoredFolder.awaitStale(app, "Cannot report to app.canvass/instances/");
+                assertFollowsTheStore(app, "green");
+            }
+        }
+    }
+
     private static void assertFollowsTheStore(ConfigurableApplicationContext app, String color) {
         app.getBean(CanvassClient.class).put("app/color", color);
         await().forever().until(() -> color.equals(app.getEnvironment().getProperty("color")));

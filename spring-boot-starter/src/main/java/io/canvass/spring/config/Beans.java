@@ -1,19 +1,29 @@
 package io.canvass.spring.config;
 
+import java.lang.reflect.Executable;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.time.temporal.TemporalAmount;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.DependencyDescriptor;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.autoconfigure.service.connection.ConnectionDetails;
@@ -21,10 +31,14 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.BindMethod;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.event.EventListener;
+import org.springframework.core.MethodParameter;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringUtils;
+import org.springframework.util.unit.DataSize;
 
 /** Finds the beans that a change concerns. Spring's own expect none, unless a refresh uses them. */
 final class Beans {
@@ -74,12 +88,41 @@ final class Beans {
     }
 
     List<String> inRefreshScope() {
-        return Stream.of(factory.getBeanDefinitionNames()).filter(bean -> {
-            RootBeanDefinition definition = (RootBeanDefinition) factory.getMergedBeanDefinition(bean);
-            Method method = definition.getResolvedFactoryMethod();
-            return SpringCloud.SCOPE.equals(definition.getScope()) && !definition.isAbstract()
-                    && !isSprings(method != null ? method.getDeclaringClass() : type(bean));
-        }).toList();
+        return Stream.of(factory.getBeanDefinitionNames()).filter(this::isInRefreshScope).filter(this::isOwn).toList();
+    }
+
+    /** The beans that Spring does not define. */
+    List<String> ofApplication() {
+        return Stream.of(factory.getBeanDefinitionNames())
+                .filter(bean -> target(bean).equals(bean) && isOwn(bean)).toList();
+    }
+
+    private boolean isOwn(String bean) {
+        return !factory.getMergedBeanDefinition(bean).isAbstract()
+                && !isSprings(creator(bean).<Class<?>>map(Method::getDeclaringClass).orElseGet(() -> type(bean)));
+    }
+
+    private Optional<Method> creator(String bean) {
+        return Optional.ofNullable(
+                ((RootBeanDefinition) factory.getMergedBeanDefinition(bean)).getResolvedFactoryMethod());
+    }
+
+    List<DependencyDescriptor> injectionPoints(String bean) {
+        Class<?> type = type(bean);
+        List<DependencyDescriptor> points = new ArrayList<>();
+        ReflectionUtils.doWithFields(type, field -> points.add(new DependencyDescriptor(field, true)),
+                field -> !Modifier.isStatic(field.getModifiers()));
+        List<Executable> injected = new ArrayList<>(
+                creator(bean).<List<Executable>>map(List::of).orElseGet(() -> List.of(type.getDeclaredConstructors())));
+        ReflectionUtils.doWithMethods(type, injected::add,
+                method -> Stream.of(Value.class, Autowired.class)
+                        .anyMatch(kind -> AnnotatedElementUtils.isAnnotated(method, kind)));
+        for (Executable executable : injected) {
+            for (int i = 0; i < executable.getParameterCount(); i++) {
+                points.add(new DependencyDescriptor(MethodParameter.forExecutable(executable, i), true));
+            }
+        }
+        return points;
     }
 
     boolean isInRefreshScope(String bean) {
@@ -106,21 +149,99 @@ final class Beans {
 
     /** Spring Cloud's existing properties beans with a changed property. */
     List<String> ofSpringCloudAffectedBy(Difference names) {
-        return existingAffectedBy(names, ofSpringCloud().stream());
+        return ofSpringCloud().stream().filter(factory::containsSingleton)
+                .filter(bean -> declaredPrefix(bean).anyMatch(names::anyUnder)).toList();
     }
 
-    /** Spring Boot's existing properties classes with a changed property. */
-    List<String> ofBootAffectedBy(Difference names) {
-        return existingAffectedBy(names, Stream.of(factory.getBeanNamesForAnnotation(ConfigurationProperties.class))
-                .filter(bean -> factory.containsBeanDefinition(bean) && isSprings(type(bean)) && !isSpringClouds(bean))
-                .filter(bean -> AnnotatedElementUtils.hasAnnotation(type(bean), ConfigurationProperties.class)));
+    private Stream<String> declaredPrefix(String bean) {
+        return Stream.ofNullable(factory.findAnnotationOnBean(bean, ConfigurationProperties.class))
+                .map(ConfigurationProperties::prefix);
     }
 
-    private List<String> existingAffectedBy(Difference names, Stream<String> beans) {
-        return beans.filter(factory::containsSingleton)
-                .filter(bean -> Stream.ofNullable(factory.findAnnotationOnBean(bean, ConfigurationProperties.class))
-                        .anyMatch(annotation -> names.anyUnder(annotation.prefix())))
-                .toList();
+    /** The prefix of each properties bean, also of those from {@code @Bean} methods. */
+    Map<String, String> prefixes() {
+        Map<String, String> prefixes = new TreeMap<>();
+        Stream.of(factory.getBeanNamesForAnnotation(ConfigurationProperties.class))
+                .filter(bean -> factory.containsBeanDefinition(bean) && target(bean).equals(bean))
+                .forEach(bean -> declaredPrefix(bean).forEach(prefix -> prefixes.put(bean, prefix)));
+        return prefixes;
+    }
+
+    /** Whether this is an existing bean of one of Spring Boot's properties classes. */
+    boolean isBoots(String bean) {
+        return factory.containsSingleton(bean) && isSprings(type(bean)) && !isSpringClouds(bean)
+                && AnnotatedElementUtils.hasAnnotation(type(bean), ConfigurationProperties.class);
+    }
+
+    /** Such a setter would give a proposed value to the application. */
+    boolean setsStaticField(String bean) {
+        return fields(bean).anyMatch(field -> Modifier.isStatic(field.getModifiers())
+                && !Modifier.isFinal(field.getModifiers())
+                && ClassUtils.hasAtLeastOneMethodWithName(type(bean), "set" + StringUtils.capitalize(field.getName())));
+    }
+
+    private Stream<Field> fields(String bean) {
+        List<Field> fields = new ArrayList<>();
+        ReflectionUtils.doWithFields(type(bean), fields::add);
+        return fields.stream();
+    }
+
+    /**
+     * Whether no code is known to use this bean's value at startup. The constructor of a bean that injects it might,
+     * so then the type must say what is valid. Text can be anything, such as a JDBC URL.
+     */
+    boolean onlyHolds(String bean, ResolvableType value) {
+        Class<?> type = ClassUtils.resolvePrimitiveIfNecessary(value.toClass());
+        boolean strict = Stream.of(Number.class, Boolean.class, Enum.class, TemporalAmount.class, DataSize.class)
+                .anyMatch(kind -> kind.isAssignableFrom(type));
+        return !actsAtStartup(bean) && users(bean).allMatch(user -> strict && !consumes(user, bean));
+    }
+
+    private Stream<String> users(String bean) {
+        String proxy = ScopedProxyUtils.isScopedTarget(bean) ? ScopedProxyUtils.getOriginalBeanName(bean) : bean;
+        return Stream.of(bean, proxy).flatMap(name -> Stream.of(factory.getDependentBeans(name)))
+                .filter(factory::containsBeanDefinition);
+    }
+
+    private boolean consumes(String user, String bean) {
+        return actsAtStartup(user) || creator(user).isPresent()
+                || fields(user).noneMatch(field -> field.getType().isAssignableFrom(type(bean)));
+    }
+
+    /** Spring's interfaces include those of init methods, runners and configurers. */
+    private boolean actsAtStartup(String bean) {
+        Class<?> type = type(bean);
+        return isSprings(type) || factory.getMergedBeanDefinition(bean).getInitMethodName() != null
+                || ClassUtils.getAllInterfacesForClassAsSet(type).stream().anyMatch(Beans::isSprings)
+                || hasMethodWith(type, "PostConstruct") || hasMethodWith(type, "Bean")
+                || Stream.of(ReflectionUtils.getAllDeclaredMethods(type)).anyMatch(method ->
+                        Stream.ofNullable(method.getAnnotation(EventListener.class)).anyMatch(listener ->
+                                Stream.concat(Stream.of(listener.value()), Stream.of(method.getParameterTypes()))
+                                        .noneMatch(ConfigChangedEvent.class::equals)));
+    }
+
+    /** The changed properties that something has read only once, sorted. */
+    List<String> needingRestart(Difference difference) {
+        List<Name> changed = difference.names().stream().sorted().map(Name::of).toList();
+        Set<String> fixed = Name.lettersOf(prefixes().entrySet().stream()
+                .filter(bean -> difference.anyUnder(bean.getValue()) && isReadOnce(bean.getKey()))
+                .map(Map.Entry::getValue).toList());
+        Imports imports = Imports.of(factory);
+        return changed.stream().filter(imports.lookups().once().or(name -> !name.isStarters() && name.isUnder(fixed))
+                .or(name -> imports.activation().wasNeededEarly(name.text()))).map(Name::text).toList();
+    }
+
+    private boolean isReadOnce(String bean) {
+        if (!factory.containsSingleton(bean) || (isSpringClouds(bean) && factory.containsBean(SpringCloud.BEAN))) {
+            return false;
+        }
+        return prefix(bean).isEmpty() || (!isSprings(type(bean)) && users(bean)
+                .filter(user -> factory.containsSingleton(user) && prefix(user).isEmpty())
+                .anyMatch(user -> isValueObject(bean) || consumes(user, bean)));
+    }
+
+    private boolean isValueObject(String bean) {
+        return factory.getBeanDefinition(bean).getAttribute(BindMethod.class.getName()) == BindMethod.VALUE_OBJECT;
     }
 
     /** The bean behind a scope's proxy, or else the bean itself. */
@@ -130,13 +251,12 @@ final class Beans {
     }
 
     Class<?> type(String bean) {
-        return ClassUtils.getUserClass(Objects.requireNonNullElse(factory.getType(bean), Object.class));
+        return ClassUtils.getUserClass(Objects.requireNonNullElse(factory.getType(bean, false), Object.class));
     }
 
     /** The object to update in place. A lazy bean is created now, so that it is not created in the middle of the change. */
     Optional<Object> mutableInstance(String bean) {
-        Object method = factory.getBeanDefinition(bean).getAttribute(BindMethod.class.getName());
-        if (!factory.isSingleton(bean) || method == BindMethod.VALUE_OBJECT) {
+        if (!factory.isSingleton(bean) || isValueObject(bean)) {
             return Optional.empty();
         }
         try {

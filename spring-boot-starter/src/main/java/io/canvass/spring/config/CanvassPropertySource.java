@@ -20,6 +20,8 @@ final class CanvassPropertySource extends EnumerablePropertySource<Location> imp
     private final int index;
     private final Imports imports;
     private final Optional<PropertySource<?>> wrapper;
+    /** Whether this is the one source that records the lookups of names that it lacks. */
+    private final boolean first;
 
     /** @param wrapper a library's wrapper around the location's first source, if this source comes too late to get its own */
     CanvassPropertySource(Location location, int index, Imports imports, Optional<PropertySource<?>> wrapper) {
@@ -27,6 +29,7 @@ final class CanvassPropertySource extends EnumerablePropertySource<Location> imp
         this.index = index;
         this.imports = imports;
         this.wrapper = wrapper;
+        this.first = index == 0 && imports.order().indexOf(location) <= 0;
     }
 
     static String name(Location location, int index) {
@@ -62,9 +65,8 @@ final class CanvassPropertySource extends EnumerablePropertySource<Location> imp
         if (property.equals(name) && imports.isChecking()) {
             return imports.visible();
         }
-        imports.reads().property(property);
         Content content = imports.content(source);
-        Object value = content.active(index).value(property);
+        Object value = lookUp(content.active(index), property);
         if (value == null || wrapper.isEmpty()) {
             return value;
         }
@@ -75,8 +77,16 @@ final class CanvassPropertySource extends EnumerablePropertySource<Location> imp
 
     @Override
     public boolean containsProperty(String property) {
+        return lookUp(document(), property) != null;
+    }
+
+    private @Nullable Object lookUp(Document document, String property) {
         imports.reads().property(property);
-        return document().value(property) != null;
+        Object value = document.value(property);
+        if ((first || value != null) && !imports.isChecking()) {
+            imports.lookups().add(property, imports.reads().isRecording());
+        }
+        return value;
     }
 
     @Override

@@ -56,7 +56,7 @@ public final class ConfigReloadAutoConfiguration {
 
     @Bean
     static ConfigurationPropertiesBindHandlerAdvisor canvassProposalGuard() {
-        return Trial::guard;
+        return parent -> Lookups.hide(Trial.guard(parent));
     }
 
     @Bean
@@ -115,9 +115,10 @@ public final class ConfigReloadAutoConfiguration {
         Imports imports = imports(context);
         Proposals proposals = new Proposals(client, imports, reloader.updater());
         String application = String.join(",", Import.applicationNames(binder));
-        boolean reports = binder.bind(Reporter.SETTING, Boolean.class).orElseGet(() -> false);
-        return new BackgroundTasks("canvass-report", !reports ? List.of() : Reporter.folders(imports).stream()
-                .map(folder -> new Reporter(client, imports, reloader, proposals, application, folder)).toList());
+        StartReport start = StartReport.forReporters(context.getBeanFactory());
+        return new BackgroundTasks("canvass-report", Reporter.folders(imports, binder).stream()
+                .map(folder -> new Reporter(client, imports, reloader, proposals, start, application, folder))
+                .toList());
     }
 
     @Configuration(proxyBeanMethods = false)

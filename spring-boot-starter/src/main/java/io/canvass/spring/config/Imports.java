@@ -24,6 +24,7 @@ final class Imports {
     private final Secrets secrets;
     private final LogLevels logLevels = new LogLevels();
     private final Reads reads = new Reads();
+    private final Lookups lookups = new Lookups();
     // Each application has its own, and a value stays only for the length of a call.
     @SuppressWarnings("ThreadLocalUsage")
     private final ThreadLocal<Map<Location, Content>> candidate = new ThreadLocal<>();
@@ -128,6 +129,10 @@ final class Imports {
         return reads;
     }
 
+    Lookups lookups() {
+        return lookups;
+    }
+
     /** @throws InvalidConfigException if a file cannot be read, or a required import is missing or has been emptied */
     Map<Location, Content> parse(Snapshot snapshot) {
         for (Import entry : imports) {
@@ -181,13 +186,6 @@ final class Imports {
                 candidate.set(outer);
             }
         }
-    }
-
-    /** Inside {@link #with}, shows the calling thread other values. Returns the previous ones. */
-    Map<Location, Content> swap(Map<Location, Content> contents) {
-        Map<Location, Content> previous = Objects.requireNonNull(candidate.get());
-        candidate.set(contents);
-        return previous;
     }
 
     /** Shows the calling thread what all others see, while it does the work. */

@@ -121,7 +121,7 @@ public final class LiveProperties {
     /** Binds and validates the next values. It creates no other bean, and runs no init or destroy method. Throws if they are not valid. */
     synchronized Change check(Difference difference, Map<Location, Content> applied, Map<Location, Content> next) {
         Set<String> affected = beans.affectedBy(difference);
-        Trial.current().ifPresent(trial -> affected.removeIf(bean -> trial.skips(beans.type(bean))));
+        Trial.current().ifPresent(trial -> affected.removeIf(beans::setsStaticField));
         List<String> valid = new ArrayList<>();
         List<String> undecided = new ArrayList<>();
         for (String bean : affected) {

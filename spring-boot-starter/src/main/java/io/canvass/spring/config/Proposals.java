@@ -3,7 +3,6 @@ package io.canvass.spring.config;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.lang.reflect.InvocationTargetException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,16 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import io.canvass.client.CanvassClient;
-import io.canvass.client.DeniedException;
 import io.canvass.client.Entry;
 import io.canvass.client.UnavailableException;
-import org.springframework.beans.TypeMismatchException;
-import org.springframework.beans.factory.BeanCreationException;
-import org.springframework.boot.context.properties.bind.BindException;
-import org.springframework.boot.context.properties.bind.validation.BindValidationException;
-import org.springframework.boot.context.properties.source.ConfigurationProperty;
-import org.springframework.core.convert.ConversionException;
-import org.springframework.validation.FieldError;
 
 /**
  * Answers the proposals of {@code kvctl push --ask}. An answer names files, properties and kinds of errors, but never a
@@ -33,7 +24,6 @@ import org.springframework.validation.FieldError;
 final class Proposals {
     private static final String FORMAT = "canvass-proposal-1";
     private static final int MAX_BYTES = 1 << 20;
-    private static final int MAX_UNCHECKED = 20;
     /** Many answers about damaged copies of an encrypted value would reveal it: a padding oracle. */
     private static final int MAX_FAILED_DECRYPTIONS = 10;
     private static final long FAILURE_MEMORY_NANOS = TimeUnit.HOURS.toNanos(1);
@@ -48,7 +38,7 @@ final class Proposals {
      * @param files the proposed keys that the application reads. If there are none, it has no verdict
      * @param refusal empty if the application accepts the proposal
      */
-    record Answer(long proposal, long base, List<String> files, String refusal, List<String> unchecked) {}
+    record Answer(long proposal, long base, List<String> files, String refusal, Coverage.Verdict verdict) {}
 
     Proposals(CanvassClient client, Imports imports, Updater updater) {
         this.client = client;
@@ -60,7 +50,8 @@ final class Proposals {
     Answer answer(String folder, Entry proposal, Feed.Revision base) throws InterruptedException {
         Map<String, Optional<byte[]>> files = decode(folder, proposal.value());
         List<String> read = readBy(base.snapshot(), files);
-        Trial trial = new Trial(imports, this::mayDecrypt);
+        Trial trial = new Trial(this::mayDecrypt);
+        Coverage.Verdict verdict = new Coverage.Verdict();
         String refusal = "";
         try {
             if (!read.isEmpty()) {
@@ -70,15 +61,15 @@ final class Proposals {
                         imports.entries(), new Snapshot(base.snapshot().cluster(), texts),
                         file -> overlay(file, file.textsAt(client, proposal.revision()), files)));
                 read = Stream.concat(read.stream(), readBy(proposed, files).stream()).distinct().toList();
-                updater.check(proposed, trial);
+                verdict = updater.check(proposed, trial);
             }
         } catch (UnavailableException e) {
             throw e;
         } catch (RuntimeException | Error e) {
-            refusal = describe(e);
+            refusal = describe(e, trial);
         }
         return new Answer(proposal.revision(), base.number(), read, Messages.oneLine(trial.stopped().orElse(refusal)),
-                trial.unchecked().stream().limit(MAX_UNCHECKED).map(Messages::oneLine).toList());
+                verdict);
     }
 
     /** The values by key. A deleted key has none. A proposal that is malformed or too large has no keys. */
@@ -123,35 +114,13 @@ final class Proposals {
         return failedDecryptionNanos.size() < MAX_FAILED_DECRYPTIONS;
     }
 
-    private String describe(Throwable failure) {
+    private String describe(Throwable failure, Trial trial) {
         if (failure instanceof InvalidConfigException invalid) {
             if (invalid.kind() == InvalidConfigException.Kind.SECRET && mayDecrypt()) {
                 failedDecryptionNanos.add(System.nanoTime());
             }
             return invalid.summary();
         }
-        String subject = cause(failure, BindValidationException.class).stream()
-                .flatMap(invalid -> invalid.getValidationErrors().getAllErrors().stream()
-                        .filter(FieldError.class::isInstance)
-                        .map(error -> invalid.getValidationErrors().getName() + "." + ((FieldError) error).getField()))
-                .sorted().findFirst()
-                .or(() -> cause(failure, BindException.class).map(Proposals::property))
-                .or(() -> cause(failure, BeanCreationException.class).map(bean -> "A value of " + bean.getBeanName()))
-                .orElse(failure instanceof DeniedException ? "An import that the token may not read" : "A value");
-        boolean ofType = cause(failure, ConversionException.class).isPresent()
-                || cause(failure, TypeMismatchException.class).isPresent();
-        return subject + (ofType ? " does not fit its type" : " is rejected by the application");
-    }
-
-    /** If a setter throws, Spring Boot names the whole class. The property that it has read last is the setter's. */
-    private static String property(BindException failure) {
-        return Optional.ofNullable(failure.getProperty()).map(ConfigurationProperty::getName)
-                .filter(name -> failure.getName().isAncestorOf(name)
-                        && cause(failure, InvocationTargetException.class).isPresent())
-                .orElse(failure.getName()).toString();
-    }
-
-    private static <T> Optional<T> cause(Throwable failure, Class<T> type) {
-        return Messages.causes(failure).filter(type::isInstance).map(type::cast).findFirst();
+        return Failures.describe(failure, name -> trial.coverage().map(found -> found.suspects(name)).orElse(name));
     }
 }

@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -38,6 +40,7 @@ final class Reloader implements ConfigStatus {
     private volatile Optional<Long> applyingSinceNanos = Optional.empty();
     private volatile @Nullable Feed feed;
     private volatile Progress progress = new Progress(0, 0, Optional.empty());
+    private final Map<String, String> reportProblems = new ConcurrentHashMap<>();
     private final List<Runnable> observers = new CopyOnWriteArrayList<>();
     /** What was last logged as a problem. Used only by the reloader's thread. */
     private String logged = "";
@@ -74,7 +77,17 @@ final class Reloader implements ConfigStatus {
 
     Optional<String> problem() {
         return problem.or(() -> Optional.ofNullable(feed).flatMap(Feed::outage).map(this::cannotWatch)).or(this::heldUp)
-                .or(updater::rejected);
+                .or(updater::rejected).or(() -> reportProblems.values().stream().findFirst());
+    }
+
+    /** Why the instance cannot report, by folder. */
+    Map<String, String> reportProblems() {
+        return reportProblems;
+    }
+
+    @Override
+    public List<String> restart() {
+        return updater.restart();
     }
 
     @Override
@@ -127,6 +140,7 @@ final class Reloader implements ConfigStatus {
     }
 
     void run() {
+        imports.lookups().started();
         try {
             while (true) {
                 Set<Location> watched = neighbours;

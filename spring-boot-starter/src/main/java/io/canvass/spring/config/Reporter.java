@@ -1,15 +1,12 @@
 package io.canvass.spring.config;
 
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -20,25 +17,30 @@ import java.util.stream.Stream;
 import io.canvass.client.CanvassClient;
 import io.canvass.client.CanvassException;
 import io.canvass.client.Change;
+import io.canvass.client.DeniedException;
 import io.canvass.client.Entry;
 import io.canvass.client.RegisteredKey;
 import io.canvass.client.UnavailableException;
 import io.canvass.client.Watch;
 import io.canvass.client.WatchListener;
 import io.canvass.client.WatchTarget;
+import io.canvass.spring.internal.ConfigStatus;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
+import org.springframework.boot.context.properties.bind.Binder;
 
 /**
  * Keeps this instance's report beside one imported folder, until its thread is interrupted. The report also has the
  * answer to the folder's proposal. There is only one key for proposals, so a flood of them takes no memory.
  */
 final class Reporter implements Runnable {
-    static final String SETTING = "canvass.config.report";
-    private static final String REPORTS = ".canvass/instances/";
+    static final String REPORTS = ".canvass/instances/";
+    static final Duration TTL = Duration.ofSeconds(10);
+    private static final String SETTING = "canvass.config.report";
     private static final String PROPOSAL = ".canvass/proposal";
+    private static final String STOPPING = ",\"stopping\":true";
     private static final Log LOG = LogFactory.getLog(Reporter.class);
-    private static final Duration TTL = Duration.ofSeconds(10);
+    private static final int MAX_NAME_CHARS = 200;
     private static final long PAUSE_MILLIS = 500;
     /** The checks of proposals take at most a fifth of the time. */
     private static final int PAUSE_FACTOR = 4;
@@ -49,6 +51,7 @@ final class Reporter implements Runnable {
     private final Imports imports;
     private final Reloader reloader;
     private final Proposals proposals;
+    private final StartReport start;
     private final String application;
     private final String folder;
     /** The folder without its slash. */
@@ -65,12 +68,13 @@ final class Reporter implements Runnable {
     private long nextCheckNanos = System.nanoTime();
     private String warned = "";
 
-    Reporter(CanvassClient client, Imports imports, Reloader reloader, Proposals proposals, String application,
-            String folder) {
+    Reporter(CanvassClient client, Imports imports, Reloader reloader, Proposals proposals, StartReport start,
+            String application, String folder) {
         this.client = client;
         this.imports = imports;
         this.reloader = reloader;
         this.proposals = proposals;
+        this.start = start;
         this.application = application;
         this.folder = folder;
         this.stem = folder.substring(0, folder.length() - 1);
@@ -78,61 +82,70 @@ final class Reporter implements Runnable {
     }
 
     /** What each import has before its file name or {@code {application}}. A file outside any folder has none. */
-    static List<String> folders(Imports imports) {
-        return imports.entries().stream().map(entry -> entry.entry().getNonPrefixedValue(Location.SCHEME))
+    static List<String> folders(Imports imports, Binder binder) {
+        boolean reports = binder.bind(SETTING, Boolean.class).orElseGet(() -> false);
+        return imports.entries().stream().filter(entry -> reports)
+                .map(entry -> entry.entry().getNonPrefixedValue(Location.SCHEME))
                 .map(path -> path.replaceFirst("(?s)\\{application}.*", ""))
                 .map(path -> path.substring(0, path.lastIndexOf('/') + 1))
                 .filter(path -> !path.isEmpty()).distinct().toList();
     }
 
-    /** Whether this key is a report or a proposal. The import of a parent folder must not read those. */
+    /** Whether this key is a report, a proposal or a push's copy. The import of a parent folder must not read it. */
     static boolean owns(String key) {
-        return key.contains(REPORTS) || key.contains(PROPOSAL);
+        return key.contains(REPORTS) || key.contains(PROPOSAL) || key.contains(".canvass-undo/");
     }
 
     @Override
     public void run() {
-        String name = stem + REPORTS + application + "@" + host() + "-" + UUID.randomUUID().toString().substring(0, 8);
         try {
             while (true) {
                 try {
-                    byte[] first = report(false);
-                    follow(client.register(name, first, TTL), first);
+                    byte[] first = report("");
+                    follow(client.register(start.key(folder, application), first, TTL), first);
                 } catch (CanvassException e) {
                     Thread.sleep(warn("report to " + stem + REPORTS, e));
                 }
             }
         } catch (InterruptedException e) {
             // The application is stopping.
-        }
-    }
-
-    private static String host() {
-        try {
-            return InetAddress.getLocalHost().getHostName();
-        } catch (UnknownHostException e) {
-            return Objects.requireNonNullElse(System.getenv("HOSTNAME"), "unknown");
+        } finally {
+            start.end(folder);
         }
     }
 
     /** Returns the time until the next attempt, in milliseconds. */
     private long warn(String action, CanvassException failure) {
+        String text = "Cannot " + action + " (" + SETTING + "), trying again. " + failure.getMessage();
         if (!warned.equals(failure.type()) && !Thread.currentThread().isInterrupted()) {
-            LOG.warn("Cannot " + action + " (" + SETTING + "), trying again. " + failure.getMessage());
+            LOG.warn(text);
         }
         warned = failure.type();
-        return failure instanceof UnavailableException ? PAUSE_MILLIS : DENIED_PAUSE_MILLIS;
+        if (failure instanceof UnavailableException) {
+            return PAUSE_MILLIS;
+        }
+        // A push would not ask this instance.
+        reloader.reportProblems().put(folder, text);
+        start.end(folder);
+        return DENIED_PAUSE_MILLIS;
     }
 
     private void follow(RegisteredKey key, byte[] first) throws InterruptedException {
+        CompletableFuture<Boolean> update = CompletableFuture.completedFuture(true);
         try {
+            start.end(folder);
             for (byte[] written = first; ; wakeUps.drainPermits()) {
                 watchProposals();
+                if (watching && key.isRegistered()) {
+                    reloader.reportProblems().remove(folder);
+                } else if (update.handle((done, failure) -> failure).getNow(null) instanceof DeniedException denied) {
+                    var unused = warn("report to " + stem + REPORTS, denied);
+                }
                 answerProposal();
-                byte[] report = report(false);
+                byte[] report = report("");
                 if (!Arrays.equals(report, written)) {
                     // The key repeats a write that fails.
-                    var unused = key.updateAsync(report);
+                    update = key.updateAsync(report);
                     written = report;
                 }
                 var unused = wakeUps.tryAcquire(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
@@ -140,7 +153,8 @@ final class Reporter implements Runnable {
         } finally {
             stopWatching();
             // Without this report, a push would take the end of the key for a crash.
-            awaitBriefly(key.updateAsync(report(true)));
+            awaitBriefly(key.updateAsync(
+                    start.hasFailed() ? starting(imports, application, folder, STOPPING) : report(STOPPING)));
             awaitBriefly(key.closeAsync());
         }
     }
@@ -197,20 +211,43 @@ final class Reporter implements Runnable {
         }
     }
 
-    private byte[] report(boolean stopping) {
+    /** It reads no keys, so that a kvctl that does not know this state does not wait for a start that may fail. */
+    static byte[] starting(Imports imports, String application, String folder, String end) {
+        return report(imports, application, ",\"revision\":0,\"refusedRevision\":0,\"problem\":\"\",\"reads\":[]"
+                + ",\"starting\":true,\"willRead\":" + keys(imports.locations().stream(), folder) + end);
+    }
+
+    private byte[] report(String end) {
         Reloader.Progress progress = reloader.progress();
         Stream<Location> read = Stream.concat(imports.locations().stream(),
                 progress.latest().stream().flatMap(latest -> latest.snapshot().texts().keySet().stream()));
-        List<String> keys = read.map(Location::key).filter(key -> key.startsWith(folder)).distinct().sorted().toList();
-        return ("{\"format\":1,\"application\":" + json(application)
-                + ",\"profiles\":" + json(imports.activation().profiles())
-                + ",\"revision\":" + progress.applied() + ",\"refusedRevision\":" + progress.refused()
-                + ",\"problem\":" + json(reloader.problem().orElse("")) + ",\"reads\":" + json(keys)
-                + answer.filter(given -> !given.files().isEmpty()).map(given -> ",\"answer\":{\"proposal\":"
-                        + given.proposal() + ",\"base\":" + given.base() + ",\"files\":" + json(given.files())
-                        + ",\"refusal\":" + json(given.refusal()) + ",\"unchecked\":" + json(given.unchecked()) + "}")
-                        .orElse("")
-                + (stopping ? ",\"stopping\":true}" : "}")).getBytes(StandardCharsets.UTF_8);
+        return report(imports, application, ",\"revision\":" + progress.applied()
+                + ",\"refusedRevision\":" + progress.refused() + ",\"problem\":" + json(reloader.problem().orElse(""))
+                + ",\"reads\":" + keys(read, folder) + names("restart", reloader.restart())
+                + answer.filter(given -> !given.files().isEmpty()).map(Reporter::json).orElse("") + end);
+    }
+
+    private static byte[] report(Imports imports, String application, String fields) {
+        return ("{\"format\":1,\"application\":" + json(application) + ",\"profiles\":"
+                + json(imports.activation().profiles()) + fields + "}").getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static String keys(Stream<Location> read, String folder) {
+        return json(read.map(Location::key).filter(key -> key.startsWith(folder)).distinct().sorted().toList());
+    }
+
+    private static String names(String field, Collection<String> names) {
+        return ",\"" + field + "\":" + json(names.stream().limit(ConfigStatus.MAX_NAMES)
+                .map(name -> Messages.oneLine(name.substring(0, Math.min(name.length(), MAX_NAME_CHARS)))).toList())
+                + ",\"" + field + "Count\":" + names.size();
+    }
+
+    private static String json(Proposals.Answer answer) {
+        Coverage.Verdict verdict = answer.verdict();
+        return ",\"answer\":{\"proposal\":" + answer.proposal() + ",\"base\":" + answer.base()
+                + ",\"files\":" + json(answer.files()) + ",\"refusal\":" + json(answer.refusal())
+                + names("checked", verdict.checked()) + names("unchecked", verdict.unchecked())
+                + names("unread", verdict.unread()) + names("restart", verdict.restart()) + "}";
     }
 
     private static String json(List<String> texts) {

@@ -1,8 +1,5 @@
 package io.canvass.spring.config;
 
-import java.lang.reflect.Executable;
-import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -20,14 +17,8 @@ import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectFactory;
-import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.beans.factory.config.DependencyDescriptor;
-import org.springframework.beans.factory.support.DefaultListableBeanFactory;
-import org.springframework.beans.factory.support.RootBeanDefinition;
-import org.springframework.core.MethodParameter;
-import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.env.PropertyResolver;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
@@ -38,23 +29,23 @@ final class ScopedBeans {
 
     private final ConfigurableListableBeanFactory factory;
     private final Beans beans;
-    private final Imports imports;
+    private final Injections injections;
     private final SpringCloud cloud;
 
     ScopedBeans(ConfigurableListableBeanFactory factory, Imports imports, SpringCloud cloud) {
         this.factory = factory;
         this.beans = new Beans(factory);
-        this.imports = imports;
+        this.injections = new Injections(factory, imports);
         this.cloud = cloud;
     }
 
     /** Resolves and converts each {@code @Value}. Throws if one fails with the next values only. */
     void check(Map<Location, Content> applied, Map<Location, Content> next) {
         for (String bean : beans.inRefreshScope()) {
-            for (DependencyDescriptor point : injectionPoints(bean).stream().filter(found -> expression(found).isPresent()).toList()) {
-                Optional<RuntimeException> failure = imports.with(next, () -> failure(point));
-                if (failure.isPresent() && imports.with(applied, () -> failure(point)).isEmpty()) {
-                    throw new BeanCreationException(bean, "Invalid value for " + expression(point).orElseThrow(), failure.get());
+            for (Injections.Point point : injections.values(bean)) {
+                Optional<RuntimeException> failure = injections.test(point, next).failure();
+                if (failure.isPresent() && injections.test(point, applied).failure().isEmpty()) {
+                    throw new BeanCreationException(bean, "Invalid value for " + point.expression(), failure.get());
                 }
             }
         }
@@ -62,45 +53,8 @@ final class ScopedBeans {
 
     /** The number of {@code @Value}s that fail with these values. */
     long refusals(Map<Location, Content> contents) {
-        return beans.inRefreshScope().stream().flatMap(bean -> injectionPoints(bean).stream())
-                .filter(point -> expression(point).isPresent())
-                .filter(point -> imports.with(contents, () -> failure(point)).isPresent()).count();
-    }
-
-    private List<DependencyDescriptor> injectionPoints(String bean) {
-        Class<?> type = beans.type(bean);
-        List<DependencyDescriptor> points = new ArrayList<>();
-        ReflectionUtils.doWithFields(
-                type, field -> points.add(new DependencyDescriptor(field, true)), field -> !Modifier.isStatic(field.getModifiers()));
-        Method creator = ((RootBeanDefinition) factory.getMergedBeanDefinition(bean)).getResolvedFactoryMethod();
-        List<Executable> injected = new ArrayList<>(creator != null ? List.of(creator) : List.of(type.getDeclaredConstructors()));
-        ReflectionUtils.doWithMethods(type, injected::add,
-                method -> AnnotatedElementUtils.isAnnotated(method, Value.class) || AnnotatedElementUtils.isAnnotated(method, Autowired.class));
-        for (Executable executable : injected) {
-            for (int i = 0; i < executable.getParameterCount(); i++) {
-                points.add(new DependencyDescriptor(MethodParameter.forExecutable(executable, i), true));
-            }
-        }
-        return points;
-    }
-
-    private Optional<String> expression(DependencyDescriptor point) {
-        return Optional.ofNullable(((DefaultListableBeanFactory) factory).getAutowireCandidateResolver().getSuggestedValue(point))
-                .map(Object::toString);
-    }
-
-    private Optional<RuntimeException> failure(DependencyDescriptor point) {
-        try {
-            // An expression can call any bean, and the conversion to a stream opens it.
-            if (!String.valueOf(factory.resolveEmbeddedValue(expression(point).orElseThrow())).contains("#{")
-                    && !AutoCloseable.class.isAssignableFrom(point.getDependencyType())
-                    && !(Trial.current().isPresent() && Trial.mayLoad(point.getResolvableType()))) {
-                factory.resolveDependency(point, null);
-            }
-            return Optional.empty();
-        } catch (RuntimeException e) {
-            return Optional.of(e);
-        }
+        return beans.inRefreshScope().stream().flatMap(bean -> injections.values(bean).stream())
+                .filter(point -> injections.test(point, contents).failure().isPresent()).count();
     }
 
     /** The beans that were made from a changed property or properties bean, also indirectly. Each comes after those that it uses. */
@@ -136,7 +90,7 @@ final class ScopedBeans {
         Optional.ofNullable(factory.getType(bean)).map(ClassUtils::getUserClass)
                 .ifPresent(type -> ReflectionUtils.doWithFields(type, field -> types.add(field.getType())));
         if (read.properties().isEmpty() && read.beans().isEmpty()) {
-            injectionPoints(bean).forEach(point -> types.add(point.getDependencyType()));
+            beans.injectionPoints(bean).forEach(point -> types.add(point.getDependencyType()));
         }
         return types.stream().anyMatch(type -> LOOKUPS.stream().anyMatch(lookup -> lookup.isAssignableFrom(type)));
     }

@@ -142,6 +142,9 @@ final class StandIns {
 
     /** @param acceptsCurrent whether the current values pass with stand-ins. If not, a cast or a validator may have noticed one */
     boolean mayHaveCaused(Throwable failure, BooleanSupplier acceptsCurrent) {
+        if (Messages.causes(failure).anyMatch(TrialBinding.Undecided.class::isInstance)) {
+            return true;
+        }
         if (beanNeeded || types.isEmpty() || Messages.causes(failure).anyMatch(ConversionException.class::isInstance)) {
             return beanNeeded;
         }

@@ -19,6 +19,7 @@ import io.canvass.spring.config.InvalidConfigException.Kind;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.springframework.beans.BeansException;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyCaching;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -30,6 +31,7 @@ final class Updater {
     private static final String NOT_LIVE = "cannot be reloaded, because a library has replaced its property source with a copy or a cache."
             + " Restart the application to apply changes";
 
+    private final ConfigurableListableBeanFactory factory;
     private final Imports imports;
     private final ConfigurableEnvironment environment;
     private final LiveProperties properties;
@@ -45,9 +47,12 @@ final class Updater {
     private List<String> warned;
     /** Not taken from the imports, which the context may share with its parent. Guarded by the turn. */
     private Map<Location, Content> applied;
+    private final Map<Location, Content> initial;
+    private volatile List<String> restart = List.of();
 
     Updater(ConfigurableApplicationContext context, LiveProperties properties, RandomValues randomValues, Optional<SpringCloud> cloud) {
-        this.imports = Imports.of(context.getBeanFactory());
+        this.factory = context.getBeanFactory();
+        this.imports = Imports.of(factory);
         this.environment = context.getEnvironment();
         this.properties = properties;
         this.randomValues = randomValues;
@@ -58,8 +63,13 @@ final class Updater {
         this.ciphers = new CipherCheck(imports, environment);
         this.warned = imports.warnings();
         this.applied = imports.visible();
+        this.initial = applied;
         imports.locations().stream().filter(location -> !sources.isLive(location)).forEach(location -> LOG.warn(location + " " + NOT_LIVE));
         cloud.ifPresent(present -> present.afterManualRefresh(sources::restore));
+    }
+
+    List<String> restart() {
+        return restart;
     }
 
     /** Why a component has rejected the values in use. */
@@ -78,20 +88,19 @@ final class Updater {
     }
 
     /** Throws if the application would refuse these files. It keeps nothing of them. */
-    void check(Snapshot proposed, Trial trial) throws InterruptedException {
+    Coverage.Verdict check(Snapshot proposed, Trial trial) throws InterruptedException {
         turn.lockInterruptibly();
         Runnable shrink = sources.mark();
         try {
             sources.restore();
-            trial.run(() -> {
+            return trial.run(() -> {
                 Map<Location, Content> next = imports.parse(proposed);
                 checkReloadable(next);
                 Difference difference = difference(next);
-                trial.compare(difference, applied);
+                Coverage coverage = new Coverage(factory, difference);
+                trial.cover(coverage);
                 var unused = check(difference, next);
-                // A running application ignores these, but they would stop the next start.
-                allBeans.ofBootAffectedBy(difference).forEach(bean -> properties.checkBinding(bean, applied, next));
-                return next;
+                return coverage.finish(properties, applied, next);
             });
         } finally {
             try {
@@ -137,6 +146,7 @@ final class Updater {
             } finally {
                 randomValues.prune();
             }
+            restart = allBeans.needingRestart(new Difference(environment, imports, initial, next));
         }
         warnings.forEach(LOG::warn);
         warned = imports.warnings();
@@ -166,7 +176,7 @@ final class Updater {
         ciphers.requireDecrypted(next);
         Map<String, LogLevel> levels = imports.with(next, () -> imports.logLevels().bind(environment));
         LiveProperties.Change change = properties.check(difference, applied, next);
-        scoped.ifPresent(beans -> beans.check(applied, next));
+        scoped.filter(beans -> Trial.current().isEmpty()).ifPresent(beans -> beans.check(applied, next));
         List<String> components = cloud.isPresent() ? allBeans.ofSpringCloudAffectedBy(difference) : List.of();
         components.forEach(bean -> properties.checkBinding(bean, applied, next));
         return new Checked(levels, change, components);

@@ -209,7 +209,7 @@ final class Fleet implements AutoCloseable {
                     judge.apply(report).ifPresent(answer -> answers.put(report.name(), answer));
                 }
             }
-            silent = all.stream().filter(instance -> !instance.report().isStopping()
+            silent = all.stream().filter(instance -> (!instance.report().isStopping() || instance.starting())
                     && concerned.containsKey(instance.name()) && !answers.containsKey(instance.name())).toList();
             if ((!mayAnswer(silent) && cache.isCurrent()) || isOver(began)) {
                 break;

@@ -195,6 +195,16 @@ class FleetTest extends FolderCommands {
     }
 
     @Test
+    void anInstanceWhoseRunnerFailsBlocksNoRepair() {
+        report("shop1", "'revision':1");
+        var repair = start(0, "--ask", PATIENT, "--unread=*");
+        awaitValue(PROPOSAL, "a: 2");
+        report("shop1", "'starting':true,'stopping':true");
+        client.delete(REPORTS + "shop1");
+        assertThat(repair.join()).contains("failed to start: shop1");
+    }
+
+    @Test
     void aPendingRestartIsNamedAndAnOlderStarterCannotRuleItOut() throws IOException {
         write("shop.yml", "a: 1");
         report("shop1", "'revision':1,'restart':['web.page-size'],'restartCount':1");

@@ -1,0 +1,148 @@
+package io.canvass.spring.config;
+
+import java.io.File;
+import java.net.InetAddress;
+import java.net.MalformedURLException;
+import java.net.URL;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.TypeMismatchException;
+import org.springframework.boot.context.properties.bind.AbstractBindHandler;
+import org.springframework.boot.context.properties.bind.BindContext;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.core.ResolvableType;
+import org.springframework.core.io.InputStreamSource;
+import org.springframework.util.ResourceUtils;
+
+/**
+ * Binds one properties bean to a proposal, and tells the {@link Coverage}. A changed value that names something to
+ * load is only parsed, and the bean gets a stand-in or nothing for it.
+ */
+final class TrialBinding extends AbstractBindHandler {
+    private static final List<Class<?>> LOADED = List.of(Class.class, InputStreamSource.class, File.class, Path.class,
+            URL.class, InetAddress.class, AutoCloseable.class);
+
+    private final Coverage coverage;
+    /** The bean gets no value at all, so none of its code runs. */
+    private final boolean typesOnly;
+    private final Set<String> withheld = new HashSet<>();
+    private ResolvableType withheldType = ResolvableType.NONE;
+    private String withheldName = "";
+
+    /** A failure that a withheld value may have caused. */
+    static final class Undecided extends Exception {
+        private static final long serialVersionUID = 1L;
+    }
+
+    TrialBinding(BindHandler parent, Coverage coverage, boolean typesOnly) {
+        super(parent);
+        this.coverage = coverage;
+        this.typesOnly = typesOnly;
+    }
+
+    /** The type, or its element, if the conversion to it or a class that validates the result may load something. */
+    static Optional<Class<?>> loaded(ResolvableType type) {
+        return LOADED.stream().anyMatch(kind -> kind.isAssignableFrom(type.toClass())) ? Optional.of(type.toClass())
+                : Stream.of(type.getComponentType(), type.asCollection().getGeneric(0), type.asMap().getGeneric(0),
+                                type.asMap().getGeneric(1), type.as(Optional.class).getGeneric(0))
+                        .filter(element -> element.resolve() != null && !element.equals(type))
+                        .flatMap(element -> loaded(element).stream()).findFirst();
+    }
+
+    /**
+     * Returns a stand-in if the value could be parsed. Spring searches the class path for a URL without a host part.
+     *
+     * @throws TypeMismatchException if it is malformed
+     */
+    static Optional<Object> parse(Class<?> type, String text) {
+        try {
+            if (type == URL.class && text.matches("(?s)(?!classpath:)[a-zA-Z][\\w+.-]*://.*")) {
+                var unused = ResourceUtils.toURL(text);
+                return Optional.of(ResourceUtils.toURL("file:/"));
+            }
+            if (type == Path.class || type == File.class) {
+                var unused = Path.of(text.replaceFirst("^\\w+:", ""));
+                return Optional.of(type == Path.class ? Path.of("") : new File(""));
+            }
+            return Optional.empty();
+        } catch (MalformedURLException | IllegalArgumentException e) {
+            throw new TypeMismatchException(text, type, e);
+        }
+    }
+
+    @Override
+    @SuppressWarnings("unchecked")
+    public <T> @Nullable Bindable<T> onStart(ConfigurationPropertyName name, Bindable<T> target, BindContext context) {
+        Bindable<T> result = super.onStart(name, target, context);
+        if (result == null || context.getDepth() == 0) {
+            return result;
+        }
+        ResolvableType type = target.getType();
+        if (!coverage.changes(name.toString())) {
+            return typesOnly ? null : result;
+        }
+        coverage.bound(name.toString(), type);
+        if (loaded(type).isPresent()) {
+            withheldType = type;
+            withheldName = name.toString();
+            withheld.add(Name.of(withheldName).letters());
+            coverage.leaveOut(withheldName);
+            return (Bindable<T>) (type.isArray() || Collection.class.isAssignableFrom(type.toClass())
+                    ? Bindable.listOf(String.class) : Map.class.isAssignableFrom(type.toClass())
+                    ? Bindable.mapOf(String.class, Object.class) : Bindable.of(Object.class));
+        }
+        return typesOnly ? Bindable.<T>of(type).withAnnotations(target.getAnnotations()) : result;
+    }
+
+    @Override
+    public @Nullable Object onSuccess(
+            ConfigurationPropertyName name, Bindable<?> target, BindContext context, Object result) {
+        Object value = typesOnly ? null : super.onSuccess(name, target, context, result);
+        if (!name.toString().equals(withheldName)) {
+            return value;
+        }
+        Class<?> type = loaded(withheldType).orElseThrow();
+        Collection<?> texts = result instanceof Collection<?> list ? list
+                : result instanceof Map<?, ?> map && withheldType.asMap().resolveGeneric(1) == type ? map.values()
+                : List.of(result);
+        List<Object> standIns = texts.stream().flatMap(text -> parse(type, text.toString()).stream()).toList();
+        return typesOnly || type != withheldType.toClass() || standIns.isEmpty() ? null : standIns.get(0);
+    }
+
+    @Override
+    public void onFinish(ConfigurationPropertyName name, Bindable<?> target, BindContext context,
+            @Nullable Object result) throws Exception {
+        if (!typesOnly) {
+            super.onFinish(name, target, context, result);
+            if (context.getDepth() == 0) {
+                coverage.completed(name.toString(), target.getType().toClass());
+            }
+        }
+    }
+
+    /** Goes on after a failure that proves nothing, so that it hides no wrong type in another property. */
+    @Override
+    public @Nullable Object onFailure(ConfigurationPropertyName name, Bindable<?> target, BindContext context,
+            Exception error) throws Exception {
+        boolean certain = Failures.isOfType(error) || (!typesOnly && withheld.isEmpty()) || Failures.fields(error)
+                .anyMatch(field -> coverage.changes(field) && withheld.stream().noneMatch(Name.of(field)::isUnder));
+        if (certain) {
+            return super.onFailure(name, target, context, error);
+        }
+        coverage.leaveOut(name.toString());
+        if (context.getDepth() == 0) {
+            throw new Undecided();
+        }
+        return null;
+    }
+}
