@@ -3,19 +3,19 @@ package io.canvass.kv.syntax;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 import io.canvass.kv.syntax.FileText.Format;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.env.PropertiesPropertySourceLoader;
 import org.springframework.boot.env.YamlPropertySourceLoader;
+import org.springframework.boot.origin.OriginLookup;
+import org.springframework.boot.origin.TextResourceOrigin;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.ByteArrayResource;
@@ -61,15 +61,13 @@ public final class SyntaxCheck {
     /** Matches comments and valid escapes too, in order to skip them. */
     private static final Pattern ESCAPE =
             Pattern.compile("(?ms)^[ \\t\\f]*+[#!][^\\r\\n]*|\\\\(?:(u(?!\\p{XDigit}{4}))|.)");
-    private static final Pattern QUOTED_CIPHER =
-            Pattern.compile("(?m)^[ \\t]*+[^#!=:\\s][^=:\\s]*+[ \\t]*+[=:]?+[ \\t]*+['\"]\\{cipher}");
-    /** What the starter's {@code Document} ignores, in lower case and without dashes and underscores. */
+    private static final Pattern QUOTED_CIPHER = Pattern.compile("['\"]\\{cipher}");
+    /** What the starter's {@code Document} refuses, in lower case and without dashes and underscores. */
     private static final Pattern DIRECTIVE = Pattern.compile(
-            "spring\\.(?!config\\.activate\\.on(profile|cloudplatform)\\b)"
+            "spring\\.(?!config\\.(activate\\.on(profile|cloudplatform)\\b|import(\\[\\d+])?$))"
                     + "(config|profiles|main\\.cloudplatform)\\b");
 
     private final String text;
-    private final Set<String> directives = new TreeSet<>();
     private long values;
     private long chars;
     /** The first name in a list that is not text. Spring Boot's loader fails on it without a place. */
@@ -85,11 +83,6 @@ public final class SyntaxCheck {
 
     private SyntaxCheck(String text) {
         this.text = text;
-    }
-
-    /** For a file that has no {@link #error}. */
-    private static SyntaxCheck of(Format format, byte[] content) {
-        return new SyntaxCheck(format == Format.OTHER ? "" : FileText.decode(content).orElseThrow());
     }
 
     /** Why the file does not parse. JSON may have comments and trailing commas. */
@@ -112,32 +105,14 @@ public final class SyntaxCheck {
 
     /** Why some programs would refuse a file that has no {@link #error}. */
     public static Optional<Finding> warning(Format format, byte[] content) {
-        SyntaxCheck check = of(format, content);
+        SyntaxCheck check = new SyntaxCheck(format == Format.OTHER ? "" : FileText.decode(content).orElseThrow());
         return switch (format) {
-            case YAML, PROPERTIES -> find("Spring Boot cannot import this file: ", () -> check.load(format))
-                    .or(() -> format == Format.YAML ? Optional.empty() : find("", check::refuseQuotedCipher));
+            case YAML, PROPERTIES -> find("Spring Boot cannot import this file: ", () -> check.load(format));
             case JSON -> find("strict JSON does not allow ", () -> check.parseJson(
                     "a comment, a trailing comma or a repeated name",
                     JsonMapper.shared().reader().with(StreamReadFeature.STRICT_DUPLICATE_DETECTION)));
             case OTHER -> Optional.empty();
         };
-    }
-
-    /** What the starter would ignore in a file that has no {@link #error}. The file is valid all the same. */
-    public static List<String> ignored(Format format, byte[] content) {
-        SyntaxCheck check = of(format, content);
-        List<String> notes = new ArrayList<>();
-        if ((format == Format.YAML || format == Format.PROPERTIES) && find("", () -> check.load(format)).isEmpty()) {
-            if (check.directives.removeIf("spring.config.import"::equalsIgnoreCase)) {
-                notes.add("an application ignores this file's spring.config.import,"
-                        + " unless it sets canvass.config.follow-imports=true");
-            }
-            if (!check.directives.isEmpty()) {
-                notes.add("the Spring Boot starter ignores " + String.join(", ", check.directives)
-                        + " in a stored file. Set it in the application");
-            }
-        }
-        return notes;
     }
 
     private static Optional<Finding> find(String introduction, Runnable check) {
@@ -153,11 +128,6 @@ public final class SyntaxCheck {
         if (index >= 0) {
             throw new InvalidFileException((int) (text.substring(0, index) + ".").lines().count(), 0, problem);
         }
-    }
-
-    private void refuseQuotedCipher() {
-        QUOTED_CIPHER.matcher(text).results().forEach(found -> refuseAt(
-                found.start(), "a {cipher} value in quotes is not decrypted. Only YAML needs them"));
     }
 
     private void parseJson(String problem, ObjectReader reader) {
@@ -278,18 +248,29 @@ public final class SyntaxCheck {
         return node instanceof ScalarNode scalar ? scalar.getValue().length() : 0;
     }
 
-    private void requireImportable(List<PropertySource<?>> documents) {
+    private static void requireImportable(List<PropertySource<?>> documents) {
         require(documents.size() <= MAX_DOCUMENTS, null, "it has more than " + MAX_DOCUMENTS + " documents");
         for (PropertySource<?> document : documents) {
             require(!document.containsProperty("spring.profiles") && !document.containsProperty("spring.profiles[0]"),
                     null, "it has the property spring.profiles. Use spring.config.activate.on-profile");
             for (String name : ((MapPropertySource) document).getPropertyNames()) {
                 if (DIRECTIVE.matcher(name.toLowerCase(Locale.ROOT).replace("-", "").replace("_", "")).lookingAt()) {
-                    directives.add(name.replaceFirst("\\[\\d+]$", ""));
+                    throw refusal(document, name, "cannot take effect from the store. Move it to a local file");
+                }
+                if (QUOTED_CIPHER.matcher(String.valueOf(document.getProperty(name))).lookingAt()) {
+                    throw refusal(document, name, "has a {cipher} value in quotes. Remove them"
+                            + " (only YAML needs a pair)");
                 }
             }
         }
         requireExpansion(documents.stream().mapToLong(one -> ((MapPropertySource) one).getSource().size()).sum(), 0);
+    }
+
+    private static InvalidFileException refusal(PropertySource<?> document, String name, String problem) {
+        TextResourceOrigin.Location place = OriginLookup.getOrigin(document, name) instanceof TextResourceOrigin origin
+                ? origin.getLocation() : null;
+        return new InvalidFileException(
+                place == null ? 0 : place.getLine() + 1, 0, name.replaceAll("\\p{C}", "?") + " " + problem);
     }
 
     private static void requireExpansion(long values, long chars) {

@@ -95,14 +95,12 @@ final class EncryptCommand implements Callable<Integer> {
         require(!value.contains("\ufffd"), "The value has an unreadable character. Give it as a file in UTF-8.");
         require(!value.isEmpty(), "The standard input is empty. Give the value there.");
         require(!value.startsWith("{cipher}"), "The value is encrypted already.");
+        require(!value.contains("${") || value.indexOf("${") > value.lastIndexOf('}'), "The value contains ${...},"
+                + " which Spring would replace after it has decrypted the value. Choose a secret without it.");
         // Nobody can see such a mistake afterwards. The line break that ends several lines is usual.
         if (!value.strip().equals(value.replaceFirst("\\r?\\n\\z", ""))) {
             spec.commandLine().getErr()
                     .println("Warning: The value begins or ends with white space, which is part of the secret.");
-        }
-        if (value.contains("${")) {
-            spec.commandLine().getErr().println("Warning: The value contains ${, which Spring reads as a placeholder"
-                    + " after it has decrypted the value. Choose a secret without it.");
         }
         Output.of(spec).println("{cipher}" + alias.map(name -> "{key:" + name + "}").orElse("") + key.encrypt(value));
         return ExitStatus.DONE;

@@ -93,11 +93,25 @@ class SyntaxCheckTest {
         assertThat(SyntaxCheck.warning(format, text.getBytes(StandardCharsets.UTF_8))).isPresent();
     }
 
+    @ParameterizedTest
+    @CsvSource({"spring.profiles.include,true", "spring.profiles.group.all,true", "spring.main.cloudPlatform,true",
+        "spring.config.activate.on-profiles,true", "spring.config.imports,true", "spring.config.import,false",
+        "spring.config.import[0],false", "spring.config.activate.onCloudPlatform,false", "spring.configured,false"})
+    void aPropertyThatCannotTakeEffectFromTheStoreIsNamed(String name, boolean refused) {
+        for (String file : List.of("a.yml", "a.properties")) {
+            Optional<String> problem = problem(file, "a: 1\n" + name + ": hunter2");
+            assertThat(problem.isPresent()).as(file).isEqualTo(refused);
+            problem.ifPresent(text -> assertThat(text).startsWith("line 2: ").contains(name, "local file")
+                    .doesNotContain("hunter2"));
+        }
+    }
+
     @Test
     void onlyAPropertiesFileMustNotQuoteAnEncryptedValue() {
         for (String line : List.of("a='{cipher}ab'", " a = \"{cipher}ab\"", "a: '{cipher}ab'", "a '{cipher}ab'")) {
             assertThat(SyntaxCheck.warning(Format.PROPERTIES, ("b=1\n" + line).getBytes(StandardCharsets.UTF_8)))
-                    .map(String::valueOf).get().asString().startsWith("line 2: a {cipher} value in quotes");
+                    .map(String::valueOf).get().asString().startsWith("line 2: ")
+                    .contains("a has a {cipher} value in quotes");
         }
         for (String line : List.of("a={cipher}ab", "#a='{cipher}ab'", "a=write '{cipher}'")) {
             assertThat(SyntaxCheck.warning(Format.PROPERTIES, line.getBytes(StandardCharsets.UTF_8))).isEmpty();

@@ -87,11 +87,15 @@ class EncryptCommandTest {
     }
 
     @Test
-    void aPlaceholderInAValueIsNamed() throws IOException {
-        encrypt("k9$a{b}Q".getBytes(UTF_8), SECRET, "--shared-key @");
-        warning = "Warning: The value contains ${, which Spring reads as a placeholder after it has decrypted the"
-                + " value. Choose a secret without it.";
-        encrypt("k9${a:b}Q".getBytes(UTF_8), SECRET, "--shared-key @");
+    void aPlaceholderInAValueIsRefused() throws IOException {
+        for (String value : List.of("k9$a{b}Q", "k9${a", "k9}${a")) {
+            String text = encrypt(value.getBytes(UTF_8), SECRET, "--shared-key @");
+            assertThat(Encryptors.text("hunter2", "deadbeef").decrypt(text)).isEqualTo(value);
+        }
+        for (String value : List.of("k9${a:b}Q", "${k9}", "k9}${a\nb}")) {
+            assertThat(run(USAGE, value.getBytes(UTF_8), SECRET, "--shared-key @"))
+                    .contains("Choose a secret without it").doesNotContain("k9");
+        }
     }
 
     @Test
