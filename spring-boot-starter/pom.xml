@@ -1,6 +1,9 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <!-- Gradle takes the highest version that any POM names, so this one would raise the application's Spring Boot.
+       The next comment makes Gradle read src/main/gradle/module.json instead, which only prefers these versions. -->
+  <!-- do_not_remove: published-with-gradle-metadata -->
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>io.canvass</groupId>
@@ -27,16 +30,11 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter</artifactId>
-      <!-- The application's BOM chooses the version. Gradle takes the highest of all, so this one is older than any
-           supported Boot. It has no classes, and this build's BOM still chooses those of its dependencies. -->
-      <version>2.7.18</version>
     </dependency>
     <dependency>
       <!-- For encrypted values. This module has no dependencies, and does not turn on Spring Security. -->
       <groupId>org.springframework.security</groupId>
       <artifactId>spring-security-crypto</artifactId>
-      <!-- That of the oldest supported Boot, for the same reason. -->
-      <version>6.3.10</version>
     </dependency>
 
     <dependency>
@@ -168,6 +166,35 @@
             <exclude>org/**</exclude>
           </excludes>
         </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>gradle-metadata</id>
+            <phase>package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <property name="metadata" value="${project.build.directory}/${project.build.finalName}.module"/>
+                <!-- An imported BOM has no properties. A jar's folder in the repository is named for its version. -->
+                <dirname property="crypto.folder" file="${org.springframework.security:spring-security-crypto:jar}"/>
+                <basename property="crypto.version" file="${crypto.folder}"/>
+                <copy file="src/main/gradle/module.json" tofile="${metadata}" overwrite="true">
+                  <filterset>
+                    <filter token="version" value="${project.version}"/>
+                    <filter token="boot" value="${spring-boot.version}"/>
+                    <filter token="crypto" value="${crypto.version}"/>
+                  </filterset>
+                </copy>
+                <attachartifact file="${metadata}" type="module"/>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -37,7 +37,8 @@ check_plain_files() {
 sign_folder() {
     local file
     check_plain_files "$1"
-    find "$1/maven" -name '*.jar' -o -name '*.pom' | while IFS= read -r file; do sign "$file"; done
+    find "$1/maven" -name '*.jar' -o -name '*.pom' -o -name '*.module' |
+        while IFS= read -r file; do sign "$file"; done
     pack "$1/maven" --format=zip -1 >"$1/canvass-maven-$VERSION.zip"
     rm -r "$1/maven"
     (cd "$1" && sha256sum canvass-* >SHA256SUMS)

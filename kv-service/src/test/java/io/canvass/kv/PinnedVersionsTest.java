@@ -31,9 +31,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 class PinnedVersionsTest {
     private static final Pattern PROPERTY = Pattern.compile("\\$\\{([^}]+)}");
     private static final String BOOT = "spring-boot-dependencies";
-    /** An application's own Boot raises these. With Gradle, a current version would replace the application's. */
-    private static final List<String> STARTERS_MINIMUMS = List.of(
-            "org.springframework.boot:spring-boot-starter", "org.springframework.security:spring-security-crypto");
 
     private final Path repository;
     private final Map<String, String> boots;
@@ -55,10 +52,7 @@ class PinnedVersionsTest {
 
         assertThat(poms).contains(root.resolve("kv-service/pom.xml"));
         for (Path pom : poms) {
-            boolean isStarter = pom.equals(root.resolve("spring-boot-starter/pom.xml"));
-            assertThat(belowBoot(pom)).as("Delete or raise these versions in %s", pom)
-                    .filteredOn(pin -> !isStarter || !STARTERS_MINIMUMS.contains(pin.substring(0, pin.indexOf(' '))))
-                    .isEmpty();
+            assertThat(belowBoot(pom)).as("Delete or raise these versions in %s", pom).isEmpty();
         }
     }
 

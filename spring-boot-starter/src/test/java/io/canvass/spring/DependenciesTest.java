@@ -3,23 +3,27 @@ package io.canvass.spring;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Pattern;
 
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Gradle gives an application the highest version that any of its libraries requires. */
+/** Gradle reads a file of its own in place of the POM. {@link ResolvedVersionsIT} runs both tools. */
 class DependenciesTest {
     @Test
-    void theStarterRequiresNothingThatIsNewerThanTheOldestSupportedBoot() throws IOException {
-        String pom = Files.readString(Path.of("pom.xml")).replaceAll("(?s)<!--.*?-->", "");
+    void gradleGetsTheLibrariesOfThePom() throws IOException {
+        String pom = Files.readString(Path.of("pom.xml"));
+        List<String> forGradle = Pattern.compile("\\{\"group\": \"(.*?)\", \"module\": \"(.*?)\"")
+                .matcher(Files.readString(Path.of("src/main/gradle/module.json"))).results()
+                .map(library -> library.group(1) + " " + library.group(2)).toList();
+
+        assertThat(pom).contains("<!-- do_not_remove: published-with-gradle-metadata -->");
         assertThat(Pattern.compile("(?s)<dependency>(.*?)</dependency>").matcher(pom).results()
-                .map(dependency -> dependency.group(1))
+                .map(dependency -> dependency.group(1).replaceAll("(?s)<!--.*?-->|<version>.*?</version>", ""))
                 .filter(text -> !text.matches("(?s).*(<optional>true|<scope>test|<scope>provided).*"))
                 .map(text -> text.replaceAll("(\\s*<[^>]*>\\s*)+", " ").strip()))
-                .containsExactly("io.canvass canvass-client ${project.version}",
-                        "org.springframework.boot spring-boot-starter 2.7.18",
-                        "org.springframework.security spring-security-crypto 6.3.10");
+                .isNotEmpty().containsExactlyElementsOf(forGradle);
     }
 }

@@ -57,7 +57,7 @@ final class OtherProject implements AutoCloseable {
         libraries = Files.readString(folder.resolve("libraries")).strip();
     }
 
-    private static String tags(String name) {
+    static String tags(String name) {
         String[] parts = name.split(":", -1);
         return "<groupId>" + parts[0] + "</groupId><artifactId>" + parts[1] + "</artifactId>"
                 + (parts.length > 2 ? "<version>" + parts[2] + "</version>" : "");

@@ -40,7 +40,7 @@ class SignScriptTest {
             for arch in x86_64 aarch64; do
                 mkdir -p "$arch/maven/${LIBRARY%/*}"
                 for file in canvass-{kv-service-1.0.0.jar,1.0.0.tgz,{,image-}1.0.0-linux-$arch.tar.gz} \
-                    "maven/$LIBRARY"{.jar,.jar.sha1,-sources.jar,.pom}; do
+                    "maven/$LIBRARY"{.jar,.jar.sha1,-sources.jar,.pom,.module}; do
                     echo "content of $file" >"$arch/$file"
                 done
             done
@@ -83,7 +83,8 @@ class SignScriptTest {
                 "canvass-image-1.0.0-linux-x86_64.tar.gz", "canvass-image-1.0.0-linux-aarch64.tar.gz");
         assertThat(Files.readAllLines(home.resolve("release/SHA256SUMS"))).hasSize(7);
         assertThat(unpackBundle()).map(name -> name.replace(LIBRARY, "")).containsExactlyInAnyOrder(
-                ".jar", ".jar.asc", ".jar.sha1", "-sources.jar", "-sources.jar.asc", ".pom", ".pom.asc");
+                ".jar", ".jar.asc", ".jar.sha1", "-sources.jar", "-sources.jar.asc", ".pom", ".pom.asc",
+                ".module", ".module.asc");
         assertSucceeded(run(VERIFY));
         assertNoKeyIsLeft();
     }
