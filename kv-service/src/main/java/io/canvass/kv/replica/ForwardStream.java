@@ -1,6 +1,7 @@
 package io.canvass.kv.replica;
 
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -25,12 +26,17 @@ import org.slf4j.LoggerFactory;
  * The writes being forwarded to one peer. A request is queued here until gRPC's stream is ready. If the stream breaks,
  * queued requests were definitely not sent and can be retried, while all others may have been applied.
  *
+ * <p>Small requests pass large ones, but only with as many bytes as the first large one has. So each kind gets half of
+ * a full link.
+ *
  * <p>Thread-safe without a lock. Requests share the stream with the peer port's thread, which also sends heartbeats. A virtual
  * thread that waits for a lock can keep those behind it waiting for seconds on an overloaded node.
  */
 final class ForwardStream {
-    /** A request that is queued for longer is returned to its sender, because the leader may have changed. */
+    /** If the peer is silent for this long, queued requests go back to their senders. The leader may have changed. */
     static final long MAX_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    private static final int SMALL_BYTES = 16 << 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(ForwardStream.class);
 
@@ -43,11 +49,15 @@ final class ForwardStream {
     private final Map<Long, ForwardCall> sent = new ConcurrentSkipListMap<>();
     private final AtomicLong bytesInFlight = new AtomicLong();
     private final AtomicLong lastId = new AtomicLong();
+    private volatile long answeredNanos;
 
     /** Runs a task at once, or leaves it to the thread that is running one. Each request in flight adds at most a few. */
     private final Executor serial = new SynchronizationContext((_, bug) -> LOG.error("Forwarding a write failed", bug));
     // Only its tasks change the fields below.
-    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+    private final ArrayDeque<Waiting> small = new ArrayDeque<>();
+    /** Also has the small writes that follow a large one of the same request, so that a batch stays in order. */
+    private final ArrayDeque<Waiting> large = new ArrayDeque<>();
+    private long passedBytes;
     private boolean sweeping;
     private volatile Optional<Connection> current = Optional.empty();
 
@@ -60,6 +70,7 @@ final class ForwardStream {
         this.clusterId = clusterId;
         this.bounds = bounds;
         this.delays = delays;
+        this.answeredNanos = delays.nanoTime();
     }
 
     ForwardCall send(ByteString command, long epoch, long deadlineNanos, String traceparent) {
@@ -71,7 +82,9 @@ final class ForwardStream {
     /** Frees the place of a withdrawn call. */
     void forget(ForwardCall call) {
         serial.execute(() -> {
-            if (sent.remove(call.id()) != null || waiting.removeIf(item -> item.call() == call)) {
+            if (sent.remove(call.id()) != null
+                    || small.removeIf(item -> item.call() == call)
+                    || large.removeIf(item -> item.call() == call)) {
                 release(call);
             }
         });
@@ -110,7 +123,7 @@ final class ForwardStream {
     }
 
     private Optional<PeerReply<WriteResponse>> admit(ForwardCall call) {
-        if (waiting.size() + sent.size() >= bounds.maxInFlight()) {
+        if (queued() + sent.size() >= bounds.maxInFlight()) {
             return Optional.of(overloaded(bounds.maxInFlight() + " writes", "kv.forward.max-in-flight"));
         }
         if (bytesInFlight.get() > 0 && bytesInFlight.get() + call.command().size() > bounds.maxInFlightBytes()) {
@@ -124,8 +137,29 @@ final class ForwardStream {
             }
         }
         bytesInFlight.addAndGet(call.command().size());
-        waiting.add(new Waiting(call, delays.nanoTime()));
+        (mayPass(call) ? small : large).add(new Waiting(call, delays.nanoTime()));
         return Optional.empty();
+    }
+
+    private boolean mayPass(ForwardCall call) {
+        String request = call.requestId();
+        return call.command().size() <= SMALL_BYTES
+                && (large.isEmpty() || request.isEmpty()
+                        || large.stream().noneMatch(item -> item.call().requestId().equals(request)));
+    }
+
+    private int queued() {
+        return small.size() + large.size();
+    }
+
+    private ForwardCall next() {
+        if (small.isEmpty() || (!large.isEmpty() && passedBytes >= large.element().call().command().size())) {
+            passedBytes = 0;
+            return large.remove().call();
+        }
+        ForwardCall call = small.remove().call();
+        passedBytes = large.isEmpty() ? 0 : passedBytes + call.command().size();
+        return call;
     }
 
     private PeerReply<WriteResponse> overloaded(String what, String limit) {
@@ -141,8 +175,8 @@ final class ForwardStream {
 
     /** Sends queued requests while gRPC's buffer has space. */
     private void pump() {
-        while (!waiting.isEmpty() && current.isPresent() && current.get().isReady()) {
-            ForwardCall call = waiting.remove().call();
+        while (queued() > 0 && current.isPresent() && current.get().isReady()) {
+            ForwardCall call = next();
             if (call.claim()) {
                 // Mark it as sent first: even if sending throws, the request may have gone out.
                 sent.put(call.id(), call);
@@ -151,16 +185,21 @@ final class ForwardStream {
                 release(call);
             }
         }
-        if (!waiting.isEmpty() && !sweeping) {
+        if (queued() > 0 && !sweeping) {
             sweeping = true;
             delays.after(MAX_WAIT_NANOS, () -> serial.execute(this::sweep));
         }
     }
 
-    /** Returns requests that were queued for too long, for example because the leader is paused or unreachable. */
+    /**
+     * Returns queued requests if the leader seems paused or unreachable. While it is only busy, they keep their places.
+     * Each retry would start at the end of the queue, and might never reach its front.
+     */
     private void sweep() {
         sweeping = false;
-        endWaiting(MAX_WAIT_NANOS, peer + " is not accepting requests");
+        if (delays.nanoTime() - answeredNanos >= MAX_WAIT_NANOS) {
+            endWaiting(MAX_WAIT_NANOS, peer + " is not accepting requests");
+        }
         pump();
     }
 
@@ -201,10 +240,12 @@ final class ForwardStream {
 
     private void endWaiting(long leastAgeNanos, String why) {
         long now = delays.nanoTime();
-        while (!waiting.isEmpty() && now - waiting.element().sinceNanos() >= leastAgeNanos) {
-            ForwardCall call = waiting.remove().call();
-            release(call);
-            call.end(new PeerReply.NotSent<>(why));
+        for (ArrayDeque<Waiting> waiting : List.of(small, large)) {
+            while (!waiting.isEmpty() && now - waiting.element().sinceNanos() >= leastAgeNanos) {
+                ForwardCall call = waiting.remove().call();
+                release(call);
+                call.end(new PeerReply.NotSent<>(why));
+            }
         }
     }
 
@@ -244,6 +285,7 @@ final class ForwardStream {
 
         @Override
         public void onNext(WriteResponse response) {
+            answeredNanos = delays.nanoTime();
             endSent(response.getId(), new PeerReply.Answered<>(response));
         }
 

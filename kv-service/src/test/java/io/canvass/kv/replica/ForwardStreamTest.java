@@ -3,7 +3,11 @@ package io.canvass.kv.replica;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 
+import io.canvass.kv.logging.RequestScope;
 import io.canvass.proto.kv.v1.ForwardGrpc;
 import io.canvass.proto.kv.v1.WriteRequest;
 import io.canvass.proto.kv.v1.WriteResponse;
@@ -12,11 +16,15 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** The peer accepts the stream but reads nothing, like a paused process. */
+/** The peer accepts the stream but reads nothing, like a paused process, until a test lets it. */
+@Timeout(120)
 class ForwardStreamTest {
     private static final Bytes LARGE = Bytes.wrap(new byte[512 << 10]);
     /** Enough to overflow the flow control window and gRPC's buffer. */
@@ -24,7 +32,9 @@ class ForwardStreamTest {
 
     private final LoopbackPeers peers = new LoopbackPeers();
     private final ManualDelays delays = new ManualDelays();
-    private final ForwardClient client =
+    private final BlockingQueue<WriteRequest> received = new LinkedBlockingQueue<>();
+    private final CompletableFuture<ServerCallStreamObserver<WriteResponse>> peer = new CompletableFuture<>();
+    private ForwardClient client =
             new ForwardClient(peers, Statuses.CLUSTER, new ForwardClient.Bounds(CALLS, 1 << 30), delays);
 
     ForwardStreamTest() {
@@ -45,6 +55,68 @@ class ForwardStreamTest {
         await().until(() -> calls.getLast().result().isDone());
         assertThat(calls.getLast().result()).isCompletedWithValueMatching(PeerReply.NotSent.class::isInstance);
         assertThat(calls.getFirst().result()).as("it may have been sent").isNotDone();
+    }
+
+    @Test
+    void aQueuedRequestKeepsItsPlaceWhileThePeerAnswers() throws InterruptedException {
+        List<ForwardCall> calls = sendAll();
+        for (ForwardCall call : calls) {
+            delays.pass(Duration.ofNanos(ForwardStream.MAX_WAIT_NANOS / 2));
+            peer.join().request(1);
+            peer.join().onNext(WriteResponse.newBuilder().setId(received.take().getId()).build());
+            assertThat(call.result().join()).isInstanceOf(PeerReply.Answered.class);
+            assertThat(calls).noneMatch(
+                    other -> other.result().isDone() && other.result().join() instanceof PeerReply.NotSent);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 1000, 16 << 10})
+    void aSmallWritePassesLargeOnesExceptThoseOfItsOwnRequest(int bytes) throws InterruptedException {
+        List<ForwardCall> calls = queue(1, bytes);
+
+        List<Long> order = readAll(calls);
+
+        assertThat(order.indexOf(calls.getLast().id())).isLessThan(order.indexOf(calls.get(CALLS - 1).id()));
+        assertThat(order.getLast()).as("the small write of the batch").isEqualTo(calls.get(CALLS).id());
+    }
+
+    @Test
+    void manySmallWritesDoNotKeepLargeOnesWaiting() throws InterruptedException {
+        int smallPerLarge = 32;
+        List<ForwardCall> calls = queue(CALLS * smallPerLarge * 2, LARGE.size() / smallPerLarge);
+
+        List<Long> order = readAll(calls);
+
+        assertThat(order.indexOf(calls.get(CALLS - 1).id())).isLessThan(CALLS * (smallPerLarge + 1));
+    }
+
+    /** Queues the large writes of a batch and its small one, and then the small writes of others. */
+    private List<ForwardCall> queue(int small, int smallBytes) {
+        ForwardClient.Bounds bounds = new ForwardClient.Bounds(CALLS + 1 + small, 1 << 30);
+        client = new ForwardClient(peers, Statuses.CLUSTER, bounds, delays);
+        List<ForwardCall> calls = new ArrayList<>();
+        try (RequestScope _ = RequestScope.open("batch")) {
+            for (int i = 0; i < CALLS; i++) {
+                calls.add(client.send("kv-0", LARGE, Long.MAX_VALUE));
+            }
+            calls.add(client.send("kv-0", Bytes.wrap(new byte[smallBytes]), Long.MAX_VALUE));
+        }
+        for (int i = 0; i < small; i++) {
+            calls.add(client.send("kv-0", Bytes.wrap(new byte[smallBytes]), Long.MAX_VALUE));
+        }
+        awaitQueued();
+        return calls;
+    }
+
+    /** Returns the IDs in the order in which the peer gets them. */
+    private List<Long> readAll(List<ForwardCall> calls) throws InterruptedException {
+        peer.join().request(calls.size());
+        List<Long> order = new ArrayList<>();
+        while (order.size() < calls.size()) {
+            order.add(received.take().getId());
+        }
+        return order;
     }
 
     @Test
@@ -76,20 +148,25 @@ class ForwardStreamTest {
         for (int i = 0; i < CALLS; i++) {
             calls.add(client.send("kv-0", LARGE, Long.MAX_VALUE));
         }
-        // Calls are admitted in order, and this one exceeds the limit.
-        ForwardCall refused = client.send("kv-0", LARGE, Long.MAX_VALUE);
-        await().until(() -> refused.result().isDone() && client.sentTo("kv-0") > 0);
+        awaitQueued();
         return calls;
     }
 
-    private static final class PausedService extends ForwardGrpc.ForwardImplBase {
+    private void awaitQueued() {
+        // Calls are admitted in order, and this one exceeds the limit.
+        ForwardCall refused = client.send("kv-0", LARGE, Long.MAX_VALUE);
+        await().until(() -> refused.result().isDone() && client.sentTo("kv-0") > 0);
+    }
+
+    private final class PausedService extends ForwardGrpc.ForwardImplBase {
         @Override
         public StreamObserver<WriteRequest> write(StreamObserver<WriteResponse> responses) {
             ((ServerCallStreamObserver<WriteResponse>) responses).disableAutoRequest();
+            peer.complete((ServerCallStreamObserver<WriteResponse>) responses);
             return new StreamObserver<>() {
                 @Override
                 public void onNext(WriteRequest request) {
-                    throw new IllegalStateException("None was asked for");
+                    received.add(request);
                 }
 
                 @Override
