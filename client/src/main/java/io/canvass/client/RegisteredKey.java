@@ -25,7 +25,7 @@ public final class RegisteredKey implements AutoCloseable, Open {
     /** The least time between two repairs, so that a program that keeps deleting the key causes no flood of writes. */
     private static final long PAUSE_MILLIS = 500;
     /** How often the pause doubles while attempts fail. */
-    private static final int MAX_DOUBLINGS = 3;
+    private static final int MAX_DOUBLINGS = 2;
 
     private final AsyncCanvassClient client;
     private final Calls calls;
