@@ -22,9 +22,12 @@ final class Patience {
         this.nanoClock = nanoClock;
     }
 
-    /** Records the time of a small request's first answer. A hung node gives none, so it adds no patience. */
+    /**
+     * Records the time of a small request's first answer. A hung node gives none, so it adds no patience. Each counts
+     * half, because a single slow one may only show a new JVM or an election.
+     */
     synchronized void took(long nanos) {
-        latencyNanos = Math.max(nanos, latencyNanos() / 2);
+        latencyNanos = (latencyNanos() + nanos) / 2;
         measuredNanos = nanoClock.getAsLong();
     }
 

@@ -103,10 +103,18 @@ class FeedbackTest {
         Calls calls = client(Duration.ofMillis(20));
 
         renew(calls);
-        assertThat(calls.nodes().patience().now()).isGreaterThanOrEqualTo(Duration.ofMillis(100));
+        assertThat(calls.nodes().patience().now()).isGreaterThanOrEqualTo(Duration.ofMillis(50));
 
         clock.addAndGet(Patience.LIMIT.toNanos());
         assertThat(calls.nodes().patience().now()).hasMillis(20);
+    }
+
+    @Test
+    void oneAnswerWithinThePatienceDoesNotRaiseIt() {
+        Patience patience = new Patience(Nodes.PATIENCE, clock::get);
+        patience.took(Nodes.PATIENCE.toNanos());
+
+        assertThat(patience.now()).isEqualTo(Nodes.PATIENCE);
     }
 
     @Test
@@ -137,7 +145,9 @@ class FeedbackTest {
     /** When each attempt of a renewal begins if no node answers, in milliseconds. */
     private List<Long> attemptsAfterLatency(long millis) {
         Calls calls = client(Nodes.PATIENCE);
-        calls.nodes().patience().took(Duration.ofMillis(millis).toNanos());
+        for (int answers = 0; answers < 2; answers++) {
+            calls.nodes().patience().took(Duration.ofMillis(millis).toNanos());
+        }
         Attempts attempts = new Attempts(calls, renewal(), RENEWAL_TIME);
         List<Long> starts = new ArrayList<>();
         for (long left = RENEWAL_TIME.toNanos(); left > 0; left -= attempts.silenceNanos(left)) {
@@ -268,7 +278,7 @@ class FeedbackTest {
     @Test
     void theJdksLimitOnConnectingFollowsThePatience() {
         Calls calls = client(Nodes.PATIENCE);
-        calls.nodes().patience().took(Duration.ofSeconds(3).toNanos());
+        calls.nodes().patience().took(Duration.ofSeconds(6).toNanos());
         assertThat(calls.http().connectTimeout()).contains(Duration.ofSeconds(12));
 
         clock.addAndGet(Patience.LIMIT.toNanos());

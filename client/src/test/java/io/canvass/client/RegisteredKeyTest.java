@@ -112,4 +112,18 @@ class RegisteredKeyTest {
             await(key::isRegistered);
         }
     }
+
+    @Test
+    void anIdleClientHasOnlyItsTimerAndTheThreadOfItsWatch() throws InterruptedException {
+        Set<Thread> before = Thread.getAllStackTraces().keySet();
+        try (FakeNode node = new FakeNode(store());
+                CanvassClient client = client(node);
+                RegisteredKey key = client.register("k", "v", LONG)) {
+            await(() -> Thread.getAllStackTraces().keySet().stream()
+                    .filter(thread -> !before.contains(thread) && thread.getName().matches("(canvass|HttpClient)-.*"))
+                    .count() <= 2);
+
+            assertThat(key.update("w")).isTrue();
+        }
+    }
 }
