@@ -11,7 +11,7 @@ final class TransferPause {
     /** This much passes after each of the longest waits, so that no proxy or store takes the connection for dead. */
     private static final int STEP_BYTES = 256 << 10;
     private static final long LONGEST_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
-    /** A socket's buffer holds up to 4 MB, and nothing tells when it is empty. */
+    /** Nothing tells when a socket's buffer is empty. Linux sizes it to about two round trips, at any bandwidth. */
     private static final long BUFFER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final BooleanSupplier wanted;

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 
@@ -32,6 +33,12 @@ public final class Pause {
         /** Whether any link carries these entries in a fraction of this round trip. */
         boolean hasFewEntries(long roundTripNanos) {
             return entryBytes.stream().mapToLong(Long::longValue).sum() <= 4000 + 16 * (roundTripNanos / 1_000_000);
+        }
+
+        /** Whether one member has a backlog that another has not. */
+        boolean isUneven() {
+            LongSummaryStatistics bytes = entryBytes.stream().mapToLong(Long::longValue).summaryStatistics();
+            return bytes.getCount() > 1 && bytes.getMax() - bytes.getMin() > BACKLOG_BYTES;
         }
     }
 
@@ -71,8 +78,7 @@ public final class Pause {
         return answers.size() < PROBES;
     }
 
-    /** The most bytes of entries that may be in flight to one peer. */
-    public synchronized long limitBytes() {
+    synchronized long limitBytes() {
         return isOn() ? limitBytes : InFlight.NO_LIMIT;
     }
 

@@ -3,6 +3,7 @@ package io.canvass.raft.progress;
 import java.util.List;
 import java.util.Optional;
 
+import io.canvass.raft.core.InFlight;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,8 @@ final class Slowness {
     private static final long NEVER = Long.MIN_VALUE / 2;
     /** A round trip that falls by less than this had no queue in it. */
     private static final long NOISE_NANOS = 10_000_000;
+    /** This leaves most of a long queue to the backlog that is already in flight. */
+    private static final long CATCH_UP_WINDOW_BYTES = 256 << 10;
 
     private final String self;
     private final Timing timing;
@@ -25,6 +28,7 @@ final class Slowness {
     private long excusedNanos = NEVER;
     private long firstDueNanos = NEVER;
     private long lastDueNanos = NEVER;
+    private boolean suspectsLinks;
     private @Nullable Pause pause;
 
     Slowness(String self, Timing timing) {
@@ -45,6 +49,7 @@ final class Slowness {
         long tripNanos = speeds.distanceNanos(self, Latency::medianNanos);
         longestNanos = slowNanos == 0 ? 0 : Math.max(longestNanos, tripNanos);
         loadedNanos = traffic.transfers() || !traffic.hasFewEntries(tripNanos) ? now : loadedNanos;
+        suspectsLinks = mayGo && faster.size() > fasterWithoutLinks.size();
 
         // Just after a start or a silence, the shortest round trip may be the only one.
         boolean far = faster.stream().anyMatch(id -> speeds.isFarFrom(id, timing.farNanos()));
@@ -90,7 +95,17 @@ final class Slowness {
         return Optional.ofNullable(pause);
     }
 
+    /**
+     * The most bytes of entries that may be in flight to one peer. Behind a long queue, TCP takes minutes to give its
+     * connections equal shares, and commits need only the fastest. So a backlog shrinks before the pause is due.
+     */
+    long limitBytes(boolean backlog) {
+        long limit = backlog && suspectsLinks ? CATCH_UP_WINDOW_BYTES : InFlight.NO_LIMIT;
+        return pause == null ? limit : Math.min(limit, pause.limitBytes());
+    }
+
     void endPause() {
+        suspectsLinks = false;
         pause = null;
     }
 

@@ -104,7 +104,7 @@ class PauseTest {
                 Map.of("b", vitals(Map.of("a", LOADED, "c", QUICK)), "c", vitals(Map.of("a", LOADED, "b", QUICK))), 3);
         Optional<HandoverPolicy.Decision> decision = Optional.empty();
         for (; now < endNanos && decision.isEmpty(); now += TIMING.intervalNanos()) {
-            long limit = policy.pause().map(Pause::limitBytes).orElse(InFlight.NO_LIMIT);
+            long limit = policy.limitBytes();
             boolean drained = paused && now - pausesBegun.getLast() >= drainNanos;
             long bytes = drained ? Math.min(entryBytes, limit) : entryBytes;
             boolean sending = transfers && !drained;

@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
+import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Entry;
 import io.canvass.raft.runtime.Election;
 
@@ -43,6 +44,19 @@ final class ProgressScenario {
             simulation.clients().propose(leader, 1);
         }
         simulation.agenda().in(T / 4 + random.nextLong(T / 4), () -> load(random));
+    }
+
+    /** A client that waits for each answer, and finds the leader at once. */
+    void write(Bytes command, long endNanos) {
+        SimulatedReplica to = simulation.leader();
+        Runnable again = () -> simulation.agenda().in(T / 10, () -> write(command, endNanos));
+        if (simulation.now() < endNanos && to == null) {
+            again.run();
+        } else if (simulation.now() < endNanos && to != null) {
+            to.ask(node -> {
+                var _ = node.propose(command).whenComplete((_, _) -> again.run());
+            });
+        }
     }
 
     SimulatedReplica leader() {

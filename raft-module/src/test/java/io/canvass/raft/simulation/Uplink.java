@@ -8,7 +8,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * The link over which one host or region sends. As with TCP, its connections take turns to keep the router's
- * queue full, a small message waits only for that queue, and a loss delays the rest of its connection.
+ * queue full, a single packet waits only for that queue, and a loss delays the rest of its connection.
  */
 final class Uplink {
     /** @param loss the fraction of the packets that is lost */
@@ -33,6 +33,7 @@ final class Uplink {
     private static final class Flow {
         final Deque<Sending> waiting = new ArrayDeque<>();
         long passedNanos;
+        int shares = 1;
     }
 
     private final EventQueue agenda;
@@ -60,6 +61,11 @@ final class Uplink {
         }
     }
 
+    /** This connection sends as much as several others, as one does whose window has grown first. */
+    void favour(Object connection, int shares) {
+        flows.computeIfAbsent(connection, _ -> new Flow()).shares = shares;
+    }
+
     /** The bytes that a connection which fills this link keeps in its socket's buffer. */
     long bufferedBytes() {
         return Math.min(4 << 20, 2 * shape.bytesPerSecond() * shape.queueNanos() / SECOND_NANOS);
@@ -72,7 +78,12 @@ final class Uplink {
     private void send(Flow flow, Sending sending) {
         flow.waiting.addLast(sending);
         if (flow.waiting.size() == 1) {
-            takeTurn(flow);
+            // If larger messages skipped the turns, they could keep the queue too full for any turn.
+            if (sending.leftBytes <= PACKET_BYTES) {
+                takeTurn(flow);
+            } else {
+                turns.addLast(flow);
+            }
             fill();
         }
     }
@@ -91,7 +102,7 @@ final class Uplink {
     }
 
     private void takeTurn(Flow flow) {
-        long turnBytes = Math.max(PACKET_BYTES, shape.bytesPerSecond() / TURNS_PER_SECOND);
+        long turnBytes = flow.shares * Math.max(PACKET_BYTES, shape.bytesPerSecond() / TURNS_PER_SECOND);
         long allowedBytes = turnBytes;
         while (allowedBytes > 0 && !flow.waiting.isEmpty()) {
             Sending first = flow.waiting.getFirst();

@@ -130,13 +130,13 @@ final class UplinkRun {
      * found the link good, and the next must wait for what is in flight. A delay of only some packets can escape one.
      */
     private long allowedNanos() {
-        if (load == Load.LIGHT || defect == Defect.SLOW_DISK) {
-            return 20 * T;
-        }
+        boolean light = load == Load.LIGHT || load == Load.STEADY;
         return switch (defect) {
-            case LOSSY, STARVED -> 240 * T;
-            case DELAYED, REGION_DELAYED -> load == Load.STEADY ? 20 * T : 70 * T;
-            default -> load == Load.STEADY ? 20 * T : 120 * T;
+            case NONE, SLOW_DISK -> 20 * T;
+            case DELAYED, REGION_DELAYED -> light ? 20 * T : 60 * T;
+            // Even steady writes fill its share. Followers hear a resigned leader until its old heartbeats have passed.
+            case CONGESTED, REGION_CONGESTED -> load == Load.LIGHT ? 60 * T : 120 * T;
+            case LOSSY, STARVED -> load == Load.LIGHT ? 20 * T : 240 * T;
         };
     }
 
@@ -196,7 +196,7 @@ final class UplinkRun {
             int writers = 2 + random.nextInt(15);
             Bytes command = command(filled * between(T / 4, 2 * T) / T / (servers + 1) / writers);
             for (int writer = 0; writer < writers; writer++) {
-                write(command, simulation.now() + 250 * T);
+                cluster.write(command, simulation.now() + 250 * T);
             }
         }
         if (load == Load.BACKUP || load == Load.DOWNLOAD || load == Load.ALL) {
@@ -233,19 +233,6 @@ final class UplinkRun {
             });
         }
         simulation.agenda().in(everyNanos, () -> writeSteadily(command, everyNanos));
-    }
-
-    /** A client that waits for each answer, and finds the leader at once. */
-    private void write(Bytes command, long endNanos) {
-        SimulatedReplica to = simulation.leader();
-        Runnable again = () -> simulation.agenda().in(T / 10, () -> write(command, endNanos));
-        if (simulation.now() < endNanos && to == null) {
-            again.run();
-        } else if (simulation.now() < endNanos && to != null) {
-            to.ask(node -> {
-                var _ = node.propose(command).whenComplete((_, _) -> again.run());
-            });
-        }
     }
 
     private void requireThatTheLeaderStays() {
