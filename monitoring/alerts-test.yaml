@@ -712,6 +712,26 @@ tests:
       - expr: count(ALERTS{alertname="CanvassLeasesNearLimit", alertstate="firing"})
         eval_time: 100m
         exp_samples: []
+  - name: CanvassBudgetNearLimit fires
+    interval: 1m
+    input_series:
+      - series: "kv_capacity_held_ratio{job=\"canvass\", instance=\"a:8080\", budget=\"watches\"}"
+        values: 0.82+0x120
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="CanvassBudgetNearLimit", alertstate="firing"})
+        eval_time: 100m
+        exp_samples:
+          - labels: "{}"
+            value: 1
+  - name: CanvassBudgetNearLimit does not fire
+    interval: 1m
+    input_series:
+      - series: "kv_capacity_held_ratio{job=\"canvass\", instance=\"a:8080\", budget=\"watches\"}"
+        values: 0.78+0x120
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="CanvassBudgetNearLimit", alertstate="firing"})
+        eval_time: 100m
+        exp_samples: []
   - name: CanvassStrangeMessages fires
     interval: 1m
     input_series:

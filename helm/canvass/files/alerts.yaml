@@ -336,6 +336,16 @@ groups:
           summary: "{{ $labels.instance }} of {{ $labels.job }} uses {{ $value | humanizePercentage }} of its budget for leases"
           description: "At the limit, the cluster rejects new leases, and new keys and locks with a TTL."
           runbook: docs/runbooks/alerts.md#canvassleasesnearlimit
+      - alert: CanvassBudgetNearLimit
+        expr: >-
+          kv_capacity_held_ratio > 0.8
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} of {{ $labels.job }} uses {{ $value | humanizePercentage }} of its limit on {{ $labels.budget }}"
+          description: "At the limit, the node refuses the principals that hold the most."
+          runbook: docs/runbooks/alerts.md#canvassbudgetnearlimit
   - name: canvass-security
     rules:
       - alert: CanvassStrangeMessages

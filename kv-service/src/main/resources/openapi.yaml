@@ -300,6 +300,20 @@ paths:
           content:
             application/json: {schema: {$ref: '#/components/schemas/Usage'}}
         default: {$ref: '#/components/responses/Failure'}
+  /v1/holders:
+    get:
+      tags: [leases]
+      summary: List the principals that hold the most leases, and the most watches, waiters and streams on this node
+      description: A caller without the right to monitor sees only itself among the holders.
+      operationId: getHolders
+      parameters:
+        - {$ref: '#/components/parameters/limit'}
+      responses:
+        "200":
+          description: The use and the limit of each budget, and its holders, largest first
+          content:
+            application/json: {schema: {type: object}}
+        default: {$ref: '#/components/responses/Problem'}
   /v1/txn:
     post:
       tags: [transactions]
@@ -879,6 +893,20 @@ paths:
           description: The lease
           content:
             application/json: {schema: {$ref: '#/components/schemas/Lease'}}
+        default: {$ref: '#/components/responses/Problem'}
+    delete:
+      tags: [leases]
+      summary: Revoke the leases of one owner
+      description: A request reads 1,000 leases of all owners. Repeat it with the next cursor while there are more.
+      operationId: revokeLeasesOf
+      parameters:
+        - {name: owner, in: query, required: true, description: The owner, schema: {type: string, minLength: 1}}
+        - {$ref: '#/components/parameters/cursor'}
+      responses:
+        "200":
+          description: The number of revoked leases
+          content:
+            application/json: {schema: {type: object}}
         default: {$ref: '#/components/responses/Problem'}
   /v1/leases/{id}:
     parameters:
@@ -2128,6 +2156,7 @@ components:
         attached: {type: integer}
         anonymous: {type: boolean}
         ending: {type: boolean}
+        owner: {type: string, description: Empty if no principal created the lease}
     Holder:
       type: object
       additionalProperties: true

@@ -81,7 +81,7 @@ public final class ServiceLayer {
         keysInFlight = new KeysInFlight(settings, security);
         // The estimates need no rights, because no caller gets the data that they read.
         ResultSizes sizes = new ResultSizes(from.store());
-        leaseBudget = new LeaseBudget(host, from.leases(), reads);
+        leaseBudget = new LeaseBudget(host, from.leases(), reads, security);
         writes = new Writes(replication, settings, keysInFlight, security, sizes, leaseBudget, reads, queries, retries);
         leases = new LeaseOperations(host, writes, reads, queries, from.deadlines(), security, settings);
         renewals = new Renewals(replication, security, timers, settings);

@@ -28,6 +28,7 @@ public final class FreeSpace implements AutoCloseable {
     static final int MAX_SHARE = 10;
     /** A low disk recovers when its free space exceeds the reserve by 1/HYSTERESIS of the reserve. */
     static final int HYSTERESIS = 4;
+    private static final int LENT_SHARE = 4;
     /** Enough for the flushes and compactions that follow the last write. */
     private static final long RESERVE_INODES = 256;
     /** An alarm is raised if no measurement finishes within this many intervals. */
@@ -108,6 +109,25 @@ public final class FreeSpace implements AutoCloseable {
     /** The latest measurement of one of the directories. */
     public Optional<Disk> disk(Path directory) {
         return disks().stream().filter(disk -> disk.directory().equals(directory)).findFirst();
+    }
+
+    /** What small writes may take from each of this node's disks while it is low. */
+    public long lentBytes() {
+        return reading.disks().stream().filter(Disk::low)
+                .mapToLong(disk -> disk.inodes().free() < reserve(RESERVE_INODES, disk.inodes().total()) / LENT_SHARE
+                        ? 0
+                        : lentBytes(disk.totalBytes(), disk.spareBytes()))
+                .min().orElse(Long.MAX_VALUE);
+    }
+
+    /**
+     * What small writes may take from a low disk of any member: a quarter of the reserve, while that much is free.
+     *
+     * @param spareBytes see {@link Disk#spareBytes}
+     */
+    public long lentBytes(long totalBytes, long spareBytes) {
+        long reserve = reserve(reserveBytes, totalBytes);
+        return spareBytes + toRecover(reserve) < reserve / LENT_SHARE ? 0 : reserve / LENT_SHARE;
     }
 
     /** A phrase that describes a low disk; empty if there is none. */

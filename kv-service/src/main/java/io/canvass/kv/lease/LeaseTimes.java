@@ -14,6 +14,7 @@ import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.KvStore;
 import io.canvass.kv.store.LeaseChange;
 import io.canvass.kv.store.LeaseClock;
+import io.canvass.kv.store.LeaseOwners;
 import io.canvass.kv.store.StoreObserver;
 import io.canvass.kv.store.model.AuthState;
 import io.canvass.kv.store.model.StoreException;
@@ -91,6 +92,10 @@ public final class LeaseTimes implements StoreObserver, KeepAlives {
 
     public int size() {
         return clock.size();
+    }
+
+    public LeaseOwners owners() {
+        return clock.owners();
     }
 
     /** See {@link LeaseClock#remainingNanos}. */

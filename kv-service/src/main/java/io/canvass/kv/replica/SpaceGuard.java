@@ -3,21 +3,26 @@ package io.canvass.kv.replica;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 
 import io.canvass.kv.disk.FreeSpace;
 import io.canvass.kv.store.model.Branches;
 import io.canvass.proto.kv.v1.Alarm;
 import io.canvass.proto.kv.v1.Command;
+import io.canvass.proto.kv.v1.DiskSpace;
 import io.canvass.proto.kv.v1.Operation;
 
 /**
  * Makes the leader reject writes that need disk space if its own disk is nearly full, or if too few voters have space
- * to form a majority. Deletes and Raft elections continue. Followers reject nothing, because they must store whatever
- * the leader accepts. Thread-safe and does no I/O.
+ * to form a majority. Deletes, Raft elections and {@link SmallWrites} continue. Followers reject nothing, because they
+ * must store whatever the leader accepts. Thread-safe and does no I/O.
  */
 public final class SpaceGuard {
     private final FreeSpace own;
     private volatile Optional<String> voters = Optional.empty();
+    private volatile long lentByVoters = Long.MAX_VALUE;
+    private final SmallWrites small = new SmallWrites();
 
     public SpaceGuard(FreeSpace own) {
         this.own = own;
@@ -35,9 +40,26 @@ public final class SpaceGuard {
         }
     }
 
-    /** Why this node, as leader, would reject the write; empty if it would not. */
+    /** Why this node, as leader, would reject the write; empty if it would not. A small write is then counted. */
     public Optional<Shortage> refusalOf(Command command) {
-        return grows(command) ? shortage() : Optional.empty();
+        return refusalsOf(command).get();
+    }
+
+    /** Like {@link #refusalOf}, for the attempts of one write, which is counted only once. */
+    Supplier<Optional<Shortage>> refusalsOf(Command command) {
+        if (!grows(command)) {
+            return Optional::empty;
+        }
+        AtomicBoolean counted = new AtomicBoolean();
+        return () -> {
+            Optional<Shortage> shortage = shortage();
+            if (shortage.isEmpty()) {
+                small.shortageEnded();
+            } else if (!counted.get()) {
+                counted.set(small.tryTake(command, Math.min(own.lentBytes(), lentByVoters)));
+            }
+            return counted.get() ? Optional.empty() : shortage;
+        };
     }
 
     /** Why this node, as leader, would reject writes that need space; empty if it would not. */
@@ -50,7 +72,9 @@ public final class SpaceGuard {
     /** Even a put that shrinks a value needs space, because the old value is kept as history. */
     static boolean grows(Command command) {
         return switch (command.getKindCase()) {
-            case PUT, ADD, LEASE_GRANT, LOCK_ACQUIRE -> true;
+            case PUT, ADD, LEASE_GRANT -> true;
+            // A command with a token renews a ticket, or is refused.
+            case LOCK_ACQUIRE -> command.getLockAcquire().getToken() == 0;
             case TXN -> Branches.everyOperation(command.getTxn()).stream().anyMatch(Operation::hasPut);
             case MIGRATION -> command.getMigration().hasLoad() || command.getMigration().hasFollow() || command.getMigration().hasLeases();
             // Auth changes are small, and a full disk must not prevent revoking access. Commands without a kind never
@@ -73,8 +97,12 @@ public final class SpaceGuard {
 
     /**
      * @param shortage the leader's view of the voters' disks; empty if they have space or this node is not the leader
+     * @param low the disks of the voters that are low
      */
-    public void votersShort(Optional<String> shortage) {
+    public void votersShort(Optional<String> shortage, List<DiskSpace> low) {
+        lentByVoters = low.stream().filter(_ -> shortage.isPresent())
+                .mapToLong(disk -> own.lentBytes(disk.getTotalBytes(), disk.getSpareBytes()))
+                .min().orElse(Long.MAX_VALUE);
         voters = shortage;
     }
 

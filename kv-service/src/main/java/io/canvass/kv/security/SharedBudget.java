@@ -21,8 +21,8 @@ public final class SharedBudget {
     private final Map<String, Holder> holders = new HashMap<>();
     private volatile int used;
 
-    /** A principal, and how much it holds. */
-    public record Holder(String name, int count) {}
+    /** A principal, and how much it holds. Two principals can have the same name, but not the same ID. */
+    public record Holder(String id, String name, int count) {}
 
     public SharedBudget(int limit) {
         this.limit = limit;
@@ -68,7 +68,7 @@ public final class SharedBudget {
         used += places;
         holders.compute(caller.id(), (_, before) -> {
             int count = places + (before == null ? 0 : before.count());
-            return count == 0 ? null : new Holder(caller.name(), count);
+            return count == 0 ? null : new Holder(caller.id(), caller.name(), count);
         });
     }
 

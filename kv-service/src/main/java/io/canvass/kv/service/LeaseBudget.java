@@ -1,15 +1,23 @@
 package io.canvass.kv.service;
 
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 import io.canvass.kv.replica.LeaseLimit;
+import io.canvass.kv.security.Security;
+import io.canvass.kv.security.SharedBudget;
+import io.canvass.kv.store.Formats;
 import io.canvass.kv.store.LeaseDemand;
+import io.canvass.kv.store.LeaseOwners;
 import io.canvass.kv.store.model.ApplyLimits;
+import io.canvass.kv.store.model.Principal;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.raft.runtime.Host;
 import org.slf4j.Logger;
@@ -20,7 +28,8 @@ import org.slf4j.LoggerFactory;
  * cannot do that, because its limit must be the same on all nodes and in all releases.
  *
  * <p>A node counts the leases that it has applied, and its own writes in flight. The cluster can therefore exceed the
- * budget by the writes of other nodes, and by this node's lag. Thread-safe.
+ * budget by the writes of other nodes, and by this node's lag. Above the budget lies the reserve of a
+ * {@link SharedBudget}. Thread-safe.
  */
 public final class LeaseBudget {
     private static final String NAME = "capacity.leases";
@@ -29,6 +38,7 @@ public final class LeaseBudget {
     private final Host host;
     private final Sources from;
     private final ReadBarrier reads;
+    private final Security security;
     // The leases that all writes so far have reserved. The difference is in flight.
     private final AtomicLong begun = new AtomicLong();
     private final AtomicLong ended = new AtomicLong();
@@ -38,18 +48,54 @@ public final class LeaseBudget {
     /**
      * @param count the leases on this node's heap; must not block
      * @param demand see {@link LeaseDemand#in}
+     * @param version the cluster's agreed protocol version
      */
-    public record Sources(LeaseLimit limit, IntSupplier count, Function<Command, LeaseDemand> demand) {}
+    public record Sources(
+            LeaseLimit limit, IntSupplier count, LeaseOwners owners, Function<Command, LeaseDemand> demand,
+            IntSupplier version) {}
 
-    public LeaseBudget(Host host, Sources from, ReadBarrier reads) {
+    public LeaseBudget(Host host, Sources from, ReadBarrier reads, Security security) {
         this.host = host;
         this.from = from;
         this.reads = reads;
+        this.security = security;
     }
 
     /** The smallest budget of all members. */
     int maxLeases() {
         return from.limit.smallest().leases();
+    }
+
+    int count() {
+        return from.count.getAsInt();
+    }
+
+    List<SharedBudget.Holder> holders() {
+        LeaseOwners owners = from.owners;
+        return owners.names().stream().map(name -> new SharedBudget.Holder(name, name, owners.leasesOf(name))).toList();
+    }
+
+    /**
+     * Lets the command pass the state machine's own limit, if that is near and its caller holds few leases. The entry
+     * carries this decision, so that all replicas agree.
+     */
+    Command withReserve(Command command) {
+        int limit = (int) ApplyLimits.MAX_LEASES;
+        // Other nodes may have added leases that this one has not applied.
+        int most = count() < limit - ApplyLimits.RESERVED_LEASES ? 0 : LeaseDemand.atMost(command);
+        return most > 0 && !command.hasMigration() && from.version.getAsInt() >= Formats.DECLARATIONS_VERSION
+                        && SharedBudget.allows(limit, Math.max(limit, count()), held(command), most)
+                ? command.toBuilder().setUsesLeaseReserve(true).build()
+                : command;
+    }
+
+    /** The applied leases of the command's caller. A migration counts as the holder of all. */
+    private long held(Command command) {
+        Optional<Principal> author =
+                command.hasAuthority() ? security.auth().author(command.getAuthority()) : Optional.empty();
+        return command.hasMigration()
+                ? Integer.MAX_VALUE
+                : from.owners.leasesOf(author.map(Principal::leaseOwner).orElse(""));
     }
 
     /**
@@ -79,16 +125,16 @@ public final class LeaseBudget {
         }
         long endedBefore = ended.get();
         // The leases of a migration reach the heap only at its end.
-        if (!command.hasMigration() && take(new LeaseDemand(from.count.getAsInt(), most), endedBefore, budget)) {
+        if (!command.hasMigration() && take(command, new LeaseDemand(count(), most), endedBefore, budget)) {
             return most;
         }
         LeaseDemand demand = from.demand.apply(command);
-        if (!take(demand, endedBefore, budget)) {
+        if (!take(command, demand, endedBefore, budget)) {
             // This node may not have applied the lease that the command renews, or the latest releases.
             reads.awaitFreshness(Consistency.LINEARIZABLE);
             endedBefore = ended.get();
             demand = from.demand.apply(command);
-            if (!take(demand, endedBefore, budget)) {
+            if (!take(command, demand, endedBefore, budget)) {
                 throw refusal(demand, budget);
             }
         }
@@ -96,9 +142,12 @@ public final class LeaseBudget {
     }
 
     /** @param endedBefore read before the stored leases were counted, so that no write is missing from both */
-    private boolean take(LeaseDemand demand, long endedBefore, LeaseLimit.Budget budget) {
-        long most = endedBefore + budget.leases() - demand.stored() - demand.added();
-        return demand.added() == 0 || begun.getAndUpdate(sum -> sum <= most ? sum + demand.added() : sum) <= most;
+    private boolean take(Command command, LeaseDemand demand, long endedBefore, LeaseLimit.Budget budget) {
+        long held = held(command);
+        // The leases in flight may all be this caller's.
+        LongPredicate fits = sum -> SharedBudget.allows(
+                budget.leases(), demand.stored() + sum - endedBefore, held + sum - endedBefore, demand.added());
+        return demand.added() == 0 || fits.test(begun.getAndUpdate(sum -> fits.test(sum) ? sum + demand.added() : sum));
     }
 
     private Refusal refusal(LeaseDemand demand, LeaseLimit.Budget budget) {

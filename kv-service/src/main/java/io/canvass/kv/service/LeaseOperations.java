@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Gatherers;
 
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.lease.LeaseDeadlines;
@@ -35,6 +36,7 @@ public final class LeaseOperations {
     private static final long RANDOM_IDS_END = 1L << 46;
 
     private static final int PAGE_ITEMS = 1000;
+    private static final int REVOKED_AT_ONCE = 64;
     private static final long LISTED_LEASE_BYTES = 64;
 
     private static final Duration LEADER_PAUSE = Duration.ofMillis(25);
@@ -49,6 +51,9 @@ public final class LeaseOperations {
 
     /** @param remainingMillis empty if the leader did not answer */
     public record Timed(LeaseInfo lease, OptionalLong remainingMillis) {}
+
+    /** The result of {@link #revokeOf}. If there are further leases, {@code next} is the last one that was read. */
+    public record Revoked(int count, Optional<Long> next) {}
 
     public LeaseOperations(
             Host host,
@@ -92,6 +97,29 @@ public final class LeaseOperations {
             return result.toBuilder().setRevision(queries.revision()).build();
         }
         return result;
+    }
+
+    /** Revokes the owner's leases among the next page of all leases. Needs the admin right, and is safe to repeat. */
+    public Revoked revokeOf(String owner, long after) {
+        reads.awaitFreshness(Consistency.LINEARIZABLE);
+        KvQueries.LeasePage page = queries.leases(after, PAGE_ITEMS);
+        List<List<Command>> rounds = page.leases().stream()
+                .filter(lease -> lease.getOwner().equals(owner) && !lease.getEnding())
+                .map(lease -> LeaseRevoke.newBuilder().setLease(lease.getId()))
+                .map(revoke -> Command.newBuilder().setLeaseRevoke(revoke).build())
+                .gather(Gatherers.windowFixed(Math.min(REVOKED_AT_ONCE, settings.request().maxInFlight())))
+                .toList();
+        int count = 0;
+        try {
+            for (List<Command> round : rounds) {
+                for (Pending<Result> write : round.stream().map(one -> writes.begin(one, Repeat.SAFE)).toList()) {
+                    count += write.get().hasLeaseEnded() ? 1 : 0;
+                }
+            }
+        } catch (Refusal e) {
+            throw Refusal.unknown("Some of the leases may be left. One failed with: " + e.getMessage(), Repeat.SAFE);
+        }
+        return new Revoked(count, page.more() ? Optional.of(page.leases().getLast().getId()) : Optional.empty());
     }
 
     /** Waits as long as the leader keeps deleting. */

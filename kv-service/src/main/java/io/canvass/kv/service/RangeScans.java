@@ -1,8 +1,8 @@
 package io.canvass.kv.service;
 
-import java.util.concurrent.Semaphore;
-
 import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.security.Caller;
+import io.canvass.kv.security.SharedBudget;
 import io.canvass.kv.store.KvQueries.RangePage;
 import io.canvass.kv.store.model.RangeQuery;
 import io.micrometer.core.instrument.Gauge;
@@ -19,13 +19,13 @@ public final class RangeScans implements ApplicationListener<ContextClosedEvent>
 
     private final GuardedQueries queries;
     private final int maxOpen;
-    private final Semaphore free;
+    final SharedBudget places;
     private volatile boolean stopping;
 
     RangeScans(GuardedQueries queries, KvProperties settings, ObjectProvider<MeterRegistry> registry) {
         this.queries = queries;
         maxOpen = settings.stream().maxOpen();
-        free = new Semaphore(maxOpen);
+        places = new SharedBudget(maxOpen);
         registry.ifAvailable(meters -> Gauge.builder("kv.stream.open", this, RangeScans::open)
                 .description("Ranges and exports that are being streamed")
                 .register(meters));
@@ -44,7 +44,7 @@ public final class RangeScans implements ApplicationListener<ContextClosedEvent>
 
     /** The number of scans that are not closed. */
     public int open() {
-        return maxOpen - free.availablePermits();
+        return places.used();
     }
 
     /**
@@ -53,17 +53,22 @@ public final class RangeScans implements ApplicationListener<ContextClosedEvent>
      * @throws Refusal if too many scans are open
      */
     public Scan begin() {
-        if (!free.tryAcquire()) {
+        Caller caller = SharedBudget.currentCaller();
+        if (!places.tryTake(caller, 1)) {
             throw Refusal.of(Refusal.Kind.OVERLOADED, maxOpen + " ranges are being streamed from this node, which is the limit ("
                             + LIMIT_PROPERTY + "). Nothing was read. Retry later, use another node, or read in pages.")
                     .ofLimit(LIMIT_PROPERTY, maxOpen);
         }
-        return new Scan();
+        return new Scan(caller);
     }
 
     /** One admitted scan. */
     public final class Scan implements AutoCloseable {
-        private Scan() {}
+        private final Caller caller;
+
+        private Scan(Caller caller) {
+            this.caller = caller;
+        }
 
         /** @throws Refusal if the node is stopping, or as {@link GuardedQueries#range} does */
         public RangePage page(RangeQuery query) {
@@ -76,7 +81,7 @@ public final class RangeScans implements ApplicationListener<ContextClosedEvent>
 
         @Override
         public void close() {
-            free.release();
+            places.release(caller, 1);
         }
     }
 }

@@ -201,6 +201,7 @@ final class CommandBatch implements AutoCloseable {
             return answer(Result.newBuilder().setRefused(problem.get()));
         }
         leases.at(entry.index(), auth.leaseAuthor(command));
+        leases.limitFor(command);
         batch.writeAs(command);
         if (command.hasCompact() && command.hasAuthorship()) {
             // The last writes before a pause may have no sample, so their age would be unknown after a restart.

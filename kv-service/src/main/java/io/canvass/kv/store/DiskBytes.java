@@ -26,6 +26,7 @@ final class DiskBytes {
     /** Enough to compare a row with the bounds of any folder, whose bytes may all be escaped. */
     private static final int MAX_ROW_BYTES = 2 * FolderSearch.MAX_NAME_BYTES + 3;
 
+    final FeedSample feed;
     private KeySpan unread;
     private List<Group> groups = new ArrayList<>();
     private long groupLimitBytes;
@@ -37,6 +38,7 @@ final class DiskBytes {
     private record Group(byte[] row, long bytesBefore) {}
 
     DiskBytes(KeySpan prefix) {
+        feed = new FeedSample(prefix);
         unread = KeyLayout.versionsOf(prefix);
     }
 
@@ -86,14 +88,14 @@ final class DiskBytes {
         return next < groups.size() ? groups.get(next).bytesBefore() : unflushedBytes;
     }
 
-    /** The bytes of the span's versions. Reads no block of rows. */
+    /** The bytes of the span's versions, and of their keys in the change feed. Reads no block of rows. */
     long ofVersions(Database database, KeySpan keys) {
         if (keys.isEmpty()) {
             return 0;
         }
         KeySpan rows = KeyLayout.versionsOf(keys);
         long unflushed = rows.end().map(this::unflushedBefore).orElse(unflushedBytes) - unflushedBefore(rows.start());
-        return unflushed + database.fileBytes(database.versions(), rows);
+        return unflushed + database.fileBytes(database.versions(), rows) + feed.bytesOf(keys);
     }
 
     /** The bytes of all rows of the keys with a prefix. */

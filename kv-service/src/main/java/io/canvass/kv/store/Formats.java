@@ -58,7 +58,7 @@ public final class Formats {
     /** Protocol 14: identities, and callers with a JWT. An author may be longer than a name. */
     static final long IDENTITIES = 11;
 
-    /** Protocol 15: the declaration that manages a role or principal, and the state of an empty start. */
+    /** Protocol 15: the declaration that manages a role or principal, an empty start, and the lease reserve. */
     static final long DECLARATIONS = 12;
 
     static final long NEWEST = DECLARATIONS;
@@ -84,7 +84,7 @@ public final class Formats {
         if (command.getRaiseRevision().hasSinceMillis()) {
             return SYSTEM;
         }
-        if (command.hasEmptyStart() || namesDeclaration(command)) {
+        if (command.hasEmptyStart() || command.getUsesLeaseReserve() || namesDeclaration(command)) {
             return DECLARATIONS;
         }
         if (command.getAuthority().getIdentityCount() > 0 || command.getPrincipalPut().hasClaims()) {

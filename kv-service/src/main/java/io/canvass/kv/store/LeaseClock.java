@@ -371,6 +371,10 @@ public final class LeaseClock {
         return leases.size();
     }
 
+    public LeaseOwners owners() {
+        return leases.owners();
+    }
+
     /** The lease's remaining time, or 0 if it has expired. Empty if the lease is unknown or this node is not the leader. */
     public OptionalLong remainingNanos(long lease, long nowNanos) {
         try (Held _ = lock.hold()) {

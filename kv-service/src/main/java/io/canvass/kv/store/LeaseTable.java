@@ -3,7 +3,8 @@ package io.canvass.kv.store;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 
 import io.canvass.kv.store.LeaseClock.Phase;
@@ -61,7 +62,7 @@ final class LeaseTable {
     final Order byIdle = new Order(IDLE, IDLE_PLACE, IDLE_HEAP);
 
     private final List<Page> pages = new ArrayList<>();
-    private final Map<String, Owner> owners = new TreeMap<>();
+    private final Map<String, Owner> owners = new ConcurrentHashMap<>();
     private int root = NONE;
     private int recorded;
     private volatile int size;
@@ -76,7 +77,7 @@ final class LeaseTable {
 
     private static final class Owner {
         final String name;
-        int leases;
+        final AtomicInteger leases = new AtomicInteger();
 
         Owner(String name) {
             this.name = name;
@@ -86,6 +87,22 @@ final class LeaseTable {
     /** Any thread may call this, without a lock. */
     int size() {
         return size;
+    }
+
+    /** The number of leases of each known owner. Any thread may read this view, without a lock. */
+    LeaseOwners owners() {
+        return new LeaseOwners() {
+            @Override
+            public int leasesOf(String name) {
+                Owner owner = owners.get(name);
+                return owner == null ? 0 : owner.leases.get();
+            }
+
+            @Override
+            public List<String> names() {
+                return List.copyOf(owners.keySet());
+            }
+        };
     }
 
     /** Whether any lease has a checkpoint. */
@@ -220,7 +237,7 @@ final class LeaseTable {
     private @Nullable Owner holdOwner(String name) {
         Owner owner = owners.size() < MAX_OWNERS ? owners.computeIfAbsent(name, Owner::new) : owners.get(name);
         if (owner != null) {
-            owner.leases++;
+            owner.leases.incrementAndGet();
         }
         return owner;
     }
@@ -228,7 +245,7 @@ final class LeaseTable {
     private void releaseOwner(int slot) {
         Owner owner = page(slot).owners[offset(slot)];
         page(slot).owners[offset(slot)] = null;
-        if (owner != null && --owner.leases == 0) {
+        if (owner != null && owner.leases.decrementAndGet() == 0) {
             owners.remove(owner.name);
         }
     }

@@ -10,6 +10,7 @@ import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.kv.store.model.CommandRefusals;
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.StoreException;
+import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.IdleLease;
 import io.canvass.proto.kv.v1.LeaseCheckpoint;
 import io.canvass.proto.kv.v1.Refused;
@@ -28,6 +29,7 @@ final class Leases {
 
     private long entryIndex;
     private Author author = Author.ANYBODY;
+    private long maxLeases = ApplyLimits.MAX_LEASES;
 
     /**
      * The principal that a command runs as.
@@ -50,6 +52,11 @@ final class Leases {
         author = onBehalfOf;
     }
 
+    /** Sets the limit on leases for the command that is being applied. */
+    void limitFor(Command command) {
+        maxLeases = ApplyLimits.MAX_LEASES + (command.getUsesLeaseReserve() ? ApplyLimits.RESERVED_LEASES : 0);
+    }
+
     /** Returns the lease if it is usable. One that is ending or belongs to another principal is treated as missing. */
     Optional<LeaseRecord> find(long id) {
         return stored(id).filter(lease -> !lease.ending() && author.uses().test(id, lease));
@@ -66,7 +73,7 @@ final class Leases {
 
     Optional<Refused> whyNotGranted() {
         long leases = batch.system().leases;
-        return leases < ApplyLimits.MAX_LEASES
+        return leases < maxLeases
                 ? Optional.empty()
                 : Optional.of(CommandRefusals.bound(
                         Refused.Reason.TOO_MANY_LEASES, ApplyLimits.MAX_LEASES, leases,

@@ -67,6 +67,7 @@ public final class Usage {
     /** Call it once. */
     public Report report() {
         inSlices(sizes::readUnflushed);
+        inSlices(sizes.feed::slice);
         long allBytes = slice((database, state) -> sizes.ofFolder(database, state, query.prefix()));
         Folder all = new Folder(query.prefix(), 0, allBytes);
         FolderSearch.Budget budget = new FolderSearch.Budget(allBytes);

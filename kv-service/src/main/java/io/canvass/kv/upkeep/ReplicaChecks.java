@@ -89,7 +89,7 @@ final class ReplicaChecks implements AutoCloseable {
         if (!status.leads()) {
             disksLow = Set.of();
             peerDisks = Map.of();
-            space.votersShort(Optional.empty());
+            space.votersShort(Optional.empty(), List.of());
             return;
         }
         Map<String, LookResponse> answers = ask(status, index);
@@ -171,7 +171,8 @@ final class ReplicaChecks implements AutoCloseable {
     /** Combines the last disk reports with the current connections. */
     void countDisks() {
         RaftStatus status = raft.status();
-        space.votersShort(status.leads() ? shortage(status, disksLow) : Optional.empty());
+        space.votersShort(status.leads() ? shortage(status, disksLow) : Optional.empty(),
+                disksLow.stream().map(node -> peerDisks.getOrDefault(node, DiskSpace.getDefaultInstance())).toList());
     }
 
     /** Reports a shortage if the connected voters with free space are not a majority. */

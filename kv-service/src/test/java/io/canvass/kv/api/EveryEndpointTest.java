@@ -78,6 +78,8 @@ class EveryEndpointTest {
             // admin has both.
             rule("POST /v1/counters/{name}", "/v1/counters/KEY?add=1", "", true, Right.ADMIN),
             rule("GET /v1/leases", "/v1/leases", "", false, Right.ADMIN),
+            rule("DELETE /v1/leases", "/v1/leases?owner=nobody", "", false, Right.ADMIN),
+            rule("GET /v1/holders", "/v1/holders", "", false, Right.values()),
             rule("POST /v1/leases", "/v1/leases", "{\"ttl\":\"30s\"}", false, Right.WRITE, Right.LOCK),
             rule("GET /v1/leases/{id}", "/v1/leases/7f3a", "", false, Right.WRITE, Right.LOCK),
             rule("DELETE /v1/leases/{id}", "/v1/leases/7f3a", "", false, Right.WRITE, Right.LOCK),

@@ -49,8 +49,9 @@ class JavaCoverageTest {
             "watch\\?(from-revision|events|max-staleness|max-lag|min-revision)",
             "A watch resumes by Last-Event-ID, and starts at a current node. A listener can filter",
             "getMigration|applyMigrationStep|applyAccess|getLoadedCertificates|backUpNow|.*Identit(y|ies)"
-                    + "|confirmEmptyStart",
-            "They serve kvctl's migrate-etcd, access apply, identity, init, snapshot now and alarms --confirm-empty",
+                    + "|confirmEmptyStart|getHolders|revokeLeasesOf",
+            "They serve kvctl's migrate-etcd, access apply, identity, init, snapshot now, alarms --confirm-empty,"
+                    + " usage --holders and lease revoke --owner",
             "checkRoot|checkCredentials|getProblems?|getChanges", "They serve load balancers, browsers and people");
 
     private static final Duration TIME = Duration.ofSeconds(5);

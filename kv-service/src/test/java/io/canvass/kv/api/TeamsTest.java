@@ -5,9 +5,14 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 import io.canvass.kv.config.Capacity;
 import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.replica.LeaseLimit;
+import io.canvass.kv.security.Call;
+import io.canvass.kv.security.Caller;
+import io.canvass.kv.service.RangeScans;
 import io.canvass.kv.store.model.Right;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -16,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -25,7 +31,7 @@ import static org.awaitility.Awaitility.await;
 class TeamsTest {
     private static final int LIMIT = 20;
     private static final KvProperties SETTINGS =
-            TestServer.settings("watch.max-streams=" + LIMIT, "lock.max-waiting=" + LIMIT);
+            TestServer.settings("watch.max-streams=" + LIMIT, "lock.max-waiting=" + LIMIT, "stream.max-open=16");
     private static final TestServer SERVER = TestServer.guarded(SETTINGS, Capacity.of(SETTINGS));
 
     private final Wire http = new Wire(SERVER.port());
@@ -36,6 +42,7 @@ class TeamsTest {
     @BeforeEach
     void twoTeams() {
         SERVER.store().reset();
+        SERVER.bean(LeaseLimit.class).announced(new LeaseLimit.Budget("kv-3", 0));
         careless = team("careless");
         other = team("other");
     }
@@ -101,6 +108,76 @@ class TeamsTest {
         assertThat(status(lock("more", careless))).isEqualTo(503);
         lock("other", other);
         await().until(() -> waiting() == LIMIT + 1);
+    }
+
+    @Test
+    void anotherTeamCanExportWhenOneHoldsAllStreams() {
+        RangeScans scans = SERVER.bean(RangeScans.class);
+        Call call = new Call(new Caller.FileAdmin(), "GET", "/v1/export", "", "");
+        List<RangeScans.Scan> open = ScopedValue.where(Call.CURRENT, call)
+                .call(() -> Stream.generate(scans::begin).limit(16).toList());
+
+        assertThat(http.get("/v1/export?prefix=app/", Rights.ADMIN).status()).isEqualTo(503);
+        assertThat(http.get("/v1/export?prefix=app/", other).status()).isEqualTo(200);
+        open.forEach(RangeScans.Scan::close);
+    }
+
+    private Wire.Reply grant(String token) {
+        return http.json("/v1/leases", "{\"ttl\":\"1h\"}", token);
+    }
+
+    @Test
+    void anotherTeamCanLockAndRegisterWhenOneHoldsAllLeases() throws IOException {
+        SERVER.bean(LeaseLimit.class).announced(new LeaseLimit.Budget("kv-3", 50));
+        for (int i = 0; i < 50; i++) {
+            assertThat(grant(careless).status()).isEqualTo(201);
+        }
+
+        assertThat(grant(careless).status()).isEqualTo(507);
+        assertThat(status(lock("job", other))).isEqualTo(201);
+        assertThat(http.put("/v1/kv/app/instance?ttl=1h", "up", other).status()).isEqualTo(201);
+        assertThat(Stream.generate(() -> grant(other).status()).limit(3)).containsExactly(201, 201, 507);
+    }
+
+    @Test
+    void onlyAMonitorSeesTheNamesOfOtherHolders() throws IOException {
+        String monitor = new Rights(SERVER.store()).token("monitor", Rights.grant(Right.MONITOR, ""));
+        for (String token : List.of(other, careless, careless)) {
+            grant(token);
+            send("GET", "/v1/watch?prefix=app/", "", token);
+        }
+        await().until(() -> SERVER.hub().openCount() == 3);
+
+        for (String token : List.of(monitor, Rights.ADMIN)) {
+            JsonNode budgets = http.get("/v1/holders", token).json().required("budgets");
+            assertThat(budgets.required("watches")).hasToString("{\"used\":3,\"limit\":20,\"holders\":["
+                    + "{\"name\":\"token:careless\",\"count\":2},{\"name\":\"token:other\",\"count\":1}]}");
+            assertThat(budgets.required("leases").findValuesAsString("name")).containsExactly("careless", "other");
+        }
+        assertThat(http.get("/v1/holders?limit=1", monitor).text()).contains("careless").doesNotContain("other");
+        assertThat(http.get("/v1/holders?limit=1", other).json().findValuesAsString("name"))
+                .containsExactly("other", "token:other");
+    }
+
+    @Test
+    void anAdminRevokesTheLeasesOfOneOwnerAndNoOthers() {
+        String kept = grant(other).json().required("id").asString();
+        http.put("/v1/kv/app/session?ttl=1h", "x", careless);
+        grant(careless);
+        grant(Rights.ADMIN);
+        assertThat(http.get("/v1/leases", Rights.ADMIN).json().findValuesAsString("owner"))
+                .containsExactly("other", "careless", "careless", "");
+
+        for (String query : List.of("", "?owner=", "?owner=careless&cursor=x", "?owner=careless&limit=1")) {
+            assertThat(http.delete("/v1/leases" + query, Rights.ADMIN).status()).as(query).isEqualTo(400);
+        }
+        assertThat(http.delete("/v1/leases?owner=careless", careless).status()).isEqualTo(403);
+        assertThat(http.delete("/v1/leases?owner=care", Rights.ADMIN).text()).contains("\"count\":0");
+        assertThat(http.delete("/v1/leases?owner=careless", Rights.ADMIN).text())
+                .contains("\"count\":2,\"more\":false");
+
+        assertThat(http.get("/v1/kv/app/session", other).status()).isEqualTo(404);
+        assertThat(http.get("/v1/leases", Rights.ADMIN).json().findValuesAsString("id")).hasSize(2).contains(kept);
     }
 
     private int waiting() {

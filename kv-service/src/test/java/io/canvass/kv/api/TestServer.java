@@ -23,11 +23,15 @@ import io.canvass.kv.server.tomcat.connection.BoundedEndpoint;
 import io.canvass.kv.server.tomcat.fast.FastPath;
 import io.canvass.kv.service.LeaseBudget;
 import io.canvass.kv.service.Outages;
+import io.canvass.kv.store.KvStore;
 import io.canvass.kv.store.LeaseDemand;
+import io.canvass.kv.store.LeaseOwners;
+import io.canvass.kv.store.model.Commands;
 import io.canvass.kv.tasks.GuardedScheduler;
 import io.canvass.kv.tls.HttpTlsConfiguration;
 import io.canvass.kv.watch.WatchHub;
 import io.canvass.proto.kv.v1.Command;
+import io.canvass.proto.kv.v1.LeaseInfo;
 import io.canvass.raft.runtime.Host;
 import org.apache.tomcat.util.net.SocketWrapperBase;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -57,6 +61,26 @@ public final class TestServer {
     public static final KvProperties.Watch WATCHES = SMALL.watch();
 
     private final ConfigurableApplicationContext context;
+
+    /** Knows the owners of only the first leases, so that tests with many stay fast. */
+    private record FirstOwners(LocalStore store) implements LeaseOwners {
+        private Stream<String> all() {
+            KvStore opened = store.store();
+            return opened.state().migrating()
+                    ? Stream.empty()
+                    : opened.queries().leases(0, 200).leases().stream().map(LeaseInfo::getOwner);
+        }
+
+        @Override
+        public int leasesOf(String owner) {
+            return (int) all().filter(owner::equals).count();
+        }
+
+        @Override
+        public List<String> names() {
+            return all().distinct().toList();
+        }
+    }
 
     private TestServer(ConfigurableApplicationContext context) {
         this.context = context;
@@ -262,7 +286,8 @@ public final class TestServer {
                 Security security, AuditLog audit, LeaseLimit limit) {
             Function<Command, LeaseDemand> demand = command -> LeaseDemand.in(store.store()).apply(command);
             LeaseBudget.Sources leases = new LeaseBudget.Sources(
-                    limit, () -> (int) demand.apply(Command.getDefaultInstance()).stored(), demand);
+                    limit, () -> (int) demand.apply(Command.getDefaultInstance()).stored(), new FirstOwners(store),
+                    demand, () -> Commands.NEWEST_VERSION);
             return new ServiceLayer(timers, settings, capacity, new ServiceLayer.Sources(
                     store, store, hub, queues, deadlines, leases, outages, results, security, audit));
         }

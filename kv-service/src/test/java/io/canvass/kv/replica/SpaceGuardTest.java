@@ -30,7 +30,7 @@ class SpaceGuardTest {
     @Test
     void lowSpaceOnTooManyVotersRejectsPutsButNotDeletes() {
         SpaceGuard guard = Disks.withRoom();
-        guard.votersShort(Optional.of("the disks of kv-2, kv-3 are nearly full"));
+        guard.votersShort(Optional.of("the disks of kv-2, kv-3 are nearly full"), List.of());
         assertThat(guard.refusalOf(PUT)).hasValueSatisfying(shortage -> {
             assertThat(shortage.why()).contains("kv-2, kv-3");
             assertThat(shortage.reason()).isEqualTo(ReplicationException.Reason.READ_ONLY);
@@ -39,7 +39,7 @@ class SpaceGuardTest {
         assertThat(AlarmTexts.of(guard.alarms())).singleElement().asString().startsWith("DISK_LOW: ");
         assertThat(guard.ownShortage()).as("reported to the leader").isEmpty();
 
-        guard.votersShort(Optional.empty());
+        guard.votersShort(Optional.empty(), List.of());
         assertThat(guard.refusalOf(PUT)).isEmpty();
     }
 

@@ -72,7 +72,7 @@ class SharedBudgetTest {
         budget.release(team("a"), 1);
         budget.release(team("b"), 2);
 
-        assertThat(budget.holders()).containsExactly(new SharedBudget.Holder("token:a", 2));
+        assertThat(budget.holders()).containsExactly(new SharedBudget.Holder("token:a", "token:a", 2));
         assertThat(budget.used()).isEqualTo(2);
     }
 }

@@ -169,6 +169,7 @@ class FormatsTest {
                 .allMatch(command -> Formats.neededBy(command.build()) == Formats.IDENTITIES);
         assertThat(Formats.neededBy(Commands.emptyStart(EmptyStartState.HELD)))
                 .isEqualTo(Formats.DECLARATIONS);
+        assertThat(Formats.protocolOf(TestLog.grant(1000).toBuilder().setUsesLeaseReserve(true).build())).isEqualTo(15);
         assertThatIllegalArgumentException().isThrownBy(() -> Formats.neededBy(Command.getDefaultInstance()));
     }
 
@@ -182,7 +183,7 @@ class FormatsTest {
         messages.forEach((name, message) -> sizes.put(name, message.getFields().size()));
         enums.forEach((name, words) -> sizes.put(name, words.getValues().size()));
         assertThat(sizes).hasToString("{Abandon=1, Add=5, AuthEdit=9, Authority=5, Authorship=2, Claim=3, Claims=2,"
-                + " Command=29, Compact=3, Compare=11,"
+                + " Command=30, Compact=3, Compare=11,"
                 + " Content=3, Copy=1, Declare=3, Delete=3,"
                 + " DeleteRange=3, DueLease=2, EmptyStart=1, Finish=3, FirstRevision=0, Follow=2, Get=1, Grant=3, Idempotency=6,"
                 + " IdleLease=3, KeyRange=4, LeaseCheckpoint=3,"

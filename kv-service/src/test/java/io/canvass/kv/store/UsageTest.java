@@ -1,8 +1,10 @@
 package io.canvass.kv.store;
 
+import java.util.Base64;
 import java.util.List;
 import java.util.Random;
 import java.util.function.IntFunction;
+import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
@@ -11,6 +13,8 @@ import io.canvass.kv.store.Usage.Folder;
 import io.canvass.kv.store.Usage.Report;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.MigrationStep;
+import io.canvass.proto.kv.v1.Operation;
+import io.canvass.proto.kv.v1.Txn;
 import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -104,6 +108,36 @@ class UsageTest extends StoreTest {
         assertThat(report.prefix().bytes()).isCloseTo(10_500_000, withinPercentage(5));
         assertThat(usage("one/", 1, 100).prefix().bytes()).isCloseTo(1_000_000, withinPercentage(5));
         assertThat(List.of(report.more(), report.partial())).containsOnly(false);
+    }
+
+    /** The feed holds a long key again for each write, and the versions hold it only once in each block. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 100, 1000})
+    void theChangeFeedCountsForTheFoldersThatFilledIt(int keysPerWrite) {
+        byte[] name = new byte[200];
+        List<String> names = IntStream.range(0, 2000).mapToObj(i -> {
+            random.nextBytes(name);
+            return (i < 1000 ? "churn/" : "less/") + Base64.getUrlEncoder().encodeToString(name);
+        }).toList();
+        write(30, i -> "values/" + i, 100_000);
+        apply(TestLog.raise(1_000_000_000_000L));
+        // Four of five writes go to the first folder.
+        for (int round = 0; round < 25; round++) {
+            int first = round % 5 == 0 ? 1000 : 0;
+            TestLog.applyAll(store, names.subList(first, first + 1000).stream()
+                    .map(key -> Operation.newBuilder().setPut(put(string(key), 1).getPut()).build())
+                    .gather(Gatherers.windowFixed(keysPerWrite))
+                    .map(puts -> Command.newBuilder().setTxn(Txn.newBuilder().addAllThen(puts)).build())
+                    .toList());
+        }
+        store.flush();
+
+        Report report = usage("", 1, 100);
+
+        assertThat(names(report)).containsExactly("churn/", "values/", "less/");
+        assertThat(report.folders().get(1).bytes()).isCloseTo(3_000_000, withinPercentage(5));
+        assertThat(report.folders().getFirst().bytes()).isBetween(5_000_000L, 7_500_000L)
+                .isEqualTo(usage("churn/", 1, 100).prefix().bytes());
     }
 
     @Test

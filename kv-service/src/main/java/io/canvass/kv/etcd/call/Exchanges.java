@@ -21,6 +21,7 @@ import io.canvass.kv.security.Caller;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.security.SharedBudget;
 import io.canvass.kv.service.Admission;
+import io.canvass.kv.service.LargestHolders;
 import io.canvass.kv.service.ReadBarrier;
 import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.kv.tasks.ClientClock;
@@ -85,6 +86,7 @@ public final class Exchanges implements AutoCloseable {
             Shedding shedding,
             ObjectProvider<Spans> spans,
             EtcdCapacity capacity,
+            LargestHolders holders,
             KvProperties settings) {
         this.admission = admission;
         this.backlog = backlog;
@@ -97,6 +99,7 @@ public final class Exchanges implements AutoCloseable {
         this.spans = spans.getIfAvailable(() -> Spans.OFF);
         maxCalls = capacity.calls();
         streams = new SharedBudget(maxCalls - maxCalls / SHORT_CALL_SHARE);
+        holders.add("etcd_streams", streams);
         leader = new LeaderRequirement(settings.raft().electionTimeout(), clock.nanos());
         bodyNanos = settings.request().bodyTimeout().toNanos();
         meters.gauge("kv.etcd.calls", "Open calls on the etcd port, including streams", open::size);

@@ -35,6 +35,7 @@ final class LeaseJson {
         json.writeNumberProperty("attached", lease.getAttached());
         json.writeBooleanProperty("anonymous", lease.getAnonymous());
         json.writeBooleanProperty("ending", lease.getEnding());
+        json.writeStringProperty("owner", lease.getOwner());
     }
 
     /** Writes null if the remaining time is unknown. */

@@ -49,6 +49,8 @@ public final class ApplyLimits {
     public static final int MAX_IDEMPOTENCY_KEY_BYTES = 255;
     public static final int MAX_DIGEST_BYTES = 64;
     public static final long MAX_LEASES = 1_000_000;
+    /** Further leases, for commands with {@code uses_lease_reserve}. */
+    public static final long RESERVED_LEASES = 100_000;
     /** About ten years. */
     public static final long MAX_TTL_MILLIS = 10L * 365 * 24 * 60 * 60 * 1000;
     /** Maximum number of waiters per lock. */

@@ -1,6 +1,8 @@
 package io.canvass.kv.tools.cli;
 
 import java.io.PrintWriter;
+import java.net.URI;
+import java.util.List;
 
 import io.canvass.client.CanvassClient;
 import picocli.CommandLine.Mixin;
@@ -42,6 +44,11 @@ public sealed class ClusterOptions {
     /** @throws ToolException if an option is invalid */
     public ClusterClient client() {
         return nodes.client(NodeOptions.timeout(timeoutSeconds));
+    }
+
+    /** The URLs of all nodes that the options or the context name. */
+    public List<URI> urls() {
+        return nodes.urls();
     }
 
     /** For commands that read pages or write parts. */

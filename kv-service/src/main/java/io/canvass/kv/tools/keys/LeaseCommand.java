@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.canvass.kv.service.DurationText;
 import io.canvass.kv.tools.cli.ApiJson;
+import io.canvass.kv.tools.cli.Arguments;
 import io.canvass.kv.tools.cli.ClusterClient;
 import io.canvass.kv.tools.cli.ClusterOptions;
 import io.canvass.kv.tools.cli.ExitStatus;
@@ -16,6 +17,7 @@ import io.canvass.kv.tools.cli.Printable;
 import io.canvass.kv.tools.cli.Session;
 import io.canvass.kv.tools.cli.TimeSpan;
 import io.canvass.kv.tools.cli.ToolException;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -77,7 +79,39 @@ public final class LeaseCommand {
     }
 
     @Command(name = "revoke", description = "End a lease, and delete its keys and locks.")
-    void revoke(@Mixin ClusterOptions.WithJson cluster, @Parameters(paramLabel = "ID") String id) {
+    void revoke(
+            @Mixin ClusterOptions.WithJson cluster,
+            @Parameters(arity = "0..1", paramLabel = "ID") @Nullable String id,
+            @Option(names = "--owner", paramLabel = "NAME", description = "End all leases of this owner, as 'lease"
+                    + " list' shows it. Needs the admin right. Exit status 1 if it has none.") @Nullable String owner) {
+        if (id != null && owner == null) {
+            revokeOne(cluster, id);
+        } else if (id == null && owner != null && !owner.isEmpty()) {
+            revokeAll(cluster, Arguments.text("--owner", owner));
+        } else {
+            throw new ToolException(ExitStatus.USAGE, "Give either the ID of a lease, or --owner and a name.");
+        }
+    }
+
+    private void revokeAll(ClusterOptions.WithJson cluster, String owner) {
+        try (Session session = cluster.session()) {
+            String first = LEASES + "?owner=" + ClusterClient.segment(owner);
+            long count = 0;
+            for (String cursor = ""; cursor != null; ) {
+                String path = first + cursor;
+                JsonNode page = session.call(node -> node.change("DELETE", path, Map.of()));
+                count += page.path("count").asLong(0);
+                cursor = page.has("next") ? "&cursor=" + ClusterClient.segment(page.path("next").asString("")) : null;
+            }
+            if (count == 0 && !session.isUncertain()) {
+                throw new ToolException(ExitStatus.REFUSED, "No lease has the owner '" + owner + "'."
+                        + " 'kvctl usage --holders' lists the owners.");
+            }
+            cluster.print(Output.of(spec), Map.of("revoked", count), "Revoked leases of " + owner + ": " + count + ".");
+        }
+    }
+
+    private void revokeOne(ClusterOptions.WithJson cluster, String id) {
         try (ClusterClient client = cluster.client()) {
             JsonNode ended = client.change("DELETE", path(id), Map.of()).object();
             cluster.print(Output.of(spec), ended, "Revoked the lease " + id + ". Deleted keys and locks: " + ApiJson.cell(ended, "removed")
@@ -100,8 +134,9 @@ public final class LeaseCommand {
         return new Listing(
                 Output.of(spec),
                 cluster,
-                lease -> List.of(ApiJson.cell(lease, "id"), ApiJson.cell(lease, "ttl"), remaining(lease), ApiJson.cell(lease, "attached")),
-                "ID", "TTL", "REMAINING", "ATTACHED");
+                lease -> List.of(ApiJson.cell(lease, "id"), ApiJson.cell(lease, "ttl"), remaining(lease),
+                        ApiJson.cell(lease, "attached"), lease.path("owner").asString("")),
+                "ID", "TTL", "REMAINING", "ATTACHED", "OWNER");
     }
 
     private static String remaining(JsonNode lease) {

@@ -44,7 +44,7 @@ public final class UsageCommand implements Runnable {
     @Option(names = "--depth", paramLabel = "N", description = "The levels of folders to list, up to 10. Default: 1.")
     private int depth = 1;
 
-    @Option(names = "--limit", paramLabel = "N", description = "List the N largest folders, up to 1000. Default: 100.")
+    @Option(names = "--limit", paramLabel = "N", description = "List the N largest, up to 1000. Default: 100.")
     private int limit = 100;
 
     @Option(names = "--separator", paramLabel = "TEXT", description = "The text that ends a folder. Default: '/'.")
@@ -57,10 +57,23 @@ public final class UsageCommand implements Runnable {
                     + " Default: linearizable.")
     private String consistency = "linearizable";
 
+    @Option(
+            names = "--holders",
+            description = "Instead of folders, list the principals that hold the most leases, watches, waiters and"
+                    + " streams, on each node of --url. Without the monitor right, you see only yourself.")
+    private boolean holders;
+
     @Override
     public void run() {
         requireWithin("--depth", depth, Usage.MAX_DEPTH);
         requireWithin("--limit", limit, Session.PAGE_ITEMS);
+        if (holders) {
+            if (!prefix.isEmpty()) {
+                throw new ToolException(ExitStatus.USAGE, "--holders takes no PREFIX.");
+            }
+            HolderList.print(cluster, limit, Output.of(spec));
+            return;
+        }
         String path = "/v1/usage?depth=" + depth + "&limit=" + limit
                 + "&separator=" + ClusterClient.segment(Arguments.text("--separator", separator))
                 + "&consistency=" + ClusterClient.segment(consistency)

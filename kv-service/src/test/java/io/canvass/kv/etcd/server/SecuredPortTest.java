@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -51,6 +52,8 @@ import io.canvass.proto.etcd.PutResponse;
 import io.canvass.proto.etcd.RangeRequest;
 import io.canvass.proto.etcd.RequestOp;
 import io.canvass.proto.etcd.TxnRequest;
+import io.canvass.proto.etcd.WatchGrpc;
+import io.canvass.proto.etcd.WatchResponse;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.transport.TestAuthority;
 import io.grpc.CallOptions;
@@ -62,6 +65,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.TlsChannelCredentials;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -267,6 +271,33 @@ class SecuredPortTest {
 
         silent.forEach(call -> call.cancel("done", null));
         await().atMost(Duration.ofMinutes(1)).until(() -> node.bean(MeterRegistry.class).get("kv.etcd.calls").gauge().value() == 0);
+    }
+
+    @Test
+    void anotherPrincipalCanOpenAStreamWhenOneHoldsThemAll() throws IOException {
+        int calls = node.bean(EtcdCapacity.class).calls();
+        Gauge held = node.bean(MeterRegistry.class).get("kv.capacity.held").tag("budget", "etcd_streams").gauge();
+        Channel connection = connect(List.of());
+        Channel greedy = with(connection, "token", token("greedy"));
+        CompletableFuture<Status> refused = new CompletableFuture<>();
+        ClientCall.Listener<WatchResponse> listener = new ClientCall.Listener<>() {
+            @Override
+            public void onClose(Status status, Metadata trailers) {
+                refused.complete(status);
+            }
+        };
+        for (int i = 0; i <= calls - calls / 5; i++) {
+            greedy.newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT).start(listener, new Metadata());
+        }
+        assertThat(refused.join().getDescription()).isEqualTo("etcdserver: too many requests");
+        double before = held.value();
+
+        with(connection, "token", token("modest")).newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT)
+                .start(listener, new Metadata());
+
+        await().atMost(Duration.ofMinutes(1)).until(() -> held.value() > Math.max(1, before));
+        channels.removeLast().shutdownNow();
+        await().atMost(Duration.ofMinutes(1)).until(() -> held.value() < 0.1);
     }
 
     @Test

@@ -1,10 +1,16 @@
 package io.canvass.kv.tools.keys;
 
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
 
+import io.canvass.kv.api.Rights;
+import io.canvass.kv.store.model.Right;
 import io.canvass.kv.tools.SecuredNode;
 import io.canvass.kv.tools.cli.ExitStatus;
+import io.canvass.proto.kv.v1.Authority;
+import io.canvass.proto.kv.v1.Command;
+import io.canvass.proto.kv.v1.LeaseGrant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -107,8 +113,27 @@ class ListingCommandsTest extends SecuredNode {
         exits(ExitStatus.REFUSED, "lease", "renew", id);
     }
 
+    @Test
+    void theLeasesOfOneOwnerAreFoundAndRevokedOverSeveralPages() {
+        new Rights(server.store()).token("careless", Rights.grant(Right.WRITE, "c/"));
+        Authority.Builder careless = Authority.newBuilder()
+                .setPrincipal("careless").setAuthRevision(server.store().store().auth().revision());
+        Command grant = Command.newBuilder()
+                .setLeaseGrant(LeaseGrant.newBuilder().setTtlMillis(600_000)).setAuthority(careless).build();
+        String kept = run("lease", "grant", "10m").strip();
+        server.store().applyTogether(Collections.nCopies(1100, grant));
+
+        assertThat(run("usage", "--holders", "--limit", 1))
+                .matches("NODE +BUDGET +HELD +LIMIT +HOLDER\nall +leases +\\d+ +\\d+ +careless\n");
+        assertThat(run("lease", "list")).containsPattern("OWNER\n").containsPattern(" 0 +careless\n");
+        assertThat(column("revoked", "lease", "revoke", "--owner", "careless")).containsExactly("1100");
+        assertThat(exits(ExitStatus.REFUSED, "lease", "revoke", "--owner", "careless")).contains("usage --holders");
+        run("lease", "revoke", kept);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {
+        "lease revoke", "lease revoke 1 --owner a", "lease revoke --owner=", "usage --holders a/",
         "list --limit 0", "list --count --limit 1", "lease show ../x", "put k v --lease 1 --ttl 1s", "get k --json --raw", "del k --in-steps",
         "get k --revision 0", "get k --timeout 999999", "list --url http://localhost:99999",
         "usage --depth 0", "usage --depth 11", "usage --limit 1001"

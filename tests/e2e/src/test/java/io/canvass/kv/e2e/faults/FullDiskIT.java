@@ -113,6 +113,9 @@ class FullDiskIT {
             Http.Reply refused = put(node, "grows");
             assertThat(refused.status()).as("%s: %s", node, refused.body()).isEqualTo(507);
             assertThat(refused.body()).contains("/problems/quota-exceeded", "\"outcome\":\"not-applied\"", "kv.disk.min-free");
+            Http.Reply lock = node.http().send("PUT", node.url() + "/v1/locks/job", "{\"owner\":\"a\",\"ttl\":\"5s\"}");
+            assertThat(lock.isSuccess()).as("a lock on %s: %s", node, lock.body()).isTrue();
+            assertThat(put(node, "instance?ttl=5s").isSuccess()).as("a small key with a TTL on %s", node).isTrue();
             assertThat(node.http().get(node.url() + "/v1/kv/before").isSuccess()).as("a read by %s", node).isTrue();
         }
         assertThat(leader.http().delete(leader.url() + "/v1/kv/before").isSuccess()).as("a delete").isTrue();
