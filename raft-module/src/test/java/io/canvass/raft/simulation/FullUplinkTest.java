@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Clients that each wait for their answer fill the uplink of the leader of three voters. */
+/** The leader of three voters has much to send. */
 @Tag("full")
 class FullUplinkTest {
     private static final long T = RunOptions.TIMEOUT_NANOS;
@@ -62,6 +62,16 @@ class FullUplinkTest {
             simulation.runFor(T / 4);
             assertThat(leader.core().inFlight().limitBytes()).isEqualTo(InFlight.NO_LIMIT);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {8, 30})
+    void aDistantLeaderGoesLongBeforeItsDownloadEnds(int mbit) {
+        Uplink uplink = simulation.links().uplink(leader, new Uplink.Shape(mbit * MBIT, T / 10, 0));
+        leader.application().serveDownload(300 * mbit * MBIT, uplink, leader.raft());
+        simulation.links().delay(leader, () -> T / 10);
+
+        assertThat(cluster.requireHandover(25 * T)).isNotSameAs(leader);
     }
 
     /** Only an election or a test of the others' links could show that they are wider. */
