@@ -66,8 +66,8 @@ class KeptFilesTest extends FolderCommands {
                 Map<String, String> expected = withoutKept();
                 kvctl(DONE, Stream.of("undo", "app/", "--prefix", "--revision=" + revision, "--dry-run", "--json"))
                         .lines().filter(line -> line.contains("\"action\"")).map(JsonMapper.shared()::readTree)
-                        .forEach(line -> expected.compute(line.path("key").asString(),
-                                (_, _) -> line.has("to") ? line.path("to").asString() : null));
+                        .forEach(line -> expected.put(line.path("key").asString(), line.path("to").asString("-")));
+                expected.values().removeIf("-"::equals);
                 assertThat(expected).isEqualTo(state);
             }
         });
