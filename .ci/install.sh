@@ -91,6 +91,7 @@ install_tools() {
     has tinyproxy || unpack tinyproxy tinyproxy-bin
     has traefik || from_conda_forge traefik traefik=3.7.1
     has actionlint || from_conda_forge actionlint actionlint
+    has gradle || from_conda_forge gradle gradle=9.3.1
     has weed || from_conda_forge weed seaweedfs=4.18
     # Maven then compiles in its own JVM. On an older JDK, it starts a compiler for each source folder.
     JAVA_HOME=$(require_java_home)
