@@ -125,7 +125,9 @@ public final class RegisteredKey implements AutoCloseable, Open {
             pause.cancel(false);
             pause = calls.later(waiting.isEmpty() ? pauseEndNanos - System.nanoTime() : 0, this::run);
             if (calls.timer().isShutdown()) {
-                calls.execute(this::closeAsync);
+                calls.execute(() -> {
+                    CompletableFuture<?> unused = closeAsync();
+                });
             }
         }
     }
