@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -28,6 +29,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cache.Cache;
@@ -35,6 +37,7 @@ import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
+import org.springframework.cloud.client.discovery.health.DiscoveryClientHealthIndicatorProperties;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerClient;
 import org.springframework.cloud.loadbalancer.cache.CaffeineBasedLoadBalancerCacheManager;
 import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
@@ -106,6 +109,35 @@ class DiscoveryIT {
             }
             assertThat(store.list(prefix)).hasSize(1);
             until(() -> discovery.getServices().isEmpty());
+        }
+    }
+
+    @Test
+    void anApplicationFollowsOnlyTheServicesThatItAsksFor() {
+        try (ConfigurableApplicationContext caller = start(Service.class)) {
+            assertThat(Binder.get(caller.getEnvironment())
+                    .bindOrCreate("spring.cloud.discovery.client.health-indicator",
+                            DiscoveryClientHealthIndicatorProperties.class)
+                    .isUseServicesQuery()).isFalse();
+            DiscoveryClient discovery = caller.getBean(DiscoveryClient.class);
+            discovery.probe();
+            List<Object> versions = new CopyOnWriteArrayList<>();
+            caller.addApplicationListener(event -> {
+                if (event instanceof HeartbeatEvent heartbeat) {
+                    versions.add(heartbeat.getValue());
+                }
+            });
+            assertThat(discovery.getInstances("stock")).isEmpty();
+            store.put(prefix + "stock-2/a", "host=a\nport=7002");
+            store.put(prefix + "billing/a", "host=a\nport=7002");
+            long revision = store.put(prefix + "stock/a", "host=a\nport=7002").revision();
+            until(() -> !versions.isEmpty());
+            assertThat(versions).containsExactly(revision);
+
+            assertThat(discovery.getInstances("billing")).hasSize(1);
+            assertThat(discovery.getServices()).containsExactly("billing", "stock", "stock-2");
+            store.delete(prefix + "stock/a");
+            until(() -> discovery.getInstances("stock").isEmpty());
         }
     }
 

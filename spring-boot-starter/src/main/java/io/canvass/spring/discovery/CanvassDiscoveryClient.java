@@ -1,9 +1,14 @@
 package io.canvass.spring.discovery;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
 
 import io.canvass.client.CanvassClient;
@@ -17,89 +22,116 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 
-/** Answers from memory. The first lookup loads the registry, and an outage leaves the last known instances. */
+/**
+ * Answers from memory. It follows only the services that were asked for, because otherwise each registration would
+ * reach every application. An outage leaves the last known instances.
+ */
 final class CanvassDiscoveryClient implements DiscoveryClient, AutoCloseable {
     private static final Log LOG = LogFactory.getLog(CanvassDiscoveryClient.class);
+    /** For more services, one watch follows the whole registry. */
+    private static final int MAX_SERVICES = 64;
 
     private final CanvassClient client;
     private final DiscoveryProperties properties;
     private final LongConsumer changed;
-    /** Its monitor guards the changes, the {@link OutageGuard} and {@link #version}. */
-    private final Instances instances;
+    /** By prefix. Its monitor guards the changes of each part, and {@link #version}. */
+    private final Map<String, Part> parts = new ConcurrentHashMap<>();
     private long version;
-    private volatile @Nullable PrefixCache cache;
     private @Nullable Thread prober;
+    private volatile boolean everReached;
     private volatile boolean closed;
 
-    /** @param changed gets a higher number at each change after the first load, usually the store's revision */
+    /** One service, or the whole registry. */
+    private record Part(PrefixCache cache, Instances instances, OutageGuard guard) {}
+
+    /** @param changed gets a higher number at each change after a first load, usually the store's revision */
     CanvassDiscoveryClient(CanvassClient client, DiscoveryProperties properties, LongConsumer changed) {
         this.client = client;
         this.properties = properties;
         this.changed = changed;
-        this.instances = new Instances(properties.prefix());
     }
 
-    /** Concurrent first lookups each load the registry, so that none waits for another one's timeout. */
-    private PrefixCache load() {
-        PrefixCache loaded = cache;
-        return loaded != null ? loaded : adopt(client.cache(properties.prefix()));
+    private Optional<Part> find(String prefix) {
+        return Optional.ofNullable(parts.getOrDefault(properties.prefix(), parts.get(prefix)));
     }
 
-    private synchronized PrefixCache adopt(PrefixCache loaded) {
-        PrefixCache earlier = cache;
-        if (earlier != null || closed) {
+    /** Concurrent first lookups each load the instances, so that none waits for another one's timeout. */
+    private Instances load(String prefix) {
+        return find(prefix).orElseGet(() -> {
+            String wanted = parts.size() < MAX_SERVICES ? prefix : properties.prefix();
+            boolean replaces = wanted.equals(properties.prefix()) && !parts.isEmpty();
+            Part part = adopt(wanted, client.cache(wanted));
+            if (replaces) {
+                // The closed parts may have missed a change.
+                changed.accept(apply(part, List.of(), 0));
+            }
+            return part;
+        }).instances();
+    }
+
+    private synchronized Part adopt(String prefix, PrefixCache loaded) {
+        Part part = new Part(
+                loaded, new Instances(properties.prefix()), new OutageGuard(properties.ttl(), System::nanoTime));
+        Optional<Part> earlier = find(prefix);
+        if (earlier.isPresent() || closed) {
             loaded.close();
-            return earlier != null ? earlier : loaded;
+            return earlier.orElse(part);
         }
-        Thread loader = Thread.currentThread();
-        OutageGuard guard = new OutageGuard(properties.ttl(), System::nanoTime);
+        AtomicBoolean loading = new AtomicBoolean(true);
         loaded.addListener((snapshot, changes) -> {
             long number;
-            synchronized (instances) {
+            synchronized (parts) {
                 if (!loaded.isCurrent()) {
                     // The changes lead to the state of another cluster, where the instances have yet to register.
-                    guard.interrupted();
+                    part.guard().interrupted();
                 }
-                number = apply(withoutKept(changes, guard), snapshot.revision());
+                number = apply(part, withoutKept(changes, part), snapshot.revision());
             }
-            if (!Thread.currentThread().equals(loader)) {
+            if (!loading.getAndSet(false)) {
                 changed.accept(number);
             }
         });
-        prober = new Thread(() -> keepProbing(loaded, guard), "canvass-discovery");
-        prober.setDaemon(true);
-        prober.start();
-        cache = loaded;
-        return loaded;
+        parts.put(prefix, part);
+        if (prefix.equals(properties.prefix())) {
+            parts.values().stream().filter(other -> !other.equals(part)).forEach(other -> other.cache().close());
+            parts.keySet().retainAll(Set.of(prefix));
+        }
+        if (prober == null) {
+            prober = new Thread(() -> keepProbing(part.guard().interval()), "canvass-discovery");
+            prober.setDaemon(true);
+            prober.start();
+        }
+        everReached = true;
+        return part;
     }
 
-    private List<Change> withoutKept(List<Change> changes, OutageGuard guard) {
+    private static List<Change> withoutKept(List<Change> changes, Part part) {
         List<Change> due = new ArrayList<>();
         for (Change change : changes) {
-            guard.forget(change.key());
-            if (change.value().isPresent() || !instances.canExpire(change.key()) || !guard.keep(change.key())) {
+            String key = change.key();
+            part.guard().forget(key);
+            if (change.value().isPresent() || !part.instances().canExpire(key) || !part.guard().keep(key)) {
                 due.add(change);
             }
         }
         return due;
     }
 
-    private long apply(List<Change> changes, long revision) {
-        instances.apply(changes);
-        version = Math.max(version + 1, revision);
-        return version;
+    private long apply(Part part, List<Change> changes, long revision) {
+        synchronized (parts) {
+            part.instances().apply(changes);
+            version = Math.max(version + 1, revision);
+            return version;
+        }
     }
 
     /** The watch does not show every outage: a proxy that loses its route refuses new requests, but keeps open streams. */
-    private void keepProbing(PrefixCache loaded, OutageGuard guard) {
+    private void keepProbing(Duration interval) {
         while (!closed) {
             try {
-                TimeUnit.NANOSECONDS.sleep(guard.interval().toNanos());
-                // No service has an empty name, so this range is empty.
-                client.count(KeyRange.prefix(properties.prefix() + "/"));
-                if (loaded.isCurrent()) {
-                    reached(guard);
-                }
+                TimeUnit.NANOSECONDS.sleep(interval.toNanos());
+                reach();
+                parts.values().stream().filter(part -> part.cache().isCurrent()).forEach(this::reached);
             } catch (InterruptedException e) {
                 return;
             } catch (CanvassException e) {
@@ -110,21 +142,31 @@ final class CanvassDiscoveryClient implements DiscoveryClient, AutoCloseable {
         }
     }
 
-    private void reached(OutageGuard guard) {
+    /** No service has an empty name, so this range is empty. */
+    private void reach() {
+        client.count(KeyRange.prefix(properties.prefix() + "/"));
+        everReached = true;
+    }
+
+    private void reached(Part part) {
         long number;
-        synchronized (instances) {
-            List<Change> ended = guard.reached().stream().map(key -> new Change(key, Optional.empty())).toList();
+        synchronized (parts) {
+            List<Change> ended = part.guard().reached().stream().map(key -> new Change(key, Optional.empty())).toList();
             if (ended.isEmpty()) {
                 return;
             }
-            number = apply(ended, version);
+            number = apply(part, ended, version);
         }
         changed.accept(number);
     }
 
     /** See {@link Instances#isCurrent}. */
     boolean isCurrent(InstanceRecord instance) {
-        return instances.isCurrent(instance);
+        return find(prefixOf(instance.service())).filter(part -> part.instances().isCurrent(instance)).isPresent();
+    }
+
+    private String prefixOf(String service) {
+        return properties.prefix() + service + "/";
     }
 
     @Override
@@ -134,20 +176,19 @@ final class CanvassDiscoveryClient implements DiscoveryClient, AutoCloseable {
 
     @Override
     public List<ServiceInstance> getInstances(String service) {
-        load();
-        return instances.of(service);
+        return load(prefixOf(service)).of(service);
     }
 
     @Override
     public List<String> getServices() {
-        load();
-        return instances.services();
+        return load(properties.prefix()).services();
     }
 
+    /** Fails until the store is first reached. A later outage must not make a working application unhealthy. */
     @Override
     public void probe() {
-        if (!load().isCurrent()) {
-            throw new IllegalStateException("Canvass cannot be reached, so the known instances may be stale");
+        if (!everReached) {
+            reach();
         }
     }
 
@@ -155,6 +196,6 @@ final class CanvassDiscoveryClient implements DiscoveryClient, AutoCloseable {
     public synchronized void close() {
         closed = true;
         Optional.ofNullable(prober).ifPresent(Thread::interrupt);
-        Optional.ofNullable(cache).ifPresent(PrefixCache::close);
+        parts.values().forEach(part -> part.cache().close());
     }
 }

@@ -1,11 +1,13 @@
 package io.canvass.spring.discovery;
 
 import java.net.InetAddress;
+import java.util.Map;
 
 import io.canvass.client.CanvassClient;
 import io.canvass.spring.CanvassAutoConfiguration;
 import io.canvass.spring.internal.ConditionalOnCanvassEnabled;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -20,7 +22,9 @@ import org.springframework.cloud.commons.util.InetUtilsProperties;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.util.function.SingletonSupplier;
 
 /** Spring Cloud's discovery and registration. They are off by default, because they need rights that an application may lack. */
@@ -52,6 +56,13 @@ public final class DiscoveryAutoConfiguration {
     @ConditionalOnClass(name = DISCOVERY_CLIENT)
     @ConditionalOnDiscoveryEnabled
     static class WithSpringCloud {
+        /** By default, Spring Cloud's health check lists all services. Each application would then follow them all. */
+        @Bean
+        static BeanFactoryPostProcessor canvassDiscoveryDefaults(ConfigurableEnvironment environment) {
+            return beans -> environment.getPropertySources().addLast(new MapPropertySource("canvassDiscoveryDefaults",
+                    Map.of("spring.cloud.discovery.client.health-indicator.use-services-query", "false")));
+        }
+
         @Bean
         static BalancerCaches canvassBalancerCaches(ObjectProvider<CanvassDiscoveryClient> discovery) {
             SingletonSupplier<CanvassDiscoveryClient> client = SingletonSupplier.of(discovery::getObject);
