@@ -8,7 +8,7 @@ server:
   max-http-request-header-size: 16KB
   tomcat:
     # An idle connection costs a file descriptor and no thread or buffer. The node lowers this limit to fit (docs/operate/sizing.md).
-    max-connections: 10000
+    max-connections: 12000
     # Linux's default maximum. A client whose connection does not fit waits a second or more before it tries again.
     accept-count: 4096
     # The number of request buffers (about 45 KB each) kept for reuse. A node with a small heap keeps fewer.

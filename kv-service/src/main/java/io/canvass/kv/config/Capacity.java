@@ -106,7 +106,7 @@ public record Capacity(
      * @param maxConnections {@code server.tomcat.max-connections}; negative for no limit
      */
     public record Port(int maxConnections, boolean tls, boolean http2, Buffers buffers) {
-        public static final Port DEFAULT = new Port(10_000, false, false);
+        public static final Port DEFAULT = new Port(12_000, false, false);
 
         /** Tomcat's buffers for TLS. */
         private static final long BUFFER_BYTES = 64 * KIB;

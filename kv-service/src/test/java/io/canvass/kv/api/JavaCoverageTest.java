@@ -46,8 +46,8 @@ class JavaCoverageTest {
             "(transact|isSafeToStop)\\?on-fail", "The result has the answer",
             "(get|delete)Counter(64)?|addToCounter(64)?\\?.*", "A counter is read and deleted as a key, and its options are in the body",
             "getMembers?", "The status has all members",
-            "watch\\?(from-revision|events|max-staleness|max-lag|min-revision)",
-            "A watch resumes by Last-Event-ID, and starts at a current node. A listener can filter",
+            "watch\\?(from-revision|watches|events|max-staleness|max-lag|min-revision)",
+            "Only a running watch resumes or shares its stream. A watch starts at a current node, and can filter",
             "getMigration|applyMigrationStep|applyAccess|getLoadedCertificates|backUpNow|.*Identit(y|ies)"
                     + "|confirmEmptyStart|getHolders|revokeLeasesOf",
             "They serve kvctl's migrate-etcd, access apply, identity, init, snapshot now, alarms --confirm-empty,"

@@ -65,7 +65,7 @@ class CapacityReportTest {
                 }
 
                 assertThat(http.send(watch, HttpResponse.BodyHandlers.ofString()).body())
-                        .contains("lowered kv.watch.max-streams from 5000 to " + open.size(), "raise server.tomcat.max-connections")
+                        .contains("lowered kv.watch.max-streams from 6000 to " + open.size(), "raise server.tomcat.max-connections")
                         .doesNotContain("raise kv.watch.max-streams");
             } finally {
                 http.shutdownNow();

@@ -37,8 +37,20 @@ class CapacityTest {
     @Test
     void theHeapOfTheComposeFileServesAllClientsAndThatOfTheClusterScriptMost() {
         Capacity compose = Capacity.of(DEFAULTS, Capacity.Port.DEFAULT, new Resources(410 * MIB, 20_000));
-        assertThat(List.of(compose.connections(), compose.watches(), compose.waiters())).containsExactly(10_000, 5000, 2000);
+        assertThat(List.of(compose.connections(), compose.watches(), compose.waiters())).containsExactly(12_000, 6000, 2000);
         assertThat(Capacity.of(DEFAULTS, Capacity.Port.DEFAULT, CLUSTER_SCRIPT).watches()).isBetween(3000, 4000);
+    }
+
+    /** An instance has one stream and one more connection. The clients do not spread exactly evenly. */
+    @ParameterizedTest
+    @ValueSource(longs = {793, 820})
+    void twoNodesWithTheChartsHeapAndTlsHaveRoomForTenThousandInstances(long mebibytes) {
+        Capacity.Port port = new Capacity.Port(Capacity.Port.DEFAULT.maxConnections(), true, false);
+        Resources resources = new Resources(mebibytes * MIB, 20_000);
+        Capacity node = Capacity.of(DEFAULTS, port, resources);
+
+        assertThat(Math.min(node.watches(), node.connections() / 2)).isGreaterThanOrEqualTo(10_000 / 2 * 11 / 10);
+        assertThat(worstBytes(DEFAULTS, port, resources)).isLessThan(mebibytes * MIB * 9 / 10);
     }
 
     @ParameterizedTest
@@ -137,12 +149,12 @@ class CapacityTest {
     @Test
     void theReportNamesEachLoweredLimitAndTheRemedy() {
         assertThat(new CapacityReport(DEFAULTS, Capacity.Port.DEFAULT, new Resources(4096 * MIB, 1024)).lowered().orElseThrow())
-                .contains("server.tomcat.max-connections from 10000 to 480", "kv.watch.max-streams from 5000 to 320",
+                .contains("server.tomcat.max-connections from 12000 to 480", "kv.watch.max-streams from 6000 to 320",
                         "kv.lock.max-waiting from 2000 to 64", "ulimit -n")
                 .doesNotContain("heap");
         assertThat(new CapacityReport(DEFAULTS, Capacity.Port.DEFAULT, CLUSTER_SCRIPT).lowered().orElseThrow())
                 .contains("kv.watch.max-buffered-size from 64 MiB to ", "kv.raft.max-uncommitted-size from 64 MiB to ", "larger heap")
-                .contains("kv.watch.max-streams from 5000 to ")
+                .contains("kv.watch.max-streams from 6000 to ")
                 .doesNotContain("ulimit");
         assertThat(new CapacityReport(DEFAULTS, Capacity.Port.DEFAULT, new Resources(4096 * MIB, 20_000)).lowered()).isEmpty();
     }

@@ -65,6 +65,6 @@ class FewOpenFilesIT {
         assertThat(new Wire(managementPort).get("/actuator/health").status()).isEqualTo(200);
         assertThat(node.log())
                 .doesNotContain("Too many open files")
-                .contains("server.tomcat.max-connections from 10000 to ", "raise the limit on open files");
+                .contains("server.tomcat.max-connections from 12000 to ", "raise the limit on open files");
     }
 }
