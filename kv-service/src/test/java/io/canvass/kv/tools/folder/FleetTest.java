@@ -166,7 +166,7 @@ class FleetTest extends FolderCommands {
         }
         push(2, "--expect=shop");
         push(2, "--ask", "--expect=");
-        assertThat(client.get("app/README.md")).isEmpty();
+        assertThat(client.get("app/shop-staging.yml")).isEmpty();
         assertThat(push(0, "--ask", "--wait", "--expect=shop,shop/prod"))
                 .contains("no running instance reads: README.md, shop-staging.yml").doesNotContain("Accepted");
         assertThat(push(7, "--wait", "--expect=billing")).contains("No running instance of billing");
