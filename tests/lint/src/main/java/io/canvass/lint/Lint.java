@@ -12,8 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
+
+import javax.tools.Diagnostic;
+import javax.tools.DiagnosticCollector;
+import javax.tools.JavaCompiler;
+import javax.tools.JavaFileObject;
+import javax.tools.StandardJavaFileManager;
+import javax.tools.ToolProvider;
 
 /**
  * Checks the Java files that standard input names, against the classes of the last build. All modules share this JVM: with a
@@ -24,7 +30,7 @@ public final class Lint {
     static final String BUILD_FACTS = "target/class-path.txt";
 
     private static final List<String> OPTIONS = List.of(
-            "-Werror", "-Xmaxwarns", "500", "-encoding", "UTF-8", "-proc:none",
+            "-Xmaxwarns", "500", "-encoding", "UTF-8", "-proc:none",
             // The build accepts deprecated calls, and reports the other three.
             "-Xlint:deprecation,removal,-classfile,-options,-path",
             "-XDcompilePolicy=simple", "-XDaddTypeAnnotationsToSymbol=true",
@@ -105,11 +111,19 @@ public final class Lint {
         return cache.resolve(Fingerprints.digest(file));
     }
 
-    private boolean compiles(Set<String> files, String release, String classPath) {
-        List<String> arguments = new ArrayList<>(OPTIONS);
-        arguments.addAll(List.of("--release", release, "-classpath", classPath));
-        arguments.addAll(files);
-        return ToolProvider.findFirst("javac").orElseThrow().run(findings, findings, arguments.toArray(String[]::new)) == 0;
+    /** With {@code -Werror}, Error Prone would skip all files after the first warning. */
+    private boolean compiles(Set<String> files, String release, String classPath) throws IOException {
+        List<String> options = new ArrayList<>(OPTIONS);
+        options.addAll(List.of("--release", release, "-classpath", classPath));
+        JavaCompiler javac = ToolProvider.getSystemJavaCompiler();
+        DiagnosticCollector<JavaFileObject> found = new DiagnosticCollector<>();
+        try (StandardJavaFileManager sources = javac.getStandardFileManager(found, null, StandardCharsets.UTF_8)) {
+            boolean compiled = javac
+                    .getTask(findings, sources, found, options, null, sources.getJavaFileObjectsFromStrings(files))
+                    .call();
+            found.getDiagnostics().forEach(findings::println);
+            return compiled && found.getDiagnostics().stream().allMatch(one -> one.getKind() == Diagnostic.Kind.NOTE);
+        }
     }
 
     /** A build that runs beside this check may be writing the jars again. */

@@ -44,6 +44,16 @@ class LintTest {
     }
 
     @Test
+    void aWarningHidesNoneInTheNextFile(@TempDir Path root) throws IOException {
+        String first = module(root, "private int count;");
+        Path next = Path.of(first).resolveSibling("Next.java");
+        Files.writeString(next, "package sample; class Next { private int count; }");
+
+        assertThat(accepts(first, next.toString())).isFalse();
+        assertThat(findings.toString().lines().filter(line -> line.contains("[UnusedVariable]"))).hasSize(2);
+    }
+
+    @Test
     void aFileOutsideABuiltModuleFails(@TempDir Path root) throws IOException {
         assertThat(accepts(root.resolve("src/main/java/Sample.java").toString())).isFalse();
         assertThat(findings.toString()).contains("is not in a module that was built");
