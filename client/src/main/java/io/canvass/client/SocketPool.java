@@ -38,7 +38,7 @@ final class SocketPool {
     private final Map<Target, Deque<DirectSocket>> idle = new HashMap<>();
     private final Map<DirectSocket, Target> connecting = new LinkedHashMap<>();
     private final List<Job> waiting = new ArrayList<>();
-    private final Map<DirectSocket, CompletableFuture<Reply>> busy = new HashMap<>();
+    private final Map<DirectSocket, Job> busy = new HashMap<>();
     /** Since when no call has awaited each connection's response. */
     private final Map<DirectSocket, Long> abandoned = new LinkedHashMap<>();
     private boolean sweepScheduled;
@@ -164,7 +164,7 @@ final class SocketPool {
     }
 
     private synchronized void begin(DirectSocket socket, Job job, boolean onWorker) {
-        busy.put(socket, job.response());
+        busy.put(socket, job);
         if (closed) {
             close(socket);
         }
@@ -177,7 +177,7 @@ final class SocketPool {
 
     /** A late cancellation must not touch a connection that another call has taken. */
     private synchronized void cancelled(DirectSocket socket, Job job, boolean onWorker) {
-        if (job.response().equals(busy.get(socket))) {
+        if (job.equals(busy.get(socket))) {
             job.arrival().abandon();
             if (onWorker && socket.awaitsReply()) {
                 abandon(socket);

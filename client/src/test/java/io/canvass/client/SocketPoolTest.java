@@ -38,7 +38,7 @@ class SocketPoolTest {
     private final Set<Thread> earlierThreads = Thread.getAllStackTraces().keySet();
     private final Semaphore handshakes = new Semaphore(0);
     private final BlockingQueue<Socket> unfinished = new LinkedBlockingQueue<>();
-    private final RawServer node = new RawServer(tls.getServerSocketFactory(), handshakes, (request, socket) -> {
+    private final RawServer node = new RawServer(tls().getServerSocketFactory(), handshakes, (request, socket) -> {
         if (request.contains("/slow")) {
             sends(BEGINNING).answer(request, socket);
             unfinished.add(socket);
@@ -60,6 +60,10 @@ class SocketPoolTest {
     @BeforeAll
     static void createCertificate(@TempDir Path folder) throws Exception {
         tls = RawServer.selfSigned(folder.resolve("node.p12"));
+    }
+
+    private static SSLContext tls() {
+        return tls;
     }
 
     @AfterEach

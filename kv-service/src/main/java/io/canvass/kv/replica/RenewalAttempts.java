@@ -70,12 +70,12 @@ final class RenewalAttempts {
             if (answer.isDone() || written.get()) {
                 return;
             }
-            CompletableFuture<Boolean> other = trial.updateAndGet(latest -> latest.isDone() ? helped : latest);
-            if (other.equals(helped)) {
+            CompletableFuture<Boolean> other = trial.get();
+            if (other.isDone() && trial.compareAndSet(other, helped)) {
                 write();
             } else {
                 CompletableFuture<?> _ =
-                        other.thenAccept(follow -> delays.execute(follow ? this::write : this::tryTheLog));
+                        trial.get().thenAccept(follow -> delays.execute(follow ? this::write : this::tryTheLog));
             }
         }
 

@@ -68,7 +68,7 @@ class FullUplinkTest {
     @ValueSource(ints = {8, 30})
     void aDistantLeaderGoesLongBeforeItsDownloadEnds(int mbit) {
         Uplink uplink = simulation.links().uplink(leader, new Uplink.Shape(mbit * MBIT, T / 10, 0));
-        leader.application().serveDownload(300 * mbit * MBIT, uplink, leader.raft());
+        leader.application().serveDownload(300L * mbit * MBIT, uplink, leader.raft());
         simulation.links().delay(leader, () -> T / 10);
 
         assertThat(cluster.requireHandover(25 * T)).isNotSameAs(leader);

@@ -154,8 +154,8 @@ final class Beans {
     }
 
     private Stream<String> declaredPrefix(String bean) {
-        return Stream.ofNullable(factory.findAnnotationOnBean(bean, ConfigurationProperties.class))
-                .map(ConfigurationProperties::prefix);
+        ConfigurationProperties declared = factory.findAnnotationOnBean(bean, ConfigurationProperties.class);
+        return declared == null ? Stream.empty() : Stream.of(declared.prefix());
     }
 
     /** The prefix of each properties bean, also of those from {@code @Bean} methods. */
