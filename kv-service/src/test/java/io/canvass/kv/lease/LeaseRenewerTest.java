@@ -14,7 +14,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
