@@ -86,12 +86,13 @@ final class Attempts {
     }
 
     /**
-     * The wait before a further attempt. It is longer if the cluster has been slow, or if a second attempt is silent
-     * too, but only while each route can still have its turn.
+     * The wait before a further attempt. It is longer if the cluster has been slow, if a second attempt is silent too,
+     * or for a background request, but only while each route can still have its turn.
      */
     long silenceNanos(long leftNanos) {
         long least = patience().toNanos();
-        long wanted = Math.max(calls.nodes().patience().measuredNanos(), open.size() > 1 ? 2 * least : least);
+        boolean doubled = open.size() > 1 || request.isBackground();
+        long wanted = Math.max(calls.nodes().patience().measuredNanos(), doubled ? 2 * least : least);
         if (wanted <= least) {
             return least;
         }

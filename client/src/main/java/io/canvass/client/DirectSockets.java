@@ -89,6 +89,10 @@ final class DirectSockets {
         request.beginAttempt();
         ByteBuffer bytes = ByteBuffer.wrap(encode(route, request, secret));
         SocketPool.Job job = new SocketPool.Job(target(route), bytes, arrival, response);
+        if (request.isBackground() && !fresh) {
+            pool.sendInTurn(job);
+            return;
+        }
         // A caller cannot leave its connection to a later call, which matters while the cluster is slow.
         if (calls.nodes().patience().isRaised() || !request.caller().accept(() -> pool.sendOnCaller(job))) {
             pool.sendOnWorker(job, fresh);

@@ -73,7 +73,8 @@ public final class Lease implements AutoCloseable, Open {
     }
 
     private CompletableFuture<Boolean> renew(Duration left) {
-        return calls.send(Request.of("POST", path() + "/keepalive").expecting(cluster).urgent(), left).handle((reply, failure) -> {
+        Request request = Request.of("POST", path() + "/keepalive").expecting(cluster).urgent();
+        return calls.send(renewal.outlastsOutages() ? request.background() : request, left).handle((reply, failure) -> {
             if (failure == null) {
                 return true;
             }

@@ -61,7 +61,7 @@ public final class RegisteredKey implements AutoCloseable, Open {
         if (ttl.compareTo(Duration.ofSeconds(1)) < 0 || ttl.compareTo(Duration.ofDays(1)) > 0) {
             throw new IllegalArgumentException("The TTL of a registered key must be between 1 s and 1 day, but is " + ttl);
         }
-        this.client = new AsyncCanvassClient(calls, request -> calls.send(request.withRenewals()));
+        this.client = new AsyncCanvassClient(calls, request -> calls.send(request.background()));
         this.calls = calls;
         this.key = key;
         this.value = value.clone();

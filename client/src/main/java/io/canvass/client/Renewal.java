@@ -69,6 +69,10 @@ final class Renewal {
         outages = listener;
     }
 
+    synchronized boolean outlastsOutages() {
+        return outages != null;
+    }
+
     synchronized boolean isRenewing() {
         return outages == null ? isCurrent() : !over;
     }

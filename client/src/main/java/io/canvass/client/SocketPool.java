@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 final class SocketPool {
     /** The most responses that no call awaits, and for each route the most such handshakes. */
     static final int MAX_ABANDONED = 16;
+    /** Enough for an instance's report and the renewals of two leases. Many registered keys need more connections. */
+    static final int MAX_IN_TURN = 3;
 
     /** A connection is closed after one to two of these without a request. */
     private static final long SWEEP_NANOS = TimeUnit.SECONDS.toNanos(15);
@@ -41,6 +43,8 @@ final class SocketPool {
     private final Map<DirectSocket, Job> busy = new HashMap<>();
     /** Since when no call has awaited each connection's response. */
     private final Map<DirectSocket, Long> abandoned = new LinkedHashMap<>();
+    /** The requests that take turns on one connection. */
+    private final List<Job> inTurn = new ArrayList<>();
     private boolean sweepScheduled;
     private boolean closed;
 
@@ -63,6 +67,21 @@ final class SocketPool {
                 exchange(socket, job, true);
             }
         });
+    }
+
+    /** Waits for the end of the earlier requests that were sent in this way, so that it needs no second connection. */
+    void sendInTurn(Job job) {
+        var unused = queueForTurn(job).whenComplete((reply, failure) -> sendOnWorker(job, false));
+    }
+
+    private synchronized CompletableFuture<?> queueForTurn(Job job) {
+        inTurn.removeIf(other -> other.response().isDone() || !other.target().equals(job.target()));
+        if (inTurn.size() >= MAX_IN_TURN) {
+            return CompletableFuture.completedFuture(true);
+        }
+        CompletableFuture<?>[] earlier = inTurn.stream().map(Job::response).toArray(CompletableFuture<?>[]::new);
+        inTurn.add(job);
+        return CompletableFuture.allOf(earlier);
     }
 
     /** A caller never connects, because neither a timeout nor an interrupt can end the lookup of a name. */

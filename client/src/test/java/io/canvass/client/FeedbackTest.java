@@ -144,11 +144,15 @@ class FeedbackTest {
 
     /** When each attempt of a renewal begins if no node answers, in milliseconds. */
     private List<Long> attemptsAfterLatency(long millis) {
+        return attemptsAfterLatency(millis, renewal());
+    }
+
+    private List<Long> attemptsAfterLatency(long millis, Request request) {
         Calls calls = client(Nodes.PATIENCE);
         for (int answers = 0; answers < 2; answers++) {
             calls.nodes().patience().took(Duration.ofMillis(millis).toNanos());
         }
-        Attempts attempts = new Attempts(calls, renewal(), RENEWAL_TIME);
+        Attempts attempts = new Attempts(calls, request, RENEWAL_TIME);
         List<Long> starts = new ArrayList<>();
         for (long left = RENEWAL_TIME.toNanos(); left > 0; left -= attempts.silenceNanos(left)) {
             attempts.begin();
@@ -172,6 +176,11 @@ class FeedbackTest {
     @Test
     void aSecondSilentNodeDoublesTheWait() {
         assertThat(attemptsAfterLatency(5)).startsWith(0L, 1000L, 3000L);
+    }
+
+    @Test
+    void aRegisteredKeyGivesItsNodeTwoSecondsAndStillReachesEveryNode() {
+        assertThat(attemptsAfterLatency(5, renewal().background())).startsWith(0L, 2000L, 3750L);
     }
 
     @Test

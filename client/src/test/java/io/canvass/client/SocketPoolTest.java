@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 import javax.net.ssl.SSLContext;
 
@@ -21,6 +22,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.canvass.client.RawServer.sends;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -110,6 +113,46 @@ class SocketPoolTest {
         await(() -> node.connections() == 2);
 
         sends(END).answer("", slow);
+
+        assertThat(next.get().status()).isEqualTo(200);
+    }
+
+    private CompletableFuture<Reply> inBackground(String key) {
+        Request request = Request.of("PUT", "/v1/kv/" + key).background();
+        return calls.attempt(route, request, "", new Arrival(), false, (reply, failure) -> {}).response();
+    }
+
+    @Test
+    void aFewBackgroundRequestsWaitForABusyConnectionAndNoOthersDo() throws Exception {
+        handshakes.release(10);
+        CompletableFuture<Reply> first = inBackground("slow");
+        Socket slow = unfinished.take();
+        List<CompletableFuture<Reply>> waiting =
+                Stream.generate(() -> inBackground("waits")).limit(SocketPool.MAX_IN_TURN - 1).toList();
+
+        assertThat(inBackground("further").get().status()).isEqualTo(200);
+        assertThat(claim("lock").get().status()).isEqualTo(200);
+        assertThat(node.count("PUT /v1/kv/waits")).isZero();
+
+        sends(END).answer("", slow);
+        assertThat(first.get().status()).isEqualTo(200);
+        assertThat(waiting).allMatch(response -> response.join().status() == 200);
+        assertThat(node.connections()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aBackgroundRequestGoesOnIfTheEarlierOneFailsOrIsCancelled(boolean fails) throws Exception {
+        handshakes.release(2);
+        CompletableFuture<Reply> first = inBackground("slow");
+        Socket slow = unfinished.take();
+        CompletableFuture<Reply> next = inBackground("next");
+
+        if (fails) {
+            sends("malformed||").answer("", slow);
+        } else {
+            first.cancel(true);
+        }
 
         assertThat(next.get().status()).isEqualTo(200);
     }
