@@ -30,11 +30,16 @@ import org.springframework.util.StringUtils;
 public final class TlsLimits {
     private static final Pattern BEFORE_PROTOCOL = Pattern.compile("[,+\\s]+|(?=-)");
 
-    private final Function<String[], Stream<String>> javaNames;
+    /** How the web server reads a list of ciphers. The application names its implementation in spring.factories. */
+    public interface CipherSyntax {
+        /** Adds the Java names of the ciphers that are given in OpenSSL's syntax. */
+        Stream<String> withJavaNames(String[] lists);
+    }
 
-    /** @param javaNames translates ciphers from OpenSSL's syntax */
-    public TlsLimits(Function<String[], Stream<String>> javaNames) {
-        this.javaNames = javaNames;
+    private final CipherSyntax syntax;
+
+    public TlsLimits(CipherSyntax syntax) {
+        this.syntax = syntax;
     }
 
     /**
@@ -84,7 +89,7 @@ public final class TlsLimits {
         SSLContext context = bundle.createSslContext();
         SSLParameters supported = context.getSupportedSSLParameters();
         SslOptions options = SslOptions.of(
-                common(prefix, "ciphers", given(port.getCiphers(), own.getCiphers()), javaNames,
+                common(prefix, "ciphers", given(port.getCiphers(), own.getCiphers()), syntax::withJavaNames,
                         supported.getCipherSuites()),
                 common(prefix, "protocols", given(port.getEnabledProtocols(), own.getEnabledProtocols()),
                         names -> protocols(names, context), supported.getProtocols()));

@@ -13,15 +13,16 @@ import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.config.SettingsDryRun;
 import io.canvass.kv.security.AdminFile;
 import io.canvass.kv.security.Issuer;
-import io.canvass.kv.server.tomcat.CipherNames;
 import io.canvass.kv.tls.HttpBundles;
 import io.canvass.kv.tls.HttpTlsConfiguration;
 import io.canvass.kv.tls.PeerBundle;
+import io.canvass.kv.tls.TlsLimits;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.ssl.SslBundleRegistrar;
 import org.springframework.boot.autoconfigure.ssl.SslProperties;
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslBundles;
+import org.springframework.core.io.support.SpringFactoriesLoader;
 
 /** Opens the files that settings name, with the code of a starting node. */
 final class FileChecks {
@@ -66,13 +67,15 @@ final class FileChecks {
         } else if (peers.isOn()) {
             var _ = PeerBundle.open(settings.plan().nodeId(), peers, bundles);
         }
+        TlsLimits limits = new TlsLimits(
+                SpringFactoriesLoader.forDefaultResourceLocation().load(TlsLimits.CipherSyntax.class).getFirst());
         HttpBundles.settings(settings.environment()).forEach((prefix, ssl) -> {
             if (!skipped.contains(ssl.getBundle())
                     && ssl.getServerNameBundles().stream().noneMatch(named -> skipped.contains(named.bundle()))
                     && !lacks(ssl.getCertificate(), ssl.getCertificatePrivateKey(), ssl.getTrustCertificate(), ssl.getKeyStore(), ssl.getTrustStore())) {
                 var _ = HttpBundles.open(prefix, ssl, bundles);
-                var _ = CipherNames.LIMITS.open(prefix, ssl, bundles);
-                SslBundles limited = CipherNames.LIMITS.view(prefix, ssl, bundles);
+                var _ = limits.open(prefix, ssl, bundles);
+                SslBundles limited = limits.view(prefix, ssl, bundles);
                 ssl.getServerNameBundles().forEach(named -> limited.getBundle(named.bundle()));
             }
         });
