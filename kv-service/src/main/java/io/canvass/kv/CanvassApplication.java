@@ -59,7 +59,7 @@ public class CanvassApplication {
         application.setBannerMode(Banner.Mode.OFF);
         // StartLine logs a shorter summary.
         application.setLogStartupInfo(false);
-        ConfigurationFiles.attach(application, CanvassApplication.class);
+        ConfigurationFiles.attach(application);
         if (System.getenv(PORT_FILE) != null) {
             // Without the variable, this listener would write a file to the working directory.
             application.addListeners(new WebServerPortFileWriter());

@@ -32,9 +32,9 @@ public final class ConfigurationFiles {
 
     private ConfigurationFiles() {}
 
-    /** Makes the application read the files next to the jar of {@code main}, and log every file it reads. */
-    public static void attach(SpringApplication application, Class<?> main) {
-        ApplicationHome home = new ApplicationHome(main);
+    /** Makes the application read the files next to the jar of its main class, and log every file it reads. */
+    public static void attach(SpringApplication application) {
+        ApplicationHome home = new ApplicationHome(application.getMainApplicationClass());
         File source = home.getSource();
         if (source != null && source.isFile()) {
             // Spring Boot treats commas and semicolons as separators between locations.

@@ -77,7 +77,7 @@ public final class SettingsDryRun implements AutoCloseable {
         // Binding then fails outside of run(), which would log its own report.
         application.setLazyInitialization(true);
         application.setEnvironment(withoutLogFile());
-        ConfigurationFiles.attach(application, SettingsDryRun.class);
+        ConfigurationFiles.attach(application);
         ConfigurableApplicationContext context = application.run(arguments.toArray(String[]::new));
         try {
             beforeBinding.accept(context.getEnvironment());

@@ -51,8 +51,8 @@ class ConfigurationFilesTest {
         }
     }
 
-    /** Starts a node from a jar outside its working directory. An invalid setting must make it exit. */
-    private String start() throws IOException, InterruptedException {
+    /** Starts a node or kvctl from a jar outside its working directory. An invalid setting must make it exit. */
+    private String start(String... arguments) throws IOException, InterruptedException {
         Path printed = folder.resolve("printed");
         ProcessBuilder builder = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -62,6 +62,7 @@ class ConfigurationFilesTest {
                 .directory(workingDirectory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(printed.toFile());
+        builder.command().addAll(List.of(arguments));
         Process process = builder.start();
         try {
             assertThat(process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
@@ -82,13 +83,19 @@ class ConfigurationFilesTest {
                 .doesNotContain("kv.node.id");
     }
 
+    @Test
+    void checkSettingsReadsTheFileBesideTheJarOfTheMainClass() throws Exception {
+        Files.writeString(jar.resolveSibling("application.yaml"), "kv.request.timeout: 1h\n");
+        assertThat(start("kvctl", "check-settings")).contains("kv.request.timeout is \"1h\"");
+    }
+
     /** An application that has no beans, reads its configuration files, and leaves this JVM's logging alone. */
     private static SpringApplication application() {
         SpringApplication application = new SpringApplication(Object.class);
         application.setWebApplicationType(WebApplicationType.NONE);
         application.setBannerMode(Banner.Mode.OFF);
         application.setListeners(List.of(new EnvironmentPostProcessorApplicationListener()));
-        ConfigurationFiles.attach(application, CanvassApplication.class);
+        ConfigurationFiles.attach(application);
         return application;
     }
 
