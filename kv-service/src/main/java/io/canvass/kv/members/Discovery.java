@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 final class Discovery implements MembersService.Node, AutoCloseable {
     static final Duration ASK_EVERY = Duration.ofMillis(250);
     static final Duration SAY_EVERY = Duration.ofSeconds(5);
-    private static final Logger LOG = LoggerFactory.getLogger(Discovery.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.canvass.kv.members.Discovery");
 
     private final BootstrapSettings settings;
     private final NodeInfo self;

@@ -200,7 +200,7 @@ class ForwardServiceTest {
     @Test
     void aRequestIdDoesNotLeakToLaterRequests() {
         raft.answers(applied(1)).answers(applied(2)).answers(applied(3));
-        try (LogLines lines = LogLines.of(ForwardSession.class.getName())) {
+        try (LogLines lines = LogLines.of("io.canvass.kv.replica.ForwardSession")) {
             requests.onNext(request(1, LONG_MILLIS).toBuilder().setRequestId("shop-1").build());
             // An older peer sends no request ID.
             requests.onNext(request(2, LONG_MILLIS));
