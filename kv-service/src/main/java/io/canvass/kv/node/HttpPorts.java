@@ -17,12 +17,12 @@ public final class HttpPorts {
     private HttpPorts() {}
 
     /** The API's address. Port 0 means an ephemeral port or none. */
-    static InetSocketAddress api(Environment environment) {
+    public static InetSocketAddress api(Environment environment) {
         return address(environment, "server", DEFAULT_PORT);
     }
 
     /** Port 0 means an ephemeral port or none. */
-    static InetSocketAddress management(Environment environment) {
+    public static InetSocketAddress management(Environment environment) {
         return address(environment, "management.server", 0);
     }
 

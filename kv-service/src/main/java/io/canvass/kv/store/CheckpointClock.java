@@ -19,7 +19,7 @@ final class CheckpointClock {
     /** After a longer silence there is no leader, or it is stalled. The lease time then stops. */
     private static final long MAX_SILENCE_NANOS = MAX_INTERVAL_NANOS + TimeUnit.SECONDS.toNanos(1);
 
-    private CheckpointTime stored = CheckpointTime.NONE;
+    private CheckpointTime stored = new CheckpointTime(0, 0);
     private long storedNanos;
     private long ledMillis;
     private long ledNanos;

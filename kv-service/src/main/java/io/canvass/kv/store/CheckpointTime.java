@@ -6,7 +6,7 @@ import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.kv.store.model.StoreException;
 
 /**
- * The stored lease time, in which checkpoints record deadlines. See {@link CheckpointClock}.
+ * The stored lease time, in which checkpoints record deadlines. See the node's {@code CheckpointClock}.
  *
  * @param millis the time of the last checkpoint
  * @param voidUntilMillis deadlines up to this time count as not recorded

@@ -1,6 +1,6 @@
 package io.canvass.kv.store;
 
-/** An applied change to a lease, reported to the {@link LeaseClock}. */
+/** An applied change to a lease, reported to the {@code LeaseClock}. */
 public sealed interface LeaseChange {
     /** The lease's ID, or 0 for a change that concerns all leases. */
     long lease();

@@ -7,7 +7,7 @@ import io.canvass.kv.store.model.StoreException;
 import io.canvass.proto.kv.v1.LeaseInfo;
 
 /**
- * A stored lease. The leader's {@link LeaseClock} decides when it expires.
+ * A stored lease. The leader's {@code LeaseClock} decides when it expires.
  *
  * @param renewals the number of keep-alives
  * @param attached the number of attached keys and tickets

@@ -22,7 +22,7 @@ import org.rocksdb.RocksDBException;
 
 /**
  * Writes the keys, history and leases of a {@link Migration} to an {@link ApplyBatch}. A lease is anonymous until it gets its
- * TTL, so it disappears with its last key. No lease is reported to the {@link LeaseClock}, which loads them all at the end.
+ * TTL, so it disappears with its last key. No lease is reported to the {@code LeaseClock}, which loads them all at the end.
  */
 final class MigratedData {
     private final ApplyBatch batch;

@@ -8,18 +8,18 @@ import java.util.concurrent.locks.ReentrantLock;
  * A lock that requests share with the node's own threads. A release wakes only the first waiter, and in a burst, a virtual thread
  * runs seconds later. So each other thread tries again by itself.
  */
-final class RequestLock {
+public final class RequestLock {
     private static final long RETRY_MILLIS = 1;
 
     private final Lock lock = new ReentrantLock();
     private final Held held = lock::unlock;
 
-    interface Held extends AutoCloseable {
+    public interface Held extends AutoCloseable {
         @Override
         void close();
     }
 
-    Held hold() {
+    public Held hold() {
         if (Thread.currentThread().isVirtual() || !overtake()) {
             lock.lock();
         }

@@ -35,7 +35,7 @@ public final class Permissions {
         return new Role(name, grants).wire();
     }
 
-    static List<Right> rights(Permission permission) {
+    public static List<Right> rights(Permission permission) {
         return switch (permission.getPermType()) {
             case READ -> List.of(Right.READ);
             case WRITE -> List.of(Right.WRITE);
@@ -45,12 +45,12 @@ public final class Permissions {
     }
 
     /** No key is empty, so the keys from the byte 0 on are those of the empty prefix. */
-    static KeyRange range(ByteString key, ByteString end) {
+    public static KeyRange range(ByteString key, ByteString end) {
         return EtcdKeys.range(key.equals(EtcdKeys.ZERO) && end.equals(EtcdKeys.ZERO) ? ByteString.EMPTY : key, end);
     }
 
     /** Leaves out the rights that etcd lacks. */
-    static List<Permission> of(Role role) {
+    public static List<Permission> of(Role role) {
         if (role.grants().containsAll(Role.ROOT.grants())) {
             return List.of(EVERYTHING);
         }
