@@ -13,6 +13,7 @@ import io.canvass.kv.assembly.ServiceLayer;
 import io.canvass.kv.backup.Backups;
 import io.canvass.kv.config.Capacity;
 import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.config.TestSettings;
 import io.canvass.kv.lease.LeaseDeadlines;
 import io.canvass.kv.lease.QueueWatch;
 import io.canvass.kv.replica.LeaseLimit;
@@ -39,8 +40,6 @@ import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.boot.tomcat.TomcatWebServer;
 import org.springframework.boot.web.server.context.WebServerApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -92,15 +91,11 @@ public final class TestServer {
      * @param overrides settings without the {@code kv.} prefix, such as {@code request.max-rate=1}
      */
     public static KvProperties settings(String... overrides) {
-        MapConfigurationPropertySource source = new MapConfigurationPropertySource();
         Stream<String> small = Stream.of(
                 "value.max-size=64KB", "stream.max-open=2", "raft.election-timeout=100ms", "raft.heartbeat-interval=10ms",
                 "watch.max-streams=70", "watch.buffer-size=64KB", "watch.buffer-revisions=256", "watch.max-buffered-size=1MB",
                 "watch.progress-interval=200ms");
-        Stream.concat(small, Stream.of(overrides))
-                .map(setting -> setting.split("=", 2))
-                .forEach(pair -> source.put("kv." + pair[0], pair[1]));
-        return new Binder(source).bindOrCreate(KvProperties.PREFIX, KvProperties.class);
+        return TestSettings.of(Stream.concat(small, Stream.of(overrides)).toArray(String[]::new));
     }
 
     /** Shared by all tests that do not need limits of their own; lives until the JVM ends. */

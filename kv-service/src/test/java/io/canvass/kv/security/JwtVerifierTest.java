@@ -25,8 +25,8 @@ import com.nimbusds.jose.jwk.gen.RSAKeyGenerator;
 import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
-import io.canvass.kv.api.TestServer;
 import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.config.TestSettings;
 import io.canvass.kv.security.DeniedException.Why;
 import io.canvass.raft.transport.GrowingLimit;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +63,7 @@ class JwtVerifierTest {
                                 "security.issuers." + (setting.startsWith("west.") ? "" : "company.") + setting))
                 .toArray(String[]::new);
         started.forEach(JwtVerifier::close);
-        started.add(new JwtVerifier(Issuer.all(TestServer.settings(all).security()), folder, () -> now * 1000, pause));
+        started.add(new JwtVerifier(Issuer.all(TestSettings.of(all).security()), folder, () -> now * 1000, pause));
     }
 
     private void start(String... settings) {
@@ -368,7 +368,7 @@ class JwtVerifierTest {
                 "url=https://a:secret@login.invalid", "url=https://login.invalid?a", "scope=email", "ca-file=" + junk,
                 "keys-file=" + junk, "kubernetes-token-file=" + junk, "ca-file=" + folder.resolve("missing"),
                 "proxy=proxy.invalid:1", "proxy=http://a:secret@proxy.invalid:1", "proxy=http://proxy.invalid:65536")) {
-            KvProperties settings = TestServer.settings("security.issuers.a.url=" + issuer.url(),
+            KvProperties settings = TestSettings.of("security.issuers.a.url=" + issuer.url(),
                     "security.issuers.a.audience=a", "security.issuers.a." + setting);
             assertThatThrownBy(() -> Issuer.all(settings.security()), "%s", setting)
                     .hasMessageStartingWith("kv.security.issuers.a." + setting.split("=", 2)[0])

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-import io.canvass.kv.api.TestServer;
+import io.canvass.kv.config.TestSettings;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -62,7 +62,7 @@ class ProviderProxyTest {
     }
 
     private static Optional<String> ofNode(String setting) throws IOException {
-        var issuers = TestServer.settings("security.issuers.a." + setting).security().issuers();
+        var issuers = TestSettings.of("security.issuers.a." + setting).security().issuers();
         return ProviderProxy.of(issuers.values().iterator().next()).address(PROVIDER);
     }
 }

@@ -1,14 +1,15 @@
 package io.canvass.kv.store;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
 import io.canvass.kv.store.model.DiskReserve;
 import io.canvass.kv.store.model.StoreLimits;
+import io.canvass.raft.runtime.StateFiles;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDBException;
-import org.springframework.util.FileSystemUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,14 +23,14 @@ class CompactionBudgetTest {
     private final StateSpace space = new StateSpace(() -> freeBytes);
 
     @Test
-    void filesThatACheckpointSharesGetNoPartOfTheReserve() throws RocksDBException {
+    void filesThatACheckpointSharesGetNoPartOfTheReserve() throws IOException, RocksDBException {
         try (RocksDbOptions options = new RocksDbOptions(StoreLimits.DEFAULT, _ -> space);
                 Database database = Database.create(folder.resolve("state"), options)) {
             assertThat(withFree(database, 110).budgetBytes()).isEqualTo(50 * MIB);
             database.checkpoint(folder.resolve("copy"));
             assertThat(withFree(database, 110).budgetBytes()).isZero();
             assertThat(withFree(database, 400).budgetBytes()).isEqualTo(100 * MIB);
-            FileSystemUtils.deleteRecursively(folder.resolve("copy").toFile());
+            StateFiles.delete(folder.resolve("copy"));
             assertThat(withFree(database, 110).budgetBytes()).isEqualTo(50 * MIB);
         }
     }

@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 
-import io.canvass.kv.server.tomcat.connection.ReverseProxy;
+import io.canvass.kv.files.Programs;
 import io.canvass.raft.transport.Ports;
 import org.junit.jupiter.api.Assumptions;
 
@@ -23,7 +23,7 @@ public final class ForwardProxy implements AutoCloseable {
 
     public ForwardProxy(Path folder, int port) throws IOException {
         this.port = port;
-        Assumptions.assumeTrue(ReverseProxy.isInstalled("tinyproxy"), "Tinyproxy is not installed");
+        Assumptions.assumeTrue(Programs.isInstalled("tinyproxy"), "Tinyproxy is not installed");
         this.folder = Files.createDirectories(folder);
         Files.writeString(credentials(), "canvass:tulip\n");
         Path hosts = Files.writeString(folder.resolve("hosts"), "^localhost$\n^127\\.0\\.0\\.1$\n");

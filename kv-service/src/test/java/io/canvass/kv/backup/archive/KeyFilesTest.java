@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.canvass.kv.Shell;
-import io.canvass.kv.server.tomcat.connection.ReverseProxy;
+import io.canvass.kv.files.Programs;
 import io.canvass.raft.transport.TestAuthority;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
@@ -37,7 +37,7 @@ class KeyFilesTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 65_336, 65_352, 65_536, 65_537, 131_072, 300_000})
     void theAgeProgramAndCanvassReadEachOthersFilesAndKeys(int size) throws IOException {
-        Assumptions.assumeTrue(ReverseProxy.isInstalled("age"), "age is not installed");
+        Assumptions.assumeTrue(Programs.isInstalled("age"), "age is not installed");
         byte[] plain = new byte[size];
         new Random(size).nextBytes(plain);
         run("age-keygen", "-o", "their.key");

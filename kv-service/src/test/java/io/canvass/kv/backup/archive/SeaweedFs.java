@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 import io.canvass.kv.config.KvProperties;
-import io.canvass.kv.server.tomcat.connection.ReverseProxy;
+import io.canvass.kv.files.Programs;
 import io.canvass.raft.transport.Ports;
 import io.canvass.raft.transport.TestAuthority;
 import org.junit.jupiter.api.Assumptions;
@@ -27,7 +27,7 @@ public final class SeaweedFs implements AutoCloseable {
     private final Process process;
 
     public SeaweedFs(Path folder) throws IOException {
-        Assumptions.assumeTrue(ReverseProxy.isInstalled("weed"), "SeaweedFS is not installed");
+        Assumptions.assumeTrue(Programs.isInstalled("weed"), "SeaweedFS is not installed");
         this.folder = Files.createDirectories(folder);
         TestAuthority authority = new TestAuthority("store");
         TestAuthority.Issued issued = authority.issue("localhost");

@@ -23,6 +23,7 @@ import io.canvass.kv.api.HttpCertificates;
 import io.canvass.kv.config.Capacity;
 import io.canvass.kv.etcd.EtcdNode;
 import io.canvass.kv.etcd.RawHttp;
+import io.canvass.kv.files.Programs;
 import io.canvass.kv.security.Call;
 import io.canvass.kv.security.Caller;
 import io.canvass.kv.server.tomcat.connection.ReverseProxy;
@@ -128,7 +129,7 @@ class Http2ClientsTest {
 
     @Test
     void traefikPassesGrpcAndJsonAndIsNotBlockedByWaitingWrites(@TempDir Path folder) throws Exception {
-        assumeTrue(ReverseProxy.isInstalled("traefik"), "Traefik is not on the PATH");
+        assumeTrue(Programs.isInstalled("traefik"), "Traefik is not on the PATH");
         Path trusted = Files.writeString(folder.resolve("ca.crt"), authority.pem());
         Call call = new Call(new Caller.Anybody(), "GET", "/", "127.0.0.1", "other");
         try (ReverseProxy proxy = ReverseProxy.traefik("https://127.0.0.1:" + node.etcdPort(), trusted, folder);

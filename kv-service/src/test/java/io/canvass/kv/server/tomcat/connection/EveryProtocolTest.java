@@ -20,6 +20,7 @@ import io.canvass.kv.api.Rights;
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.config.Capacity;
 import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.files.Programs;
 import io.canvass.raft.transport.TestAuthority;
 import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
@@ -98,7 +99,7 @@ class EveryProtocolTest {
         newClient(direct && way.has("HTTP2") ? HttpClient.Version.HTTP_2 : HttpClient.Version.HTTP_1_1);
         base = (way.has("TLS") ? "https" : "http") + (direct ? "://localhost:" : "://127.0.0.1:") + server.port();
         if (!direct) {
-            assumeTrue(ReverseProxy.isInstalled(way.has("NGINX") ? "nginx" : "traefik"), "The proxy is not on the PATH");
+            assumeTrue(Programs.isInstalled(way.has("NGINX") ? "nginx" : "traefik"), "The proxy is not on the PATH");
             Path authority = Files.writeString(folder.resolve("ca.crt"), AUTHORITY.pem());
             proxy = way.has("NGINX") ? ReverseProxy.nginx(base, authority, folder) : ReverseProxy.traefik(base, authority, folder);
             base = "http://127.0.0.1:" + proxy.port();

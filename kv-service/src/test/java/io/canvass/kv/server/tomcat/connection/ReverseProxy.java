@@ -1,13 +1,11 @@
 package io.canvass.kv.server.tomcat.connection;
 
-import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.regex.Pattern;
 
 import io.canvass.kv.api.Wire;
 import org.apache.catalina.Host;
@@ -53,11 +51,6 @@ public record ReverseProxy(Process process, int port) implements AutoCloseable {
                 """.formatted(node, authority));
         return start(port, folder, "traefik", "--global.checknewversion=false", "--global.sendanonymoususage=false",
                 "--entrypoints.web.address=127.0.0.1:" + port, "--providers.file.filename=" + settings);
-    }
-
-    public static boolean isInstalled(String program) {
-        return Pattern.compile(File.pathSeparator).splitAsStream(System.getenv("PATH"))
-                .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
     }
 
     private static ReverseProxy start(int port, Path folder, String... command) throws IOException {

@@ -14,7 +14,7 @@ import io.canvass.kv.e2e.harness.LocalNode;
 import io.canvass.kv.e2e.harness.Secured;
 import io.canvass.kv.e2e.harness.SharedCluster;
 import io.canvass.kv.e2e.harness.Tempo;
-import io.canvass.kv.server.tomcat.connection.ReverseProxy;
+import io.canvass.kv.files.Programs;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,7 +40,7 @@ class ClientBehindProxiesIT {
 
     @BeforeAll
     static void requireProxies() {
-        assumeTrue(ReverseProxy.isInstalled("nginx") && ReverseProxy.isInstalled("traefik"), "A proxy is not on the PATH");
+        assumeTrue(Programs.isInstalled("nginx") && Programs.isInstalled("traefik"), "A proxy is not on the PATH");
     }
 
     @Test
