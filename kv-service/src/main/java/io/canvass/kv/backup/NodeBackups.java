@@ -71,7 +71,7 @@ public record NodeBackups(Backups requested, ScheduledBackups scheduled) impleme
             if (!replica.store().canFlush()) {
                 throw new Backups.NoSpaceException("copy the state");
             }
-            return replica.copyStateUnverified();
+            return replica.node().copyStateUnverified();
         }
 
         @Override
@@ -91,7 +91,7 @@ public record NodeBackups(Backups requested, ScheduledBackups scheduled) impleme
 
         @Override
         public boolean pausesTransfers() {
-            return replica.pausesTransfers();
+            return replica.node().pausesTransfers();
         }
 
         @Override

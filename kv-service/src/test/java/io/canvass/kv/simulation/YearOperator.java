@@ -83,7 +83,7 @@ final class YearOperator extends Operator {
     /** Copies the state as a backup does. Writing the archive is not simulated. */
     private void backUp() {
         run.leader().ifPresent(leader -> cluster.process(leader).orElseThrow().run(() -> {
-            cluster.process(leader).orElseThrow().node.replica.copyStateUnverified().close();
+            cluster.process(leader).orElseThrow().node.replica.node().copyStateUnverified().close();
             cluster.count("backup");
             return true;
         }).join());

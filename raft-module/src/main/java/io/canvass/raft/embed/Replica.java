@@ -43,17 +43,16 @@ public final class Replica implements AutoCloseable {
 
     Replica(
             ReplicaKey key,
-            RaftNode<Bytes> node,
+            ReplicaBuilder.Started<Bytes> started,
             StateMachine<Bytes> machine,
-            GrpcTransport transport,
             Forwarding forwarding,
             LeaderChanges changes,
             Duration electionTimeout,
             Duration requestTimeout) {
         this.key = key;
-        this.node = node;
+        this.node = started.node();
         this.machine = machine;
-        this.transport = transport;
+        this.transport = started.transport();
         this.forwarding = forwarding;
         this.changes = changes;
         this.electionTimeout = electionTimeout;

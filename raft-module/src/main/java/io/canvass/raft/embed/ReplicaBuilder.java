@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import io.canvass.raft.bootstrap.NodeReport;
@@ -20,6 +21,7 @@ import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.RaftConfig;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.progress.HandoverSettings;
+import io.canvass.raft.runtime.Host;
 import io.canvass.raft.runtime.LogPolicy;
 import io.canvass.raft.runtime.RaftListener;
 import io.canvass.raft.runtime.RaftNode;
@@ -34,6 +36,7 @@ import io.canvass.raft.transport.GrpcTransport;
 import io.canvass.raft.transport.PeerAddress;
 import io.canvass.raft.transport.PeerSecurity;
 import io.canvass.raft.transport.TransportConfig;
+import io.grpc.BindableService;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -238,22 +241,45 @@ public final class ReplicaBuilder {
         CompletableFuture<RaftNode<Bytes>> started = new CompletableFuture<>();
         Forwarding forwarding = new Forwarding(clusterId, started);
         ReportService reports = new ReportService(nodeId, () -> started.isDone() ? report(store, started.join()) : new NodeReport.Unknown());
-        GrpcTransport transport = GrpcTransport.open(
-                TransportConfig.of(clusterId, self, local.host(), local.port()), List.of(forwarding, reports), security);
-        transport.crashDetection(crashDetection);
-        transport.detours(detours);
+        TransportConfig port = TransportConfig.of(clusterId, self, local.host(), local.port());
         RaftNodeConfig config = RaftNodeConfig.of(RaftConfig.of(clusterId, self, electionTimeout.toNanos())).with(log);
         LeaderChanges changes = new LeaderChanges();
-        RaftNode<Bytes> node;
+        Started<Bytes> parts =
+                startNode(store, machine, config, port, List.of(forwarding, reports), _ -> {}, changes, Host.SYSTEM);
+        started.complete(parts.node());
+        return new Replica(self, parts, machine, forwarding, changes, electionTimeout, requestTimeout);
+    }
+
+    /** The result of {@link #startNode}. The node closes the transport. */
+    public record Started<R>(RaftNode<R> node, GrpcTransport transport) {}
+
+    /**
+     * Opens the peer port and starts the node. Every {@code start} ends here. The Canvass server calls it directly,
+     * because it forms its cluster and forwards commands by protocols of its own. It may change in any release. If it
+     * fails, the caller must close the machine and the store.
+     *
+     * @param config used instead of this builder's voters, timeouts and log policy
+     * @param port used instead of this builder's local address
+     * @param services what the peer port serves besides Raft
+     * @param beforeStart gets the transport before it listens
+     * @param events receives each event after this builder's listener
+     */
+    public <R> Started<R> startNode(
+            RaftStore store, StateMachine<R> machine, RaftNodeConfig config, TransportConfig port,
+            List<BindableService> services, Consumer<GrpcTransport> beforeStart, RaftListener events, Host host) {
+        GrpcTransport transport = GrpcTransport.open(port, services, security);
+        transport.crashDetection(crashDetection);
+        transport.detours(detours);
         try {
-            node = RaftNode.start(config, store, transport, machine, RaftListener.ofAll(List.of(listener, changes)));
+            beforeStart.accept(transport);
+            RaftListener listeners = RaftListener.ofAll(List.of(listener, events));
+            RaftNode<R> node = RaftNode.start(config, store, transport, machine, listeners, host);
+            node.use(handovers);
+            return new Started<>(node, transport);
         } catch (RuntimeException e) {
             transport.close();
             throw e;
         }
-        node.use(handovers);
-        started.complete(node);
-        return new Replica(self, node, machine, transport, forwarding, changes, electionTimeout, requestTimeout);
     }
 
     private static NodeReport report(RaftStore store, RaftNode<Bytes> node) {
