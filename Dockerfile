@@ -11,7 +11,8 @@ ARG JRE_BASE=eclipse-temurin:25-jre
 FROM ${BUILD_BASE} AS skeleton
 WORKDIR /src
 COPY . .
-RUN rm -rf client/src raft-module/src kv-service/src kv-service/target distribution docker
+RUN rm -rf client/src raft-module/src kv-store/src kv-node/src kvctl/src kv-service/src kv-service/target \
+    distribution docker
 
 FROM ${BUILD_BASE} AS build
 ARG JAR=""
@@ -21,7 +22,7 @@ WORKDIR /src
 COPY --from=skeleton /src/ ./
 RUN if [ -z "$JAR" ] && command -v mvn; then \
         mvn -B -Dmaven.test.skip -pl kv-service -am package && \
-        rm -r client/target raft-module/target kv-service/target; \
+        rm -r client/target raft-module/target kv-store/target kv-node/target kvctl/target kv-service/target; \
     fi
 COPY . .
 # The checkout's files may be readable only by their owner.

@@ -22,6 +22,9 @@
     <module>proto/etcd</module>
     <module>raft-module</module>
     <module>client</module>
+    <module>kv-store</module>
+    <module>kv-node</module>
+    <module>kvctl</module>
     <module>kv-service</module>
     <module>test-support</module>
     <module>spring-boot-starter</module>
@@ -49,6 +52,7 @@
          covers. -->
     <protoc.version>4.35.1</protoc.version>
     <protoc-gen-grpc.version>1.83.1</protoc-gen-grpc.version>
+    <guava.version>33.8.0-jre</guava.version>
     <rocksdb.version>11.14.0</rocksdb.version>
     <archunit.version>1.5.1</archunit.version>
     <jimfs.version>1.3.2</jimfs.version>
@@ -120,6 +124,21 @@
       <dependency>
         <groupId>io.canvass</groupId>
         <artifactId>canvass-raft</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.canvass</groupId>
+        <artifactId>canvass-kv-store</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.canvass</groupId>
+        <artifactId>canvass-kv-node</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.canvass</groupId>
+        <artifactId>canvass-kvctl</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

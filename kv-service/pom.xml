@@ -9,14 +9,13 @@
   </parent>
   <artifactId>canvass-kv-service</artifactId>
   <name>Canvass key-value service</name>
-  <description>The Spring Boot service: HTTP, health, metrics, and the key-value state machine.</description>
+  <description>The Spring Boot application: REST, the etcd port, the console, the actuator and main.</description>
 
   <properties>
     <argLine.compiler>-XX:TieredStopAtLevel=1</argLine.compiler>
     <!-- This module is not published as a library. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <forks.unit>${forks.large}</forks.unit>
-    <aws-sdk.version>2.61.7</aws-sdk.version>
     <spring-boot.run.skip>false</spring-boot.run.skip>
     <spring-boot.run.jvmArguments>--enable-native-access=ALL-UNNAMED</spring-boot.run.jvmArguments>
   </properties>
@@ -27,7 +26,7 @@
       <dependency>
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
-        <version>33.8.0-jre</version>
+        <version>${guava.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -51,6 +50,14 @@
         <exclusion><groupId>com.google.android</groupId><artifactId>annotations</artifactId></exclusion>
         <exclusion><groupId>org.codehaus.mojo</groupId><artifactId>animal-sniffer-annotations</artifactId></exclusion>
       </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.canvass</groupId>
+      <artifactId>canvass-kv-node</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.canvass</groupId>
+      <artifactId>canvass-kvctl</artifactId>
     </dependency>
     <dependency>
       <!-- The etcd port. It does not use the copy in gRPC's jar, which only a release of gRPC can patch. -->
@@ -87,15 +94,6 @@
       <artifactId>spring-boot-starter-actuator</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-validation</artifactId>
-    </dependency>
-    <dependency>
-      <!-- /actuator/prometheus -->
-      <groupId>io.micrometer</groupId>
-      <artifactId>micrometer-registry-prometheus</artifactId>
-    </dependency>
-    <dependency>
       <!-- Optional tracing. Spring Boot's starter would add a second metrics exporter and a Kotlin HTTP client. -->
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-micrometer-tracing-opentelemetry</artifactId>
@@ -118,70 +116,6 @@
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-exporter-sender-jdk</artifactId>
       <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <!-- Argument parsing, help texts and exit codes for kvctl. -->
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-    </dependency>
-    <dependency>
-      <!-- Issues the certificates of kvctl init. The JDK does the cryptography. -->
-      <groupId>org.bouncycastle</groupId>
-      <artifactId>bcpkix-jdk18on</artifactId>
-    </dependency>
-    <dependency>
-      <!-- bcrypt, for the passwords of etcd's users. This module has no dependencies, and does not turn on Spring Security. -->
-      <groupId>org.springframework.security</groupId>
-      <artifactId>spring-security-crypto</artifactId>
-    </dependency>
-    <dependency>
-      <!-- Parses and verifies JWTs and their keys. -->
-      <groupId>com.nimbusds</groupId>
-      <artifactId>nimbus-jose-jwt</artifactId>
-      <version>10.11.1</version>
-    </dependency>
-    <dependency>
-      <!-- For kv.request.max-rate: thread-safe token buckets, and a bounded cache of them by client address. -->
-      <groupId>com.bucket4j</groupId>
-      <artifactId>bucket4j_jdk17-core</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.github.ben-manes.caffeine</groupId>
-      <artifactId>caffeine</artifactId>
-    </dependency>
-    <dependency>
-      <!-- Scheduled backups. S3Destination turns off the SDK's searches for credentials and endpoints. -->
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>s3</artifactId>
-      <version>${aws-sdk.version}</version>
-      <exclusions>
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>netty-nio-client</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>sts</artifactId>
-      <version>${aws-sdk.version}</version>
-      <exclusions>
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>netty-nio-client</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>apache5-client</artifactId>
-      <version>${aws-sdk.version}</version>
-    </dependency>
-    <dependency>
-      <!-- The age format, with the JDK's ciphers. -->
-      <groupId>com.exceptionfactory.jagged</groupId>
-      <artifactId>jagged-x25519</artifactId>
-      <version>1.0.0</version>
     </dependency>
     <dependency>
       <!-- The console's templates. tests/console/package.json names the same versions as the WebJars have. -->
@@ -296,14 +230,39 @@
     </dependency>
 
     <dependency>
-      <groupId>io.canvass</groupId>
-      <artifactId>canvass-client</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
       <!-- The Raft simulator, which tests the state machine under faults. -->
       <groupId>io.canvass</groupId>
       <artifactId>canvass-raft</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.canvass</groupId>
+      <artifactId>canvass-kv-store</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.canvass</groupId>
+      <artifactId>canvass-kv-node</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.canvass</groupId>
+      <artifactId>canvass-kvctl</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>
@@ -353,7 +312,7 @@
             <id>default-compile</id>
             <configuration>
               <excludes>
-                <exclude>io/canvass/launch/**</exclude>
+                <exclude>io/canvass/kv/launch/**</exclude>
               </excludes>
             </configuration>
           </execution>
@@ -366,7 +325,7 @@
             <configuration>
               <release>17</release>
               <includes>
-                <include>io/canvass/launch/**</include>
+                <include>io/canvass/kv/launch/**</include>
               </includes>
             </configuration>
           </execution>
@@ -414,7 +373,7 @@
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-maven-plugin</artifactId>
         <configuration>
-          <mainClass>io.canvass.launch.Launcher</mainClass>
+          <mainClass>io.canvass.kv.launch.Launcher</mainClass>
           <additionalProperties>
             <commit>${canvass.commit}</commit>
           </additionalProperties>
@@ -537,32 +496,6 @@
         <forks.unit>1</forks.unit>
         <surefire.includes>**/*.java</surefire.includes>
       </properties>
-    </profile>
-    <profile>
-      <!-- Generates the settings metadata. -->
-      <id>configuration-metadata</id>
-      <activation>
-        <file>
-          <exists>${basedir}/src/main/java</exists>
-        </file>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <annotationProcessorPaths combine.children="append">
-                <path>
-                  <groupId>org.springframework.boot</groupId>
-                  <artifactId>spring-boot-configuration-processor</artifactId>
-                  <version>${spring-boot.version}</version>
-                </path>
-              </annotationProcessorPaths>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
   </profiles>
 </project>

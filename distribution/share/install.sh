@@ -74,7 +74,7 @@ update_node() {
     cp -a /etc/canvass/. $STAGE
     rm -rf $STAGE/tls
     cp -RL --preserve=mode,ownership /etc/canvass/tls $STAGE/tls
-    report=$(node_java -XX:TieredStopAtLevel=1 io.canvass.kv.tools.init.InstallCertificates \
+    report=$(node_java -XX:TieredStopAtLevel=1 io.canvass.kv.tools.setup.init.InstallCertificates \
         "$folder/tls" $STAGE/tls 2>&1) || fail "$report Nothing was changed."
     files=$(cd $STAGE/tls && ls retired-ca.crt ca.crt node.key node.crt 2>/dev/null) || true
     for file in $files; do

@@ -52,6 +52,20 @@
     </dependency>
     <dependency>
       <groupId>io.canvass</groupId>
+      <artifactId>canvass-kv-node</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.canvass</groupId>
+      <artifactId>canvass-kv-store</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.canvass</groupId>
       <artifactId>canvass-raft</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>

@@ -2,13 +2,13 @@ package io.canvass.kv;
 
 import java.security.Security;
 
-import io.canvass.kv.config.ConfigurationFiles;
-import io.canvass.kv.health.LivenessExit;
-import io.canvass.kv.health.NodeHealth;
-import io.canvass.kv.logging.LogQueues;
-import io.canvass.kv.tasks.LowPriority;
-import io.canvass.kv.tasks.OutOfMemoryExit;
-import io.canvass.kv.tasks.Systemd;
+import io.canvass.kv.node.config.ConfigurationFiles;
+import io.canvass.kv.node.health.LivenessExit;
+import io.canvass.kv.node.health.NodeHealth;
+import io.canvass.kv.node.support.logging.LogQueues;
+import io.canvass.kv.node.support.tasks.LowPriority;
+import io.canvass.kv.node.support.tasks.OutOfMemoryExit;
+import io.canvass.kv.node.support.tasks.Systemd;
 import io.canvass.kv.tools.Kvctl;
 import org.springframework.boot.Banner;
 import org.springframework.boot.SpringApplication;
@@ -30,7 +30,7 @@ import org.springframework.context.annotation.FilterType;
 /** Entry point of the service and of {@code kvctl}, which share one jar. */
 @SpringBootApplication
 // Spring Boot would read every class of the application once more, to look for Jackson's mixins. There are none.
-@AutoConfigurationPackage(basePackages = "io.canvass.launch")
+@AutoConfigurationPackage(basePackages = "io.canvass.kv.launch")
 // Spring Boot's usual scan, except that EtcdConfiguration adds the components of the etcd port, and only if it is on.
 @ComponentScan(excludeFilters = {
     @Filter(type = FilterType.CUSTOM, classes = {TypeExcludeFilter.class, AutoConfigurationExcludeFilter.class}),

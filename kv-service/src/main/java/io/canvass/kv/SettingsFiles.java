@@ -6,8 +6,8 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-import io.canvass.kv.config.InvalidSettingException;
-import io.canvass.kv.files.TextFile;
+import io.canvass.kv.node.config.InvalidSettingException;
+import io.canvass.kv.node.support.files.TextFile;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.env.PropertiesPropertySourceLoader;
 import org.springframework.boot.env.YamlPropertySourceLoader;

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 
-import io.canvass.kv.config.InvalidSettingException;
-import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.node.config.InvalidSettingException;
+import io.canvass.kv.node.config.KvProperties;
 import io.canvass.kv.store.model.StoreException;
 import io.canvass.raft.storage.Damage;
 import io.canvass.raft.storage.StorageException;

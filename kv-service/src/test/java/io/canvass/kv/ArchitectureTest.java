@@ -17,11 +17,11 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.junit.CacheMode;
 import com.tngtech.archunit.lang.ArchRule;
-import io.canvass.kv.replica.Replication;
-import io.canvass.kv.replica.Uuids;
+import io.canvass.kv.node.replication.Replication;
+import io.canvass.kv.node.replication.Uuids;
+import io.canvass.kv.node.watch.WatchHub;
 import io.canvass.kv.store.KvReader;
 import io.canvass.kv.store.KvStore;
-import io.canvass.kv.watch.WatchHub;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.runtime.Host;
 import org.rocksdb.AbstractRocksIterator;
@@ -55,7 +55,7 @@ class ArchitectureTest {
     private static final String HTTP = "io.canvass.kv.http..";
     private static final String CONSOLE = "io.canvass.kv.console..";
     private static final String ETCD = "io.canvass.kv.etcd..";
-    private static final String SERVICE = "io.canvass.kv.service..";
+    private static final String SERVICE = "io.canvass.kv.node.service..";
 
     @ArchTest
     static final ArchRule STORE_USES_NO_FRAMEWORK_OR_NETWORK = noClasses()
@@ -66,14 +66,14 @@ class ArchitectureTest {
     static final ArchRule STORE_USES_NO_OTHER_PACKAGE = usesNoOtherPackage("io.canvass.kv.store..");
 
     @ArchTest
-    static final ArchRule SETTINGS_USE_NO_OTHER_PACKAGE = usesNoOtherPackage("io.canvass.kv.config..");
+    static final ArchRule SETTINGS_USE_NO_OTHER_PACKAGE = usesNoOtherPackage("io.canvass.kv.node.config..");
 
     @ArchTest
     static final ArchRule HTTP_USES_NO_RAFT_GRPC_OR_HEALTH = noClasses()
-            .that().resideInAnyPackage(SERVER, HTTP, SERVICE, "io.canvass.kv.watch..")
+            .that().resideInAnyPackage(SERVER, HTTP, SERVICE, "io.canvass.kv.node.watch..")
             .should().dependOnClassesThat(resideInAPackage("io.canvass.raft..")
                     .and(not(equivalentTo(Bytes.class))).and(not(equivalentTo(Host.class))))
-            .orShould().dependOnClassesThat().resideInAnyPackage("io.canvass.kv.health..", "io.grpc..");
+            .orShould().dependOnClassesThat().resideInAnyPackage("io.canvass.kv.node.health..", "io.grpc..");
 
     @ArchTest
     static final ArchRule ONLY_THE_HTTP_API_USES_SERVLETS = noClasses()
@@ -92,7 +92,7 @@ class ArchitectureTest {
     static final ArchRule THE_CONSOLE_REACHES_NO_DATA = noClasses()
             .that().resideInAPackage(CONSOLE)
             .should().dependOnClassesThat(resideInAPackage("io.canvass..")
-                    .and(not(resideInAnyPackage(CONSOLE, HTTP, "io.canvass.kv.config..", "io.canvass.kv.syntax.."))));
+                    .and(not(resideInAnyPackage(CONSOLE, HTTP, "io.canvass.kv.node.config..", "io.canvass.kv.node.support.syntax.."))));
 
     @ArchTest
     static final ArchRule THE_SERVICE_LAYER_USES_NO_API = noClasses()
@@ -104,7 +104,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule AN_API_REACHES_THE_REPLICA_ONLY_THROUGH_THE_SERVICE_LAYER = noClasses()
             .that().resideInAnyPackage(SERVER, HTTP, ETCD)
-            .should().dependOnClassesThat(resideInAPackage("io.canvass.kv.replica..")
+            .should().dependOnClassesThat(resideInAPackage("io.canvass.kv.node.replication..")
                     .and(not(equivalentTo(Replication.ClusterView.class)))
                     .and(not(equivalentTo(Replication.Staleness.class)))
                     .and(not(equivalentTo(Uuids.class))));

@@ -37,7 +37,8 @@ class FailureWordsTest {
     @Test
     void productionCodeSearchesOnlyTheMessagesOfOtherProjects() throws IOException {
         List<Map.Entry<String, Integer>> found = new ArrayList<>();
-        for (String module : List.of("raft-module", "client", "kv-service", "spring-boot-starter", "test-support")) {
+        for (String module : List.of("raft-module", "client", "kv-store", "kv-node", "kvctl", "kv-service",
+                "spring-boot-starter", "test-support")) {
             try (Stream<Path> files = Files.walk(Path.of("..", module, "src/main/java"))) {
                 for (Path file : files.filter(path -> path.toString().endsWith(".java")).toList()) {
                     int count = (int) SEARCH.matcher(Files.readString(file)).results().count();

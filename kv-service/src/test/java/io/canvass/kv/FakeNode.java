@@ -6,27 +6,27 @@ import java.util.Map;
 import java.util.Optional;
 
 import io.canvass.kv.api.Rights;
-import io.canvass.kv.config.ClusterPlan;
-import io.canvass.kv.config.ConfigConfiguration;
-import io.canvass.kv.config.KvProperties;
-import io.canvass.kv.disk.FreeSpace;
-import io.canvass.kv.health.HealthConfiguration;
-import io.canvass.kv.health.NodeHealth;
-import io.canvass.kv.health.StorageSizes;
-import io.canvass.kv.lease.LeaseTimes;
-import io.canvass.kv.lease.QueueWatch;
-import io.canvass.kv.members.MemberState;
-import io.canvass.kv.replica.FakeRaft;
-import io.canvass.kv.replica.LeadershipHandover;
-import io.canvass.kv.replica.NodeGate;
-import io.canvass.kv.replica.PeerAccess;
-import io.canvass.kv.replica.Statuses;
-import io.canvass.kv.replica.WriteOutcomes;
-import io.canvass.kv.security.AuditLog;
-import io.canvass.kv.security.Security;
+import io.canvass.kv.node.cluster.membership.MemberState;
+import io.canvass.kv.node.config.ClusterPlan;
+import io.canvass.kv.node.config.ConfigConfiguration;
+import io.canvass.kv.node.config.KvProperties;
+import io.canvass.kv.node.health.HealthConfiguration;
+import io.canvass.kv.node.health.NodeHealth;
+import io.canvass.kv.node.health.StorageSizes;
+import io.canvass.kv.node.lease.LeaseTimes;
+import io.canvass.kv.node.lease.QueueWatch;
+import io.canvass.kv.node.replication.FakeRaft;
+import io.canvass.kv.node.replication.LeadershipHandover;
+import io.canvass.kv.node.replication.NodeGate;
+import io.canvass.kv.node.replication.PeerAccess;
+import io.canvass.kv.node.replication.Statuses;
+import io.canvass.kv.node.replication.WriteOutcomes;
+import io.canvass.kv.node.security.AuditLog;
+import io.canvass.kv.node.security.Security;
+import io.canvass.kv.node.support.disk.FreeSpace;
+import io.canvass.kv.node.support.tasks.GuardedScheduler;
 import io.canvass.kv.store.KvReader;
 import io.canvass.kv.store.model.AuthState;
-import io.canvass.kv.tasks.GuardedScheduler;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.runtime.Host;
 import io.grpc.Channel;
@@ -37,7 +37,7 @@ import org.springframework.context.annotation.Import;
 
 /** The service's real wiring around a fake replica. Has no stereotype annotation, so that component scans skip it. */
 @EnableAutoConfiguration
-@AutoConfigurationPackage(basePackages = "io.canvass.launch")
+@AutoConfigurationPackage(basePackages = "io.canvass.kv.launch")
 @Import({ConfigConfiguration.class, HealthConfiguration.class, StartLine.class})
 class FakeNode {
     @Bean

@@ -2,7 +2,7 @@ package io.canvass.kv;
 
 import java.util.Optional;
 
-import io.canvass.kv.config.ConfigConfiguration;
+import io.canvass.kv.node.config.ConfigConfiguration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -8,8 +8,8 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 
-import io.canvass.kv.replica.FakeRaft;
-import io.canvass.kv.replica.Statuses;
+import io.canvass.kv.node.replication.FakeRaft;
+import io.canvass.kv.node.replication.Statuses;
 import io.canvass.raft.core.RoleName;
 import io.canvass.raft.core.RoundSummary;
 import io.canvass.raft.runtime.Election;

@@ -5,9 +5,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 
-import io.canvass.kv.replica.FakeRaft;
-import io.canvass.kv.replica.NodeGate;
-import io.canvass.kv.replica.Statuses;
+import io.canvass.kv.node.replication.FakeRaft;
+import io.canvass.kv.node.replication.NodeGate;
+import io.canvass.kv.node.replication.Statuses;
 import io.canvass.raft.core.Effect;
 import io.canvass.raft.runtime.RaftException;
 import org.junit.jupiter.api.Tag;

@@ -9,9 +9,9 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-import io.canvass.kv.config.ClusterPlan;
-import io.canvass.kv.config.ConfigConfiguration;
-import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.node.config.ClusterPlan;
+import io.canvass.kv.node.config.ConfigConfiguration;
+import io.canvass.kv.node.config.KvProperties;
 import io.canvass.raft.core.Lane;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.storage.StorageException;

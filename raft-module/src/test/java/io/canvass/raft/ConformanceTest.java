@@ -26,7 +26,9 @@ class ConformanceTest {
     private static final Path PAGE = Path.of("src/test/resources/conformance.md");
     private static final Path SCRIPTS = Path.of("src/test/resources/raft");
     private static final List<Path> TESTS = List.of(
-            Path.of("src/test/java"), Path.of("../kv-service/src/test/java"), Path.of("../tests/e2e/src/test/java"));
+            Path.of("src/test/java"), Path.of("../kv-store/src/test/java"), Path.of("../kv-node/src/test/java"),
+            Path.of("../kvctl/src/test/java"), Path.of("../kv-service/src/test/java"),
+            Path.of("../tests/e2e/src/test/java"));
 
     private static final String PREVOTE = "Election rules";
     private static final String KIP = "KIP-996";

@@ -79,7 +79,7 @@ public final class TrainKvctl {
         private Commands() {}
 
         public static void main(String[] args) throws ClassNotFoundException {
-            Class.forName("io.canvass.launch.Launcher");
+            Class.forName("io.canvass.kv.launch.Launcher");
             Class.forName("io.canvass.kv.CanvassApplication");
             for (String command : List.of("context use ./admin", "status --wait 2m", "put a/b c", "get a/b", "list a/", "del a/b")) {
                 if (Kvctl.run(command.split(" ")) != 0) {

@@ -1,7 +1,7 @@
 package io.canvass.kv.etcd;
 
-import io.canvass.kv.config.EtcdPortIsSet;
-import io.canvass.kv.tasks.ClientClock;
+import io.canvass.kv.node.config.EtcdPortIsSet;
+import io.canvass.kv.node.support.tasks.ClientClock;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.ComponentScan;
 import org.springframework.context.annotation.Conditional;

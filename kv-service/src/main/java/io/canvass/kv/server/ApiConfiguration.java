@@ -1,8 +1,8 @@
 package io.canvass.kv.server;
 
-import io.canvass.kv.config.Capacity;
-import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.request.BodyTime;
+import io.canvass.kv.node.config.Capacity;
+import io.canvass.kv.node.config.KvProperties;
 import io.canvass.kv.server.tomcat.HeaderTimeouts;
 import io.canvass.kv.server.tomcat.LameDuck;
 import io.canvass.kv.server.tomcat.connection.LeanProcessor;

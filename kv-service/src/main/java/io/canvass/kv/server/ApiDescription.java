@@ -6,11 +6,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Supplier;
 
-import io.canvass.kv.config.WebSettings;
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.request.Access;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
+import io.canvass.kv.node.config.WebSettings;
 import org.springframework.core.env.Environment;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.stereotype.Component;

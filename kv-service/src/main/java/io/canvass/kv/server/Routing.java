@@ -7,8 +7,8 @@ import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RawPath;
-import io.canvass.kv.replica.Replication.ClusterView;
-import io.canvass.kv.service.ReadBarrier;
+import io.canvass.kv.node.replication.Replication.ClusterView;
+import io.canvass.kv.node.service.ReadBarrier;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 

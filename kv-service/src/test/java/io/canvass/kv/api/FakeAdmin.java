@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.Supplier;
 
-import io.canvass.kv.admin.ClusterAdmin;
-import io.canvass.kv.replica.Uuids;
+import io.canvass.kv.node.cluster.control.ClusterAdmin;
+import io.canvass.kv.node.replication.Uuids;
 import io.canvass.proto.kv.v1.AdminReply;
 import io.canvass.proto.kv.v1.AdminRequest;
 import io.canvass.proto.kv.v1.ClusterDescription;

@@ -3,8 +3,8 @@ package io.canvass.kv.api;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.canvass.kv.admin.ClusterAlarms;
-import io.canvass.kv.replica.ReplicationException;
+import io.canvass.kv.node.cluster.control.ClusterAlarms;
+import io.canvass.kv.node.replication.ReplicationException;
 import io.canvass.proto.kv.v1.Alarm;
 
 /** Members with preset alarms. Disarming clears the alarms about past events. */

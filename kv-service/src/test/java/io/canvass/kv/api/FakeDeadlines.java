@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-import io.canvass.kv.lease.LeaseDeadlines;
+import io.canvass.kv.node.lease.LeaseDeadlines;
 
 /** Preset lease deadlines, as a follower would get them from the leader. */
 public final class FakeDeadlines implements LeaseDeadlines {

@@ -2,7 +2,7 @@ package io.canvass.kv.api;
 
 import java.util.Optional;
 
-import io.canvass.kv.service.Outages;
+import io.canvass.kv.node.service.Outages;
 
 /** A node that serves until a test stalls it. */
 public final class FakeOutages implements Outages {

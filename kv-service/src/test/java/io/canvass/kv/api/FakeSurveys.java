@@ -2,8 +2,8 @@ package io.canvass.kv.api;
 
 import java.util.List;
 
-import io.canvass.kv.overview.Survey;
-import io.canvass.kv.overview.Surveys;
+import io.canvass.kv.node.cluster.reports.Survey;
+import io.canvass.kv.node.cluster.reports.Surveys;
 
 /** Members with preset reports. */
 public final class FakeSurveys implements Surveys {

@@ -1,6 +1,6 @@
 package io.canvass.kv.api;
 
-import io.canvass.kv.security.AuditLog;
+import io.canvass.kv.node.security.AuditLog;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;

@@ -21,7 +21,7 @@ import io.canvass.client.MemberOption;
 import io.canvass.client.ReadOption;
 import io.canvass.client.Transaction;
 import io.canvass.client.WriteOption;
-import io.canvass.kv.admin.ClusterAlarms.Member;
+import io.canvass.kv.node.cluster.control.ClusterAlarms.Member;
 import io.canvass.proto.kv.v1.AdminReply;
 import io.canvass.proto.kv.v1.AdminRequest;
 import io.canvass.proto.kv.v1.Alarm;

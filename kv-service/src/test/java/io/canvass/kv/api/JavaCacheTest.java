@@ -21,7 +21,7 @@ import io.canvass.client.PrefixCache;
 import io.canvass.client.ReadOption;
 import io.canvass.client.RegisteredKey;
 import io.canvass.client.Transaction;
-import io.canvass.kv.replica.Replication.ClusterView;
+import io.canvass.kv.node.replication.Replication.ClusterView;
 import io.canvass.raft.transport.SilentProxy;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;

@@ -33,7 +33,7 @@ import io.canvass.client.UnavailableException;
 import io.canvass.client.WatchListener;
 import io.canvass.client.WatchTarget;
 import io.canvass.client.WriteOption;
-import io.canvass.kv.replica.ReplicationException;
+import io.canvass.kv.node.replication.ReplicationException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -3,7 +3,7 @@ package io.canvass.kv.api;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
-import io.canvass.kv.replica.Replication;
+import io.canvass.kv.node.replication.Replication;
 import io.canvass.proto.kv.v1.AuthEdit;
 import io.canvass.proto.kv.v1.Command;
 import org.junit.jupiter.params.ParameterizedTest;

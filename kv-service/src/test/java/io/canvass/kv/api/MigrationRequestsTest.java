@@ -4,7 +4,7 @@ import java.util.List;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
-import io.canvass.kv.security.AuditLog;
+import io.canvass.kv.node.security.AuditLog;
 import io.canvass.kv.store.MigrationSteps;
 import io.canvass.proto.kv.v1.MigratedKey;
 import io.canvass.proto.kv.v1.MigrationStep;

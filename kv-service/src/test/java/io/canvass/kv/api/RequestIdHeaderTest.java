@@ -2,8 +2,8 @@ package io.canvass.kv.api;
 
 import java.util.concurrent.CompletableFuture;
 
-import io.canvass.kv.logging.LogLines;
-import io.canvass.kv.security.AuditLog;
+import io.canvass.kv.node.security.AuditLog;
+import io.canvass.kv.node.support.logging.LogLines;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -13,10 +13,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
-import io.canvass.kv.security.AdminFile;
-import io.canvass.kv.security.AuditLog;
-import io.canvass.kv.security.Security;
-import io.canvass.kv.security.Tokens;
+import io.canvass.kv.node.security.AdminFile;
+import io.canvass.kv.node.security.AuditLog;
+import io.canvass.kv.node.security.Security;
+import io.canvass.kv.node.security.Tokens;
 import io.canvass.kv.store.model.AuthState;
 import io.canvass.kv.store.model.Right;
 import io.canvass.proto.kv.v1.Command;

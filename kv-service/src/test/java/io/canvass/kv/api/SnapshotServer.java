@@ -5,8 +5,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-import io.canvass.kv.backup.Backups;
-import io.canvass.kv.backup.Copies;
+import io.canvass.kv.node.maintenance.backup.Backups;
+import io.canvass.kv.node.maintenance.backup.Copies;
 import io.canvass.kv.store.KvStore;
 import org.springframework.util.FileSystemUtils;
 

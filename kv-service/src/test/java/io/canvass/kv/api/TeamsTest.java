@@ -7,12 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-import io.canvass.kv.config.Capacity;
-import io.canvass.kv.config.KvProperties;
-import io.canvass.kv.replica.LeaseLimit;
-import io.canvass.kv.security.Call;
-import io.canvass.kv.security.Caller;
-import io.canvass.kv.service.RangeScans;
+import io.canvass.kv.node.config.Capacity;
+import io.canvass.kv.node.config.KvProperties;
+import io.canvass.kv.node.replication.LeaseLimit;
+import io.canvass.kv.node.security.Call;
+import io.canvass.kv.node.security.Caller;
+import io.canvass.kv.node.service.RangeScans;
 import io.canvass.kv.store.model.Right;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;

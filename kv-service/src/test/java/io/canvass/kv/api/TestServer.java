@@ -8,29 +8,29 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-import io.canvass.kv.assembly.PartsAsBeans;
-import io.canvass.kv.assembly.ServiceLayer;
-import io.canvass.kv.backup.Backups;
-import io.canvass.kv.config.Capacity;
-import io.canvass.kv.config.KvProperties;
-import io.canvass.kv.config.TestSettings;
-import io.canvass.kv.lease.LeaseDeadlines;
-import io.canvass.kv.lease.QueueWatch;
-import io.canvass.kv.replica.LeaseLimit;
-import io.canvass.kv.replica.ResultMemory;
-import io.canvass.kv.security.AuditLog;
-import io.canvass.kv.security.Security;
+import io.canvass.kv.node.PartsAsBeans;
+import io.canvass.kv.node.ServiceLayer;
+import io.canvass.kv.node.config.Capacity;
+import io.canvass.kv.node.config.KvProperties;
+import io.canvass.kv.node.config.TestSettings;
+import io.canvass.kv.node.lease.LeaseDeadlines;
+import io.canvass.kv.node.lease.QueueWatch;
+import io.canvass.kv.node.maintenance.backup.Backups;
+import io.canvass.kv.node.replication.LeaseLimit;
+import io.canvass.kv.node.replication.ResultMemory;
+import io.canvass.kv.node.security.AuditLog;
+import io.canvass.kv.node.security.Security;
+import io.canvass.kv.node.security.tls.HttpTlsConfiguration;
+import io.canvass.kv.node.service.LeaseBudget;
+import io.canvass.kv.node.service.Outages;
+import io.canvass.kv.node.support.tasks.GuardedScheduler;
+import io.canvass.kv.node.watch.WatchHub;
 import io.canvass.kv.server.tomcat.connection.BoundedEndpoint;
 import io.canvass.kv.server.tomcat.fast.FastPath;
-import io.canvass.kv.service.LeaseBudget;
-import io.canvass.kv.service.Outages;
 import io.canvass.kv.store.KvStore;
 import io.canvass.kv.store.LeaseDemand;
 import io.canvass.kv.store.LeaseOwners;
 import io.canvass.kv.store.model.Commands;
-import io.canvass.kv.tasks.GuardedScheduler;
-import io.canvass.kv.tls.HttpTlsConfiguration;
-import io.canvass.kv.watch.WatchHub;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.LeaseInfo;
 import io.canvass.raft.runtime.Host;
@@ -257,10 +257,10 @@ public final class TestServer {
 
     /** Has no stereotype annotation, so that other tests' component scans skip it. */
     @EnableAutoConfiguration
-    @AutoConfigurationPackage(basePackages = "io.canvass.launch")
+    @AutoConfigurationPackage(basePackages = "io.canvass.kv.launch")
     @ComponentScan(
             resourcePattern = "**/{name:[^$]+(?<!Test)}.class",
-            basePackages = {"io.canvass.kv.server", "io.canvass.kv.http", "io.canvass.kv.console", "io.canvass.kv.service"},
+            basePackages = {"io.canvass.kv.server", "io.canvass.kv.http", "io.canvass.kv.console", "io.canvass.kv.node.service"},
             excludeFilters = @ComponentScan.Filter(type = FilterType.REGEX, pattern = ".*\\.ApiConfiguration"))
     @Import(HttpTlsConfiguration.class)
     static class App {

@@ -3,6 +3,7 @@ package io.canvass.kv.docs;
 import java.io.IOException;
 
 import io.canvass.kv.http.problem.ProblemType;
+import io.canvass.kv.node.support.files.ReferencePage;
 import org.junit.jupiter.api.Test;
 
 /** Generates {@code docs/reference/errors.md} from {@link ProblemType}. */

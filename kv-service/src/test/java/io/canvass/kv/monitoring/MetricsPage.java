@@ -3,7 +3,7 @@ package io.canvass.kv.monitoring;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.canvass.kv.docs.ReferencePage;
+import io.canvass.kv.node.support.files.ReferencePage;
 
 /** Generates {@code docs/reference/metrics.md} from a scrape of running nodes. */
 final class MetricsPage {

@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import io.canvass.kv.CanvassApplication;
-import io.canvass.kv.backup.Copies;
-import io.canvass.kv.config.DataPaths;
+import io.canvass.kv.node.config.DataPaths;
+import io.canvass.kv.node.maintenance.backup.Copies;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

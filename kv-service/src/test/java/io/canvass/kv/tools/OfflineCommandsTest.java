@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-import io.canvass.kv.backup.Copies;
-import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.node.config.KvProperties;
+import io.canvass.kv.node.maintenance.backup.Copies;
 import io.canvass.kv.tools.cli.ExitStatus;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

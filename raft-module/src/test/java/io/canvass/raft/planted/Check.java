@@ -74,8 +74,8 @@ record Check(
     static final Check NODES = new Check(
             "runs of the whole node",
             "nodes",
-            Set.of("replica", "lease", "store", "service", "watch", "members"),
-            "io.canvass.kv.simulation.NodeRuns",
+            Set.of("replication", "lease", "store", "service", "watch", "membership"),
+            "io.canvass.kv.node.simulation.NodeRuns",
             fault -> List.of("2000"));
 
     /** All checks, in the order of the table's columns. A new kind of check needs a runner class and an entry here. */

@@ -83,7 +83,7 @@ class ConfigFileTest {
     }
 
     @ParameterizedTest
-    @CsvFileSource(files = "../kv-service/src/test/resources/config-files.csv", delimiter = '|')
+    @CsvFileSource(files = "../kv-node/src/test/resources/config-files.csv", delimiter = '|')
     void kvctlPushGivesTheSameResult(Format format, String expected, String text) {
         byte[] bytes = text.translateEscapes().getBytes(StandardCharsets.UTF_8);
         if (expected.equals("valid")) {

@@ -7,12 +7,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-import io.canvass.kv.config.KvProperties;
-import io.canvass.kv.service.Admission.Effect;
-import io.canvass.kv.service.Admitted;
-import io.canvass.kv.service.GuardedQueries;
-import io.canvass.kv.service.Pending;
-import io.canvass.kv.service.Writes;
+import io.canvass.kv.node.config.KvProperties;
+import io.canvass.kv.node.service.Admission.Effect;
+import io.canvass.kv.node.service.Admitted;
+import io.canvass.kv.node.service.GuardedQueries;
+import io.canvass.kv.node.service.Pending;
+import io.canvass.kv.node.service.Writes;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;

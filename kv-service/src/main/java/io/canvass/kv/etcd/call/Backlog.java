@@ -5,7 +5,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
-import io.canvass.kv.config.EtcdCapacity;
+import io.canvass.kv.node.config.EtcdCapacity;
 import org.springframework.stereotype.Component;
 
 /**

@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
-import io.canvass.kv.config.CapacityReport;
-import io.canvass.kv.health.EtcdMetrics;
+import io.canvass.kv.node.config.CapacityReport;
+import io.canvass.kv.node.health.EtcdMetrics;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.micrometer.core.instrument.Counter;

@@ -6,9 +6,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-import io.canvass.kv.service.Admission.Effect;
-import io.canvass.kv.service.Admitted;
-import io.canvass.kv.service.Pending;
+import io.canvass.kv.node.service.Admission.Effect;
+import io.canvass.kv.node.service.Admitted;
+import io.canvass.kv.node.service.Pending;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 

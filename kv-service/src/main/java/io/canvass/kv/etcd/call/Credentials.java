@@ -6,8 +6,8 @@ import java.util.Set;
 import java.util.StringJoiner;
 
 import com.google.protobuf.Message;
-import io.canvass.kv.security.Caller;
-import io.canvass.kv.security.Security;
+import io.canvass.kv.node.security.Caller;
+import io.canvass.kv.node.security.Security;
 import io.canvass.kv.store.model.AuthValidity;
 import io.grpc.Metadata;
 import io.grpc.Status;

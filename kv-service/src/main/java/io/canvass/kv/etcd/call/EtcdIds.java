@@ -3,7 +3,7 @@ package io.canvass.kv.etcd.call;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 
-import io.canvass.kv.admin.LocalView;
+import io.canvass.kv.node.cluster.control.LocalView;
 import org.springframework.stereotype.Component;
 
 /**

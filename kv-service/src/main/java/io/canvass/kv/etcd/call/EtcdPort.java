@@ -3,7 +3,7 @@ package io.canvass.kv.etcd.call;
 import java.util.Objects;
 import java.util.function.IntConsumer;
 
-import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.node.config.KvProperties;
 import org.springframework.stereotype.Component;
 
 /** The number of the etcd port. With {@code kv.etcd.port=0}, it is 0 until the port is open. Thread-safe. */

@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 
-import io.canvass.kv.tasks.ClientClock;
+import io.canvass.kv.node.support.tasks.ClientClock;
 
-/** The transport of one call. Times are those of the port's {@link io.canvass.kv.tasks.ClientClock}. Thread-safe. */
+/** The transport of one call. Times are those of the port's {@link io.canvass.kv.node.support.tasks.ClientClock}. Thread-safe. */
 public interface Link {
     /** The client's IP address. */
     String address();

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-import io.canvass.kv.service.Admitted;
-import io.canvass.kv.service.Client;
+import io.canvass.kv.node.service.Admitted;
+import io.canvass.kv.node.service.Client;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;

@@ -3,8 +3,8 @@ package io.canvass.kv.etcd.call;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-import io.canvass.kv.service.Admitted;
-import io.canvass.kv.tasks.ClientClock;
+import io.canvass.kv.node.service.Admitted;
+import io.canvass.kv.node.support.tasks.ClientClock;
 import io.canvass.proto.etcd.LeaseGrpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;

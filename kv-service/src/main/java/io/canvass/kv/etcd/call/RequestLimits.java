@@ -1,6 +1,6 @@
 package io.canvass.kv.etcd.call;
 
-import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.node.config.KvProperties;
 import io.grpc.Status;
 
 /**

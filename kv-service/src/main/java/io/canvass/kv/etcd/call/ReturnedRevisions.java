@@ -2,9 +2,9 @@ package io.canvass.kv.etcd.call;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-import io.canvass.kv.service.GuardedQueries;
-import io.canvass.kv.service.ReadBarrier;
-import io.canvass.kv.service.Writes;
+import io.canvass.kv.node.service.GuardedQueries;
+import io.canvass.kv.node.service.ReadBarrier;
+import io.canvass.kv.node.service.Writes;
 import io.canvass.proto.etcd.ResponseHeader;
 import org.springframework.stereotype.Component;
 

@@ -1,6 +1,6 @@
 package io.canvass.kv.etcd.call;
 
-import io.canvass.kv.service.Outages;
+import io.canvass.kv.node.service.Outages;
 import org.springframework.stereotype.Component;
 
 /**

@@ -4,14 +4,14 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-import io.canvass.kv.tasks.ClientClock;
+import io.canvass.kv.node.support.tasks.ClientClock;
 import io.grpc.Status;
 
 /**
  * The rule for slow clients. While memory is short, a call ends if its client keeps the node waiting: for a request,
  * for taking output, or for the answer to a ping. A call that waits for a budget pings its client, because each call of
  * a frozen client would otherwise get the memory in turn, and hold it until it counts as stalled. The client's times are
- * those of the port's {@link io.canvass.kv.tasks.ClientClock}. Thread-safe.
+ * those of the port's {@link io.canvass.kv.node.support.tasks.ClientClock}. Thread-safe.
  */
 final class SlowClientCheck {
     private static final long SECOND_LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);

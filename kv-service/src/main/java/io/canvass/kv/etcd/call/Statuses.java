@@ -1,6 +1,6 @@
 package io.canvass.kv.etcd.call;
 
-import io.canvass.kv.service.Refusal;
+import io.canvass.kv.node.service.Refusal;
 import io.grpc.Status;
 
 /** Translates the service layer's refusals into etcd's errors, and gRPC's codes into HTTP's. */

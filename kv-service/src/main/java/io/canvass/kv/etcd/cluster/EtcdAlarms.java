@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-import io.canvass.kv.admin.LocalView;
 import io.canvass.kv.etcd.call.EtcdIds;
+import io.canvass.kv.node.cluster.control.LocalView;
 import io.canvass.proto.etcd.AlarmMember;
 import io.canvass.proto.etcd.AlarmType;
 import io.canvass.proto.kv.v1.Alarm;

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 import io.canvass.kv.etcd.call.EtcdError;
-import io.canvass.kv.tasks.GuardedScheduler;
+import io.canvass.kv.node.support.tasks.GuardedScheduler;
 import io.canvass.proto.etcd.HealthCheckRequest;
 import io.canvass.proto.etcd.HealthCheckResponse;
 import io.canvass.proto.etcd.HealthCheckResponse.ServingStatus;

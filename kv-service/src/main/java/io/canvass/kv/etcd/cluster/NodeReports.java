@@ -2,10 +2,10 @@ package io.canvass.kv.etcd.cluster;
 
 import java.util.Map;
 
-import io.canvass.kv.admin.LocalView;
 import io.canvass.kv.etcd.call.EtcdError;
 import io.canvass.kv.etcd.call.EtcdIds;
-import io.canvass.kv.health.StorageSizes;
+import io.canvass.kv.node.cluster.control.LocalView;
+import io.canvass.kv.node.health.StorageSizes;
 import io.canvass.proto.etcd.AlarmMember;
 import io.canvass.proto.etcd.StatusResponse;
 import org.springframework.stereotype.Component;

@@ -1,9 +1,9 @@
 package io.canvass.kv.etcd.cluster;
 
-import io.canvass.kv.config.ClusterPlan;
-import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.etcd.call.EtcdPort;
-import io.canvass.kv.members.EtcdUrls;
+import io.canvass.kv.node.cluster.membership.EtcdUrls;
+import io.canvass.kv.node.config.ClusterPlan;
+import io.canvass.kv.node.config.KvProperties;
 import org.springframework.boot.web.server.Ssl;
 import org.springframework.boot.web.server.autoconfigure.ServerProperties;
 import org.springframework.stereotype.Component;

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 
-import io.canvass.kv.tasks.ClientClock;
+import io.canvass.kv.node.support.tasks.ClientClock;
 
 /** The gateway's view of a connection. Methods that change it must run on its event loop, except where noted. */
 public interface HttpPeer {

@@ -4,7 +4,7 @@ import com.google.protobuf.Message;
 import io.canvass.kv.etcd.call.Exchange;
 import io.canvass.kv.etcd.call.RequestLimits;
 import io.canvass.kv.etcd.call.Services;
-import io.canvass.kv.service.Admitted;
+import io.canvass.kv.node.service.Admitted;
 import io.grpc.ServerCall;
 import io.grpc.StatusRuntimeException;
 import io.netty.buffer.ByteBuf;

@@ -8,10 +8,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-import io.canvass.kv.config.InvalidSettingException;
-import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.etcd.gateway.Probes.Answer;
-import io.canvass.kv.tasks.ClientClock;
+import io.canvass.kv.node.config.InvalidSettingException;
+import io.canvass.kv.node.config.KvProperties;
+import io.canvass.kv.node.support.tasks.ClientClock;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;

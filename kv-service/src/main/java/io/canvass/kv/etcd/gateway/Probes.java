@@ -6,8 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import io.canvass.kv.etcd.call.Shedding;
 import io.canvass.kv.etcd.cluster.NodeChecks;
 import io.canvass.kv.etcd.cluster.NodeReports;
-import io.canvass.kv.health.EtcdMetrics;
-import io.canvass.kv.service.ReadBarrier;
+import io.canvass.kv.node.health.EtcdMetrics;
+import io.canvass.kv.node.service.ReadBarrier;
 import org.springframework.stereotype.Component;
 
 /** The paths that need no credentials. Thread-safe, and never blocks. */

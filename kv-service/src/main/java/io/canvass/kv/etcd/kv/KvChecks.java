@@ -3,8 +3,8 @@ package io.canvass.kv.etcd.kv;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
-import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.etcd.call.EtcdError;
+import io.canvass.kv.node.config.KvProperties;
 import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.proto.etcd.Compare;
 import io.canvass.proto.etcd.DeleteRangeRequest;

@@ -4,8 +4,8 @@ import java.util.Optional;
 
 import io.canvass.kv.etcd.call.Calls;
 import io.canvass.kv.etcd.call.PagedResponse;
-import io.canvass.kv.service.Admission.Effect;
-import io.canvass.kv.service.Pending;
+import io.canvass.kv.node.service.Admission.Effect;
+import io.canvass.kv.node.service.Pending;
 import io.canvass.proto.etcd.DeleteRangeResponse;
 import io.canvass.proto.etcd.KVGrpc;
 import io.canvass.proto.etcd.PutRequest;

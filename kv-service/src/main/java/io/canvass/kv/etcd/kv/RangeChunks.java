@@ -4,10 +4,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 
-import io.canvass.kv.etcd.call.EtcdKeys;
 import io.canvass.kv.etcd.call.Headers;
-import io.canvass.kv.service.GuardedQueries;
-import io.canvass.kv.service.RangeReads;
+import io.canvass.kv.node.service.GuardedQueries;
+import io.canvass.kv.node.service.RangeReads;
+import io.canvass.kv.node.support.etcd.EtcdKeys;
 import io.canvass.kv.store.KeyCount;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.PinnedView;

@@ -1,6 +1,6 @@
 package io.canvass.kv.etcd.kv;
 
-import io.canvass.kv.etcd.call.EtcdKeys;
+import io.canvass.kv.node.support.etcd.EtcdKeys;
 import io.canvass.kv.store.model.Branches;
 import io.canvass.kv.store.model.RangeSelection;
 import io.canvass.proto.etcd.DeleteRangeRequest;

@@ -9,8 +9,8 @@ import java.util.function.Function;
 
 import io.canvass.kv.etcd.call.Calls;
 import io.canvass.kv.etcd.call.Headers;
-import io.canvass.kv.service.Renewals;
-import io.canvass.kv.service.Renewals.Renewed;
+import io.canvass.kv.node.service.Renewals;
+import io.canvass.kv.node.service.Renewals.Renewed;
 import io.canvass.proto.etcd.LeaseKeepAliveRequest;
 import io.canvass.proto.etcd.LeaseKeepAliveResponse;
 import io.grpc.Status;

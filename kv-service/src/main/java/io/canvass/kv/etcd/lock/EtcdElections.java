@@ -5,12 +5,12 @@ import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.etcd.call.Calls;
-import io.canvass.kv.etcd.call.EtcdKeys;
 import io.canvass.kv.etcd.call.Headers;
-import io.canvass.kv.service.Admission.Effect;
-import io.canvass.kv.service.locks.KeyLocks;
-import io.canvass.kv.service.locks.KeyWait;
-import io.canvass.kv.service.locks.LeaderFeed;
+import io.canvass.kv.node.service.Admission.Effect;
+import io.canvass.kv.node.service.locks.KeyLocks;
+import io.canvass.kv.node.service.locks.KeyWait;
+import io.canvass.kv.node.service.locks.LeaderFeed;
+import io.canvass.kv.node.support.etcd.EtcdKeys;
 import io.canvass.proto.etcd.CampaignRequest;
 import io.canvass.proto.etcd.CampaignResponse;
 import io.canvass.proto.etcd.ElectionGrpc;

@@ -5,7 +5,7 @@ import java.util.function.Supplier;
 import com.google.protobuf.ByteString;
 import io.canvass.kv.etcd.call.EtcdError;
 import io.canvass.kv.etcd.call.StoreRefusals;
-import io.canvass.kv.service.RefusedCommand;
+import io.canvass.kv.node.service.RefusedCommand;
 import io.canvass.proto.kv.v1.Refused;
 import io.canvass.proto.kv.v1.Result;
 import io.grpc.Status;

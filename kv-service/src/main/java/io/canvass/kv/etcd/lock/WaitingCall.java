@@ -5,8 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 import io.canvass.kv.etcd.call.Calls;
-import io.canvass.kv.service.locks.KeyWait;
-import io.canvass.kv.service.locks.KeyWait.Ending;
+import io.canvass.kv.node.service.locks.KeyWait;
+import io.canvass.kv.node.service.locks.KeyWait.Ending;
 import io.grpc.Status;
 
 /**

@@ -14,7 +14,7 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 
 import io.canvass.kv.etcd.call.Backlog;
 import io.canvass.kv.etcd.gateway.HttpPeer;
-import io.canvass.kv.tasks.ClientClock;
+import io.canvass.kv.node.support.tasks.ClientClock;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;

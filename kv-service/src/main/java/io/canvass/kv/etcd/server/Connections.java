@@ -10,7 +10,7 @@ import java.util.Set;
 
 import io.canvass.kv.etcd.call.Backlog;
 import io.canvass.kv.etcd.call.CallMeters;
-import io.canvass.kv.tasks.ClientClock;
+import io.canvass.kv.node.support.tasks.ClientClock;
 
 /** The open connections. When there are too many, idle ones make room for new ones. Only the accepting loop uses it. */
 final class Connections {

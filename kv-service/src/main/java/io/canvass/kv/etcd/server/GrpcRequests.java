@@ -4,7 +4,7 @@ import com.google.protobuf.Message;
 import io.canvass.kv.etcd.call.Exchange;
 import io.canvass.kv.etcd.gateway.HttpCall;
 import io.canvass.kv.etcd.gateway.HttpStream;
-import io.canvass.kv.service.Admitted;
+import io.canvass.kv.node.service.Admitted;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;

@@ -7,8 +7,8 @@ import java.util.Set;
 
 import io.canvass.kv.etcd.call.Backlog;
 import io.canvass.kv.etcd.gateway.Gateway;
-import io.canvass.kv.service.Admitted;
-import io.canvass.kv.tasks.ClientClock;
+import io.canvass.kv.node.service.Admitted;
+import io.canvass.kv.node.support.tasks.ClientClock;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;

@@ -3,8 +3,8 @@ package io.canvass.kv.etcd.server;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.StreamSupport;
 
-import io.canvass.kv.config.TcpKeepAlive;
-import io.canvass.kv.tasks.ClientClock;
+import io.canvass.kv.node.config.TcpKeepAlive;
+import io.canvass.kv.node.support.tasks.ClientClock;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;

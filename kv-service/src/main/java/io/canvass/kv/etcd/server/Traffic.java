@@ -1,6 +1,6 @@
 package io.canvass.kv.etcd.server;
 
-import io.canvass.kv.tasks.ClientClock;
+import io.canvass.kv.node.support.tasks.ClientClock;
 
 /** Tells whether one direction of a connection is busy. Keep-alives and other trickles do not count. Not thread-safe. */
 final class Traffic {

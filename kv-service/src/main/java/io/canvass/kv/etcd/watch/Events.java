@@ -4,11 +4,11 @@ import java.util.IdentityHashMap;
 import java.util.Optional;
 
 import com.google.protobuf.UnsafeByteOperations;
-import io.canvass.kv.etcd.call.EtcdKeys;
+import io.canvass.kv.node.support.etcd.EtcdKeys;
+import io.canvass.kv.node.watch.Delivery;
 import io.canvass.kv.store.KvQueries.Change;
 import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.store.model.StoredValue;
-import io.canvass.kv.watch.Delivery;
 import io.canvass.proto.etcd.Event;
 import io.canvass.proto.etcd.KeyValue;
 

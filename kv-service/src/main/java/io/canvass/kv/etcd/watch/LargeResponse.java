@@ -6,8 +6,8 @@ import java.util.stream.Stream;
 
 import com.google.protobuf.Message;
 import io.canvass.kv.etcd.call.PagedResponse;
-import io.canvass.kv.service.Refusal;
-import io.canvass.kv.watch.Delivery;
+import io.canvass.kv.node.service.Refusal;
+import io.canvass.kv.node.watch.Delivery;
 import io.canvass.proto.etcd.WatchResponse;
 import io.grpc.Status;
 

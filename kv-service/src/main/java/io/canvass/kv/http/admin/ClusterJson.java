@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.UUID;
 
 import com.google.protobuf.ByteString;
-import io.canvass.kv.replica.Uuids;
+import io.canvass.kv.node.replication.Uuids;
 import io.canvass.proto.kv.v1.ClusterDescription;
 import io.canvass.proto.kv.v1.MemberDescription;
 import io.canvass.proto.kv.v1.MemberPromotion;

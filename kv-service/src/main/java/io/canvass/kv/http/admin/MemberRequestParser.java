@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.UUID;
 
 import com.google.protobuf.ByteString;
-import io.canvass.kv.config.MemberSyntax;
 import io.canvass.kv.http.calls.IdempotencyKeys;
 import io.canvass.kv.http.json.JsonBody;
 import io.canvass.kv.http.problem.Excerpt;
@@ -18,7 +17,8 @@ import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RawPath;
 import io.canvass.kv.http.request.RequestHeaders;
-import io.canvass.kv.replica.Uuids;
+import io.canvass.kv.node.config.MemberSyntax;
+import io.canvass.kv.node.replication.Uuids;
 import io.canvass.proto.kv.v1.AddMember;
 import io.canvass.proto.kv.v1.AdminRequest;
 import io.canvass.proto.kv.v1.MemberPromotion;

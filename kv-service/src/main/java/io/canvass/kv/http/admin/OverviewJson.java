@@ -1,9 +1,9 @@
 package io.canvass.kv.http.admin;
 
-import io.canvass.kv.overview.Overview;
-import io.canvass.kv.overview.Remedy;
-import io.canvass.kv.overview.Survey;
-import io.canvass.kv.overview.Tolerance;
+import io.canvass.kv.node.cluster.reports.Overview;
+import io.canvass.kv.node.cluster.reports.Remedy;
+import io.canvass.kv.node.cluster.reports.Survey;
+import io.canvass.kv.node.cluster.reports.Tolerance;
 import io.canvass.proto.kv.v1.Alarm;
 import io.canvass.proto.kv.v1.StatusReport;
 import tools.jackson.core.JsonGenerator;

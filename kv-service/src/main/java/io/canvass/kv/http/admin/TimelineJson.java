@@ -3,8 +3,8 @@ package io.canvass.kv.http.admin;
 import java.util.List;
 import java.util.Locale;
 
-import io.canvass.kv.overview.Survey;
-import io.canvass.kv.overview.Timeline;
+import io.canvass.kv.node.cluster.reports.Survey;
+import io.canvass.kv.node.cluster.reports.Timeline;
 import tools.jackson.core.JsonGenerator;
 
 /** Writes the timeline of elections as JSON. Unknown fields are omitted. */

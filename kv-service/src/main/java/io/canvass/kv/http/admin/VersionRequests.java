@@ -10,7 +10,7 @@ import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RequestHeaders;
-import io.canvass.kv.service.ReadBarrier;
+import io.canvass.kv.node.service.ReadBarrier;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import org.springframework.beans.factory.ObjectProvider;

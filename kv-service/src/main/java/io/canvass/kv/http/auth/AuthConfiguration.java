@@ -1,6 +1,6 @@
 package io.canvass.kv.http.auth;
 
-import io.canvass.kv.config.WebSettings;
+import io.canvass.kv.node.config.WebSettings;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;

@@ -6,10 +6,10 @@ import java.util.concurrent.CompletableFuture;
 import io.canvass.kv.http.request.Access;
 import io.canvass.kv.http.request.Callers;
 import io.canvass.kv.http.request.RawPath;
-import io.canvass.kv.security.Call;
-import io.canvass.kv.security.DeniedException;
-import io.canvass.kv.security.Security;
-import io.canvass.kv.service.Admission;
+import io.canvass.kv.node.security.Call;
+import io.canvass.kv.node.security.DeniedException;
+import io.canvass.kv.node.security.Security;
+import io.canvass.kv.node.service.Admission;
 import jakarta.servlet.http.HttpServletRequest;
 import org.springframework.stereotype.Component;
 

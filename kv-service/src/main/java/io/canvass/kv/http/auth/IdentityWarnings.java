@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.canvass.kv.security.Issuer;
-import io.canvass.kv.security.Jwt;
+import io.canvass.kv.node.security.Issuer;
+import io.canvass.kv.node.security.Jwt;
 import io.canvass.kv.store.model.Principal.Credential.Claims;
 
 /** Finds what is allowed in an identity, but is probably a mistake. */

@@ -3,7 +3,7 @@ package io.canvass.kv.http.auth;
 import java.util.List;
 import java.util.function.Supplier;
 
-import io.canvass.kv.security.Security;
+import io.canvass.kv.node.security.Security;
 import org.springframework.stereotype.Component;
 
 /** Tells the console, which has no access to {@link Security}, which origins its pages must be allowed to call. */

@@ -3,10 +3,10 @@ package io.canvass.kv.http.auth;
 import java.util.Optional;
 import java.util.Set;
 
-import io.canvass.kv.config.WebSettings;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.request.Access;
+import io.canvass.kv.node.config.WebSettings;
 import io.canvass.kv.store.model.Right;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.http.HttpServletRequest;

@@ -11,7 +11,7 @@ import com.google.protobuf.ByteString;
 import io.canvass.kv.http.problem.Excerpt;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.request.QueryParameters;
-import io.canvass.kv.service.Idempotent;
+import io.canvass.kv.node.service.Idempotent;
 import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.proto.kv.v1.Idempotency;
 import jakarta.servlet.http.HttpServletRequest;

@@ -10,8 +10,8 @@ import io.canvass.kv.http.problem.Excerpt;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.request.Durations;
 import io.canvass.kv.http.request.QueryParameters;
-import io.canvass.kv.service.Consistency;
-import io.canvass.kv.service.ReadOptions;
+import io.canvass.kv.node.service.Consistency;
+import io.canvass.kv.node.service.ReadOptions;
 
 /** Parses the consistency and revision options of a read. */
 public final class ReadParameters {

@@ -13,14 +13,14 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-import io.canvass.kv.files.TextFile;
 import io.canvass.kv.http.problem.Excerpt;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.UploadChecks;
-import io.canvass.kv.service.CommandLimits;
+import io.canvass.kv.node.service.CommandLimits;
+import io.canvass.kv.node.support.files.TextFile;
 import io.canvass.raft.core.Bytes;
 import org.yaml.snakeyaml.reader.UnicodeReader;
 import tools.jackson.core.JacksonException;

@@ -5,15 +5,15 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
-import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.problem.Refusals;
 import io.canvass.kv.http.request.RequestBody;
 import io.canvass.kv.http.request.UploadChecks;
-import io.canvass.kv.service.Admitted;
-import io.canvass.kv.service.Refusal;
+import io.canvass.kv.node.config.KvProperties;
+import io.canvass.kv.node.service.Admitted;
+import io.canvass.kv.node.service.Refusal;
 import io.canvass.kv.store.model.ApplyLimits;
 import jakarta.servlet.http.HttpServletRequest;
 import org.springframework.http.MediaType;

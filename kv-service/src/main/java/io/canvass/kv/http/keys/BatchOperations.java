@@ -3,10 +3,10 @@ package io.canvass.kv.http.keys;
 import java.io.ByteArrayInputStream;
 
 import com.google.protobuf.ByteString;
-import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.json.JsonReader;
 import io.canvass.kv.http.problem.ProblemException;
-import io.canvass.kv.service.Repeat;
+import io.canvass.kv.node.config.KvProperties;
+import io.canvass.kv.node.service.Repeat;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.DeleteRange;
 import io.canvass.proto.kv.v1.Operation;

@@ -8,14 +8,14 @@ import java.util.Optional;
 import java.util.Set;
 
 import com.google.protobuf.ByteString;
-import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.calls.WriteRefusals;
 import io.canvass.kv.http.json.JsonReader;
 import io.canvass.kv.http.json.NdjsonLines;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.request.QueryParameters;
-import io.canvass.kv.service.Series;
-import io.canvass.kv.service.Writes;
+import io.canvass.kv.node.config.KvProperties;
+import io.canvass.kv.node.service.Series;
+import io.canvass.kv.node.service.Writes;
 import io.canvass.kv.store.model.ShedLockKeys;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Operation;

@@ -8,12 +8,12 @@ import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.json.JsonReader;
 import io.canvass.kv.http.lease.LeaseIds;
 import io.canvass.kv.http.problem.Excerpt;
 import io.canvass.kv.http.request.Durations;
-import io.canvass.kv.service.CommandLimits;
+import io.canvass.kv.node.config.KvProperties;
+import io.canvass.kv.node.service.CommandLimits;
 import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.proto.kv.v1.Delete;
 import io.canvass.proto.kv.v1.Get;

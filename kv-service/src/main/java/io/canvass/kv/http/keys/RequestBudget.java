@@ -1,7 +1,7 @@
 package io.canvass.kv.http.keys;
 
-import io.canvass.kv.config.KvProperties;
-import io.canvass.kv.service.CommandLimits;
+import io.canvass.kv.node.config.KvProperties;
+import io.canvass.kv.node.service.CommandLimits;
 import io.canvass.kv.store.model.ApplyLimits;
 
 /** Counts a request's operations and bytes while it is parsed, so that parsing stops at a limit. Not thread-safe. */

@@ -8,9 +8,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
-import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.json.JsonReader;
 import io.canvass.kv.http.problem.ProblemException;
+import io.canvass.kv.node.config.KvProperties;
 import io.canvass.proto.kv.v1.Compare;
 import io.canvass.proto.kv.v1.Compare.Relation;
 import io.canvass.proto.kv.v1.Operation;

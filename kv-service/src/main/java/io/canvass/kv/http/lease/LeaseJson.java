@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 
 import io.canvass.kv.http.json.KvJson;
-import io.canvass.kv.service.DurationText;
+import io.canvass.kv.node.service.DurationText;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.proto.kv.v1.LeaseInfo;
 import io.canvass.raft.core.Bytes;

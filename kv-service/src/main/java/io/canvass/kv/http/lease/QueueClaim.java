@@ -15,7 +15,7 @@ import io.canvass.kv.http.request.ETagCondition;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RawPath;
 import io.canvass.kv.http.request.WaitParameter;
-import io.canvass.kv.service.locks.QueueRequest;
+import io.canvass.kv.node.service.locks.QueueRequest;
 import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.raft.core.Bytes;
 import jakarta.servlet.http.HttpServletRequest;

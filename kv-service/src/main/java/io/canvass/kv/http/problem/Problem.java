@@ -3,7 +3,7 @@ package io.canvass.kv.http.problem;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.canvass.kv.service.Repeat;
+import io.canvass.kv.node.service.Repeat;
 import tools.jackson.core.JsonGenerator;
 
 /**

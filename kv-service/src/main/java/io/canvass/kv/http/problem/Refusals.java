@@ -3,8 +3,8 @@ package io.canvass.kv.http.problem;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-import io.canvass.kv.replica.Replication.Staleness;
-import io.canvass.kv.service.Refusal;
+import io.canvass.kv.node.replication.Replication.Staleness;
+import io.canvass.kv.node.service.Refusal;
 import tools.jackson.core.JsonGenerator;
 
 /** Translates the service layer's refusals into HTTP problems. */

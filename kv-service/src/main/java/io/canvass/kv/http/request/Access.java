@@ -9,7 +9,7 @@ import jakarta.servlet.http.HttpServletRequest;
 
 /**
  * The rights needed to call an endpoint, checked before its handler runs. The keys that the handler then reads and writes are
- * checked separately ({@link io.canvass.kv.service.GuardedQueries}, {@link io.canvass.kv.store.model.CommandNeeds}).
+ * checked separately ({@link io.canvass.kv.node.service.GuardedQueries}, {@link io.canvass.kv.store.model.CommandNeeds}).
  *
  * @param needs the rights that a request needs; if empty, any authenticated caller is allowed
  * @param isOpen whether unauthenticated callers are allowed

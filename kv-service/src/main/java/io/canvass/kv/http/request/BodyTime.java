@@ -5,7 +5,7 @@ import java.time.Duration;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
-import io.canvass.kv.service.DurationText;
+import io.canvass.kv.node.service.DurationText;
 import jakarta.servlet.ServletContext;
 import jakarta.servlet.http.HttpServletRequest;
 

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-import io.canvass.kv.security.Call;
-import io.canvass.kv.security.Caller;
-import io.canvass.kv.security.Security;
+import io.canvass.kv.node.security.Call;
+import io.canvass.kv.node.security.Caller;
+import io.canvass.kv.node.security.Security;
 import jakarta.servlet.http.HttpServletRequest;
 
 /** Identifies the sender of a request. */

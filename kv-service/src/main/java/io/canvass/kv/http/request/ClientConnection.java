@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
 
-import io.canvass.kv.service.Admitted;
-import io.canvass.kv.service.Client;
-import io.canvass.kv.tasks.ClientClock;
+import io.canvass.kv.node.service.Admitted;
+import io.canvass.kv.node.service.Client;
+import io.canvass.kv.node.support.tasks.ClientClock;
 import jakarta.servlet.http.HttpServletRequest;
 
 /** What a request needs from its connection beyond the servlet API. The web server attaches a subclass to each. Thread-safe. */
@@ -36,7 +36,7 @@ public abstract class ClientConnection implements Client {
     /**
      * Call this before the request's handler.
      *
-     * @throws io.canvass.kv.service.Refusal if the request may wait, and there is no memory for that
+     * @throws io.canvass.kv.node.service.Refusal if the request may wait, and there is no memory for that
      */
     public abstract void begin(HttpServletRequest request, Admitted admitted);
 

@@ -4,7 +4,7 @@ import java.time.Duration;
 
 import io.canvass.kv.http.problem.Excerpt;
 import io.canvass.kv.http.problem.ProblemException;
-import io.canvass.kv.service.DurationText;
+import io.canvass.kv.node.service.DurationText;
 
 /** Reads the API's durations, within their bounds. */
 public final class Durations {

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 import io.canvass.kv.http.problem.ProblemException;
-import io.canvass.kv.service.Repeat;
+import io.canvass.kv.node.service.Repeat;
 import io.canvass.proto.kv.v1.Precondition;
 import io.canvass.proto.kv.v1.Revisions;
 import jakarta.servlet.http.HttpServletRequest;

@@ -5,7 +5,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
-import io.canvass.kv.logging.RequestScope;
+import io.canvass.kv.node.support.logging.RequestScope;
 
 /**
  * Runs long CPU or disk work on a platform thread. Virtual threads share a few carriers and are not preempted, so such work

@@ -5,8 +5,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-import io.canvass.kv.service.Pending;
-import io.canvass.kv.service.Waiting;
+import io.canvass.kv.node.service.Pending;
+import io.canvass.kv.node.service.Waiting;
 import jakarta.servlet.http.HttpServletRequest;
 
 /**

@@ -11,7 +11,7 @@ import io.canvass.kv.http.problem.Excerpt;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
-import io.canvass.kv.service.ReadBarrier;
+import io.canvass.kv.node.service.ReadBarrier;
 import jakarta.servlet.http.HttpServletRequest;
 import org.springframework.http.InvalidMediaTypeException;
 import org.springframework.http.MediaType;

@@ -4,7 +4,7 @@ import java.util.Enumeration;
 import java.util.HexFormat;
 import java.util.concurrent.ThreadLocalRandom;
 
-import io.canvass.kv.logging.RequestScope;
+import io.canvass.kv.node.support.logging.RequestScope;
 import jakarta.servlet.ServletRequest;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.OptionalLong;
 
 import io.canvass.kv.http.json.KvJson;
-import io.canvass.kv.service.streams.StreamEvents;
+import io.canvass.kv.node.service.streams.StreamEvents;
 import io.canvass.kv.store.KvQueries.Change;
 import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.store.KvQueries.RevisionChanges;

@@ -3,7 +3,7 @@ package io.canvass.kv.server.tomcat;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.canvass.kv.tls.TlsLimits;
+import io.canvass.kv.node.security.tls.TlsLimits;
 import org.apache.tomcat.util.net.openssl.ciphers.OpenSSLCipherConfigurationParser;
 
 /** Reads {@code server.ssl.ciphers} as Tomcat does, for other ports that share the setting. */

@@ -6,13 +6,13 @@ import java.util.Objects;
 import java.util.Set;
 
 import io.canvass.kv.http.request.OpenStreams;
+import io.canvass.kv.node.support.tasks.ClientClock;
 import io.canvass.kv.server.tomcat.connection.BoundedEndpoint;
 import io.canvass.kv.server.tomcat.connection.BoundedHttp2;
 import io.canvass.kv.server.tomcat.connection.Connection;
 import io.canvass.kv.server.tomcat.connection.LeanProcessor;
 import io.canvass.kv.server.tomcat.fast.FastPath;
 import io.canvass.kv.server.tomcat.fast.LendingEndpoint;
-import io.canvass.kv.tasks.ClientClock;
 import org.apache.catalina.connector.Connector;
 import org.apache.coyote.Adapter;
 import org.apache.coyote.Processor;

@@ -5,9 +5,9 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToDoubleFunction;
 
-import io.canvass.kv.config.Capacity;
-import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.error.ProblemReplies;
+import io.canvass.kv.node.config.Capacity;
+import io.canvass.kv.node.config.KvProperties;
 import io.canvass.kv.server.tomcat.connection.BoundedEndpoint;
 import io.canvass.kv.server.tomcat.connection.HandshakeQueue;
 import io.micrometer.core.instrument.Counter;

@@ -3,7 +3,7 @@ package io.canvass.kv.server.tomcat;
 import java.io.IOException;
 
 import io.canvass.kv.http.request.RequestIds;
-import io.canvass.kv.logging.RequestScope;
+import io.canvass.kv.node.support.logging.RequestScope;
 import io.canvass.kv.server.tomcat.connection.SocketClient;
 import jakarta.servlet.ServletException;
 import org.apache.catalina.connector.Request;

@@ -2,13 +2,13 @@ package io.canvass.kv.server.tomcat;
 
 import java.util.function.Supplier;
 
-import io.canvass.kv.config.KvProperties;
-import io.canvass.kv.config.WebSettings;
 import io.canvass.kv.http.error.ProblemReplies;
 import io.canvass.kv.http.error.ProblemResolver;
 import io.canvass.kv.http.request.OpenStreams;
-import io.canvass.kv.security.HostRule;
-import io.canvass.kv.security.OriginRule;
+import io.canvass.kv.node.config.KvProperties;
+import io.canvass.kv.node.config.WebSettings;
+import io.canvass.kv.node.security.HostRule;
+import io.canvass.kv.node.security.OriginRule;
 import org.apache.catalina.Host;
 import org.apache.catalina.Pipeline;
 import org.apache.catalina.Valve;

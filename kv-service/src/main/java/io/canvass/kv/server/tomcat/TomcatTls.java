@@ -1,6 +1,6 @@
 package io.canvass.kv.server.tomcat;
 
-import io.canvass.kv.tls.TlsLimits;
+import io.canvass.kv.node.security.tls.TlsLimits;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.web.server.AbstractConfigurableWebServerFactory;
 import org.springframework.boot.web.server.Ssl;

@@ -6,13 +6,13 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.canvass.kv.config.WebSettings;
 import io.canvass.kv.http.error.ProblemReplies;
 import io.canvass.kv.http.error.ProblemResolver;
 import io.canvass.kv.http.problem.Excerpt;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemType;
-import io.canvass.kv.security.HostRule;
+import io.canvass.kv.node.config.WebSettings;
+import io.canvass.kv.node.security.HostRule;
 import jakarta.servlet.ServletException;
 import org.apache.catalina.connector.Request;
 import org.apache.catalina.connector.Response;

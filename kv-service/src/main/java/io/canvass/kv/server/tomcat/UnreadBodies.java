@@ -7,9 +7,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.canvass.kv.http.request.BodyTime;
 import io.canvass.kv.http.request.OpenStreams;
+import io.canvass.kv.node.support.tasks.ClientClock;
 import io.canvass.kv.server.tomcat.connection.BoundedEndpoint;
 import io.canvass.kv.server.tomcat.connection.LeanProcessor;
-import io.canvass.kv.tasks.ClientClock;
 import jakarta.servlet.ServletException;
 import org.apache.catalina.connector.Request;
 import org.apache.catalina.connector.Response;

@@ -18,7 +18,7 @@ import javax.net.ssl.TrustManager;
 import io.canvass.kv.api.HttpCertificates;
 import io.canvass.kv.etcd.EtcdNode;
 import io.canvass.kv.etcd.RawHttp;
-import io.canvass.kv.security.AuditLog;
+import io.canvass.kv.node.security.AuditLog;
 import io.canvass.raft.transport.TestAuthority;
 import io.grpc.Grpc;
 import io.grpc.ManagedChannel;

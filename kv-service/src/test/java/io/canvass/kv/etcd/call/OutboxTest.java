@@ -3,8 +3,8 @@ package io.canvass.kv.etcd.call;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-import io.canvass.kv.config.EtcdCapacity;
-import io.canvass.kv.tasks.ClientClock;
+import io.canvass.kv.node.config.EtcdCapacity;
+import io.canvass.kv.node.support.tasks.ClientClock;
 import io.canvass.proto.etcd.LeaseGrpc;
 import io.canvass.proto.etcd.WatchGrpc;
 import io.grpc.Metadata;

@@ -14,7 +14,7 @@ import java.util.Random;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
 import io.canvass.kv.etcd.EtcdNode;
-import io.canvass.kv.security.AuditLog;
+import io.canvass.kv.node.security.AuditLog;
 import io.canvass.proto.etcd.AlarmRequest;
 import io.canvass.proto.etcd.AuthGrpc;
 import io.canvass.proto.etcd.AuthStatusRequest;

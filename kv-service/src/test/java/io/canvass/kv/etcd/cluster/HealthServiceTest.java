@@ -3,7 +3,7 @@ package io.canvass.kv.etcd.cluster;
 import java.util.Iterator;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-import io.canvass.kv.replica.LoopbackPeers;
+import io.canvass.kv.node.replication.LoopbackPeers;
 import io.canvass.proto.etcd.HealthCheckRequest;
 import io.canvass.proto.etcd.HealthCheckResponse;
 import io.canvass.proto.etcd.HealthCheckResponse.ServingStatus;

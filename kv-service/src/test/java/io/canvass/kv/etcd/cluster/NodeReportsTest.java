@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
-import io.canvass.kv.admin.LocalView;
 import io.canvass.kv.etcd.call.EtcdIds;
-import io.canvass.kv.replica.Alarms;
-import io.canvass.kv.replica.Statuses;
+import io.canvass.kv.node.cluster.control.LocalView;
+import io.canvass.kv.node.replication.Alarms;
+import io.canvass.kv.node.replication.Statuses;
 import io.canvass.proto.etcd.AlarmMember;
 import io.canvass.proto.etcd.AlarmType;
 import io.canvass.proto.etcd.StatusResponse;

@@ -7,8 +7,8 @@ import java.util.stream.LongStream;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.etcd.EtcdNode;
-import io.canvass.kv.service.Repeat;
-import io.canvass.kv.service.Writes;
+import io.canvass.kv.node.service.Repeat;
+import io.canvass.kv.node.service.Writes;
 import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.proto.etcd.LeaseGrantRequest;
 import io.canvass.proto.etcd.LeaseGrantResponse;

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import io.canvass.kv.etcd.EtcdNode;
 import io.canvass.kv.etcd.call.Calls;
 import io.canvass.kv.etcd.call.Headers;
-import io.canvass.kv.service.Renewals.Renewed;
+import io.canvass.kv.node.service.Renewals.Renewed;
 import io.canvass.proto.etcd.LeaseKeepAliveRequest;
 import io.canvass.proto.etcd.LeaseKeepAliveResponse;
 import io.grpc.Status;

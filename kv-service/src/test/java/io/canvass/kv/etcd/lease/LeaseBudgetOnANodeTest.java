@@ -1,8 +1,8 @@
 package io.canvass.kv.etcd.lease;
 
-import io.canvass.kv.config.Capacity;
 import io.canvass.kv.etcd.EtcdNode;
-import io.canvass.kv.replica.LeaseLimit;
+import io.canvass.kv.node.config.Capacity;
+import io.canvass.kv.node.replication.LeaseLimit;
 import io.canvass.proto.etcd.LeaseGrantRequest;
 import io.canvass.proto.etcd.LeaseGrpc;
 import io.canvass.proto.etcd.LeaseRevokeRequest;

@@ -15,10 +15,10 @@ import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.etcd.EtcdNode;
-import io.canvass.kv.lease.QueueWatch;
-import io.canvass.kv.service.GuardedQueries;
-import io.canvass.kv.service.Repeat;
-import io.canvass.kv.service.Writes;
+import io.canvass.kv.node.lease.QueueWatch;
+import io.canvass.kv.node.service.GuardedQueries;
+import io.canvass.kv.node.service.Repeat;
+import io.canvass.kv.node.service.Writes;
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.RangeQuery;
 import io.canvass.proto.etcd.CampaignRequest;

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.canvass.kv.etcd.call.Backlog;
-import io.canvass.kv.tasks.ClientClock;
+import io.canvass.kv.node.support.tasks.ClientClock;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;

@@ -9,13 +9,13 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
-import io.canvass.kv.config.Capacity;
-import io.canvass.kv.config.EtcdCapacity;
 import io.canvass.kv.etcd.EtcdNode;
 import io.canvass.kv.etcd.RawHttp;
 import io.canvass.kv.etcd.server.Clients.Watcher;
 import io.canvass.kv.fuzz.EtcdFuzz;
 import io.canvass.kv.fuzz.Http2;
+import io.canvass.kv.node.config.Capacity;
+import io.canvass.kv.node.config.EtcdCapacity;
 import io.canvass.proto.etcd.KVGrpc;
 import io.canvass.proto.etcd.RangeRequest;
 import io.grpc.Status;

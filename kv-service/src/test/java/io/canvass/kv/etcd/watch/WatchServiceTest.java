@@ -12,11 +12,11 @@ import java.util.function.ToLongFunction;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.etcd.EtcdNode;
+import io.canvass.kv.node.watch.Delivery;
+import io.canvass.kv.node.watch.Hubs;
+import io.canvass.kv.node.watch.WatchHub;
 import io.canvass.kv.store.KvQueries.Change;
 import io.canvass.kv.store.KvStore;
-import io.canvass.kv.watch.Delivery;
-import io.canvass.kv.watch.Hubs;
-import io.canvass.kv.watch.WatchHub;
 import io.canvass.proto.etcd.CompactionRequest;
 import io.canvass.proto.etcd.DeleteRangeRequest;
 import io.canvass.proto.etcd.Event;

@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 
 import io.canvass.kv.api.ApiTest;
 import io.canvass.kv.api.Wire;
-import io.canvass.kv.replica.ReplicationException;
-import io.canvass.kv.replica.ReplicationException.Reason;
+import io.canvass.kv.node.replication.ReplicationException;
+import io.canvass.kv.node.replication.ReplicationException.Reason;
 import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Result;

@@ -9,7 +9,7 @@ import io.canvass.kv.api.LocalStore;
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
 import io.canvass.kv.http.json.KvJson;
-import io.canvass.kv.replica.Replication;
+import io.canvass.kv.node.replication.Replication;
 import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.Test;

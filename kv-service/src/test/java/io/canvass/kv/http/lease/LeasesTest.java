@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import com.google.protobuf.ByteString;
 import io.canvass.kv.api.ApiTest;
 import io.canvass.kv.api.Wire;
-import io.canvass.kv.replica.ReplicationException;
+import io.canvass.kv.node.replication.ReplicationException;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.LeaseGrant;
 import io.canvass.proto.kv.v1.Put;

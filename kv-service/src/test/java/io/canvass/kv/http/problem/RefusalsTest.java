@@ -1,6 +1,6 @@
 package io.canvass.kv.http.problem;
 
-import io.canvass.kv.service.Refusal;
+import io.canvass.kv.node.service.Refusal;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 

@@ -14,7 +14,7 @@ import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
-import io.canvass.kv.service.CommandLimits;
+import io.canvass.kv.node.service.CommandLimits;
 import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.Test;
 import org.springframework.mock.web.MockHttpServletRequest;

@@ -3,7 +3,7 @@ package io.canvass.kv.http.request;
 import java.time.Duration;
 
 import io.canvass.kv.http.problem.ProblemException;
-import io.canvass.kv.service.DurationText;
+import io.canvass.kv.node.service.DurationText;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

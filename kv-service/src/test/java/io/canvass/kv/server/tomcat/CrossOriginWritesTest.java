@@ -7,7 +7,7 @@ import io.canvass.kv.api.ApiTest;
 import io.canvass.kv.api.Rights;
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
-import io.canvass.kv.security.OriginRule;
+import io.canvass.kv.node.security.OriginRule;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

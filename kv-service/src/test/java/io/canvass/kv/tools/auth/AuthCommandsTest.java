@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 import io.canvass.kv.api.Rights;
-import io.canvass.kv.security.AuditLog;
+import io.canvass.kv.node.security.AuditLog;
 import io.canvass.kv.store.model.Commands;
 import io.canvass.kv.tools.SecuredNode;
 import io.canvass.kv.tools.cli.ExitStatus;

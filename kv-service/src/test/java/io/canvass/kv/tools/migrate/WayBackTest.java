@@ -17,12 +17,12 @@ import java.util.stream.Stream;
 
 import io.canvass.kv.CanvassApplication;
 import io.canvass.kv.Shell;
-import io.canvass.kv.backup.Copies;
-import io.canvass.kv.config.DataPaths;
-import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.etcd.EtcdNode;
 import io.canvass.kv.etcd.RawHttp;
 import io.canvass.kv.etcd.RealEtcd;
+import io.canvass.kv.node.config.DataPaths;
+import io.canvass.kv.node.config.KvProperties;
+import io.canvass.kv.node.maintenance.backup.Copies;
 import io.canvass.kv.tools.Kvctl;
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.proto.etcd.CompactionRequest;

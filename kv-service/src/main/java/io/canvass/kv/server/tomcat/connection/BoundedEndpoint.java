@@ -18,10 +18,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-import io.canvass.kv.config.TcpKeepAlive;
 import io.canvass.kv.http.error.ProblemReplies;
-import io.canvass.kv.tasks.ClientClock;
-import io.canvass.kv.tasks.GuardedScheduler;
+import io.canvass.kv.node.config.TcpKeepAlive;
+import io.canvass.kv.node.support.tasks.ClientClock;
+import io.canvass.kv.node.support.tasks.GuardedScheduler;
 import jdk.management.VirtualThreadSchedulerMXBean;
 import org.apache.catalina.connector.Request;
 import org.apache.coyote.Processor;

@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 
-import io.canvass.kv.config.Capacity;
-import io.canvass.kv.service.Admitted;
+import io.canvass.kv.node.config.Capacity;
+import io.canvass.kv.node.service.Admitted;
 import jakarta.servlet.AsyncContext;
 import jakarta.servlet.ServletRequest;
 import jakarta.servlet.ServletResponse;

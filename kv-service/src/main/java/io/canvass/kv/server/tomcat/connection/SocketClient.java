@@ -8,8 +8,8 @@ import java.time.Duration;
 
 import io.canvass.kv.http.request.ClientConnection;
 import io.canvass.kv.http.request.Parking;
-import io.canvass.kv.service.Admitted;
-import io.canvass.kv.tasks.ClientClock;
+import io.canvass.kv.node.service.Admitted;
+import io.canvass.kv.node.support.tasks.ClientClock;
 import jakarta.servlet.http.HttpServletRequest;
 import org.apache.catalina.connector.Request;
 import org.apache.tomcat.util.net.NioEndpoint;

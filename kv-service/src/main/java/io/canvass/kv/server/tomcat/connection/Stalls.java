@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 
-import io.canvass.kv.service.Admitted;
-import io.canvass.kv.service.Refusal;
+import io.canvass.kv.node.service.Admitted;
+import io.canvass.kv.node.service.Refusal;
 
 /**
  * Limits the memory that clients hold by being slow: incomplete headers, and output that they have not taken. A refusal could

@@ -9,7 +9,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
 import io.canvass.kv.http.request.ClientConnection;
-import io.canvass.kv.service.Admitted;
+import io.canvass.kv.node.service.Admitted;
 import jakarta.servlet.RequestDispatcher;
 import jakarta.servlet.ServletInputStream;
 import jakarta.servlet.http.HttpServletRequest;

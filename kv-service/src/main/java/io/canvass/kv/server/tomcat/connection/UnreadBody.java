@@ -2,7 +2,7 @@ package io.canvass.kv.server.tomcat.connection;
 
 import java.io.IOException;
 
-import io.canvass.kv.tasks.ClientClock;
+import io.canvass.kv.node.support.tasks.ClientClock;
 import org.apache.tomcat.util.net.SocketWrapperBase;
 
 /** The rest of a request body that arrives after its response. Discarding it needs no waiting thread and no buffer. */

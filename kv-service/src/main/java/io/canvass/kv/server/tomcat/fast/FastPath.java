@@ -6,8 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
-import io.canvass.kv.security.HostRule;
-import io.canvass.kv.tracing.Spans;
+import io.canvass.kv.node.security.HostRule;
+import io.canvass.kv.node.support.tracing.Spans;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.apache.catalina.Context;

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-import io.canvass.kv.security.HostRule;
+import io.canvass.kv.node.security.HostRule;
 import io.canvass.kv.server.tomcat.connection.BoundedEndpoint;
 import io.canvass.kv.server.tomcat.connection.Connection;
 import io.canvass.kv.server.tomcat.connection.SocketCloser;

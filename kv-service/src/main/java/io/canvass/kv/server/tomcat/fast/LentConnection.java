@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.canvass.kv.http.request.PendingReply;
 import io.canvass.kv.http.request.RequestIds;
-import io.canvass.kv.logging.RequestScope;
+import io.canvass.kv.node.support.logging.RequestScope;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.Objects;
 
 import io.canvass.kv.http.request.RequestIds;
-import io.canvass.kv.logging.RequestScope;
+import io.canvass.kv.node.support.logging.RequestScope;
 import io.canvass.kv.server.tomcat.connection.Connection;
 import org.apache.tomcat.util.net.SocketWrapperBase;
 import org.jspecify.annotations.Nullable;

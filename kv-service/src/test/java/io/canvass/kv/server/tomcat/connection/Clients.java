@@ -16,9 +16,9 @@ import javax.net.ssl.TrustManager;
 
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
-import io.canvass.kv.config.Capacity;
-import io.canvass.kv.config.KvProperties;
-import io.canvass.kv.config.Resources;
+import io.canvass.kv.node.config.Capacity;
+import io.canvass.kv.node.config.KvProperties;
+import io.canvass.kv.node.config.Resources;
 import io.canvass.raft.transport.TestAuthority;
 import io.micrometer.core.instrument.MeterRegistry;
 

@@ -15,9 +15,9 @@ import java.util.concurrent.CompletableFuture;
 
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
-import io.canvass.kv.config.Capacity;
-import io.canvass.kv.config.Resources;
-import io.canvass.kv.server.BusyCarriers;
+import io.canvass.kv.node.config.Capacity;
+import io.canvass.kv.node.config.Resources;
+import io.canvass.kv.node.support.tasks.BusyCarriers;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;

@@ -22,10 +22,10 @@ import javax.management.ObjectName;
 
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
-import io.canvass.kv.config.Capacity;
-import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.fuzz.Http2;
 import io.canvass.kv.http.request.ClientConnection;
+import io.canvass.kv.node.config.Capacity;
+import io.canvass.kv.node.config.KvProperties;
 import io.micrometer.core.instrument.MeterRegistry;
 import jakarta.servlet.Filter;
 import jakarta.servlet.http.HttpServletRequest;

@@ -1,7 +1,7 @@
 package io.canvass.kv.server.tomcat.connection;
 
 import io.canvass.kv.api.ApiTest;
-import io.canvass.kv.server.BusyCarriers;
+import io.canvass.kv.node.support.tasks.BusyCarriers;
 import io.canvass.kv.server.tomcat.fast.FastPath;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

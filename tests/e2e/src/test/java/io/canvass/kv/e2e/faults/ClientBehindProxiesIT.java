@@ -14,7 +14,7 @@ import io.canvass.kv.e2e.harness.LocalNode;
 import io.canvass.kv.e2e.harness.Secured;
 import io.canvass.kv.e2e.harness.SharedCluster;
 import io.canvass.kv.e2e.harness.Tempo;
-import io.canvass.kv.files.Programs;
+import io.canvass.kv.node.support.files.Programs;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -71,7 +71,7 @@ class OutOfMemoryIT {
         private Hog() {}
 
         public static void main(String[] args) throws ReflectiveOperationException {
-            Class.forName("io.canvass.launch.Launcher").getMethod("main", String[].class)
+            Class.forName("io.canvass.kv.launch.Launcher").getMethod("main", String[].class)
                     .invoke(null, (Object) new String[] {args[1], args[2]});
             System.out.println("The node has started");
             boolean heap = args[0].equals("heap");

@@ -18,12 +18,12 @@ import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import io.canvass.kv.config.ClusterPlan;
-import io.canvass.kv.config.DataPaths;
 import io.canvass.kv.e2e.harness.Http;
 import io.canvass.kv.e2e.harness.LocalCluster;
 import io.canvass.kv.e2e.harness.LocalNode;
 import io.canvass.kv.e2e.harness.RecordingDisk;
+import io.canvass.kv.node.config.ClusterPlan;
+import io.canvass.kv.node.config.DataPaths;
 import io.canvass.kv.store.KvStore;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.storage.Formation;

@@ -12,13 +12,13 @@ import java.util.stream.Stream;
 
 import com.sun.net.httpserver.HttpExchange;
 import io.canvass.kv.Shell;
-import io.canvass.kv.backup.archive.ForwardProxy;
 import io.canvass.kv.e2e.harness.Http;
 import io.canvass.kv.e2e.harness.LocalCluster;
 import io.canvass.kv.e2e.harness.LocalNode;
 import io.canvass.kv.e2e.harness.Repository;
 import io.canvass.kv.e2e.harness.Secured;
-import io.canvass.kv.security.TestIssuer;
+import io.canvass.kv.node.maintenance.backup.archive.ForwardProxy;
+import io.canvass.kv.node.security.TestIssuer;
 import io.canvass.raft.transport.Ports;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.MethodOrderer;

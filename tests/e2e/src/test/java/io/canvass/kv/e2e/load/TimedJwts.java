@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import io.canvass.kv.e2e.harness.LocalCluster;
 import io.canvass.kv.e2e.harness.Repository;
 import io.canvass.kv.e2e.harness.Secured;
-import io.canvass.kv.security.TestIssuer;
+import io.canvass.kv.node.security.TestIssuer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

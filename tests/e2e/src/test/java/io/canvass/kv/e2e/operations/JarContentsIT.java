@@ -40,7 +40,7 @@ class JarContentsIT {
         try (ZipFile jar = new ZipFile(Repository.jar().toFile())) {
             assertThat(text(jar, "META-INF/LICENSE")).contains("Apache License");
             assertThat(libraries(jar, "canvass-"))
-                    .hasSize(4)
+                    .hasSize(7)
                     .allSatisfy(name -> assertThat(filesIn(jar, name)).contains("META-INF/LICENSE"));
         }
     }

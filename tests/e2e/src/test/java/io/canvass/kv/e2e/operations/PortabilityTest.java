@@ -39,7 +39,8 @@ class PortabilityTest {
 
     @Test
     void theFlagsOfANodeStandInOneFile() throws IOException {
-        Map<String, String> copies = files("Dockerfile", "bin", "distribution", "docker", "docs", "helm", "kv-service/src/main/java");
+        Map<String, String> copies = files("Dockerfile", "bin", "distribution", "docker", "docs", "helm",
+                "kv-store/src/main/java", "kv-node/src/main/java", "kvctl/src/main/java", "kv-service/src/main/java");
         copies.values().removeIf(text -> !text.contains("MaxInlineLevel=8") && !text.contains("ProfileDelayFactor"));
         assertThat(copies.keySet()).containsExactly("distribution/jvm.options");
     }

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import io.canvass.kv.Shell;
 import io.canvass.kv.e2e.harness.LocalNode;
 import io.canvass.kv.e2e.harness.Repository;
-import io.canvass.kv.security.TestIssuer;
+import io.canvass.kv.node.security.TestIssuer;
 import io.canvass.raft.transport.Ports;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;

@@ -13,14 +13,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.canvass.kv.Shell;
-import io.canvass.kv.backup.archive.Age;
-import io.canvass.kv.backup.archive.SeaweedFs;
 import io.canvass.kv.e2e.harness.Http;
 import io.canvass.kv.e2e.harness.Kvctl;
 import io.canvass.kv.e2e.harness.LocalCluster;
 import io.canvass.kv.e2e.harness.LocalNode;
 import io.canvass.kv.e2e.harness.Repository;
 import io.canvass.kv.e2e.harness.Secured;
+import io.canvass.kv.node.maintenance.backup.archive.Age;
+import io.canvass.kv.node.maintenance.backup.archive.SeaweedFs;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;

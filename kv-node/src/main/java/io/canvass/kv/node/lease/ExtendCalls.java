@@ -1,0 +1,134 @@
+package io.canvass.kv.node.lease;
+
+import java.util.Queue;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import com.google.protobuf.ByteString;
+import io.canvass.kv.node.replication.PeerAccess;
+import io.canvass.kv.node.replication.Uuids;
+import io.canvass.proto.kv.v1.Command;
+import io.canvass.proto.kv.v1.ExtendRequest;
+import io.canvass.proto.kv.v1.ExtendResponse;
+import io.canvass.proto.kv.v1.LeasesGrpc;
+import io.canvass.raft.runtime.Leadership;
+import io.grpc.Channel;
+import io.grpc.Status;
+import io.grpc.SynchronizationContext;
+import io.grpc.stub.StreamObserver;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Asks the leader's {@link LeaseService} to restart TTLs. It keeps one stream for each epoch, because a gRPC call for
+ * each request would cost more than the rest of the renewal. A request that fails or is not sent counts as declined.
+ *
+ * <p>Thread-safe without a lock, for which the peer port's thread would have to wait behind virtual threads.
+ */
+final class ExtendCalls implements LeaseRenewer.RemoteLeader {
+    /** Limits the memory for requests to a paused leader. A leader that is only busy must not reach it. */
+    private static final int MAX_OPEN_BYTES = 4 << 20;
+
+    /** The objects of a request that waits for its answer, roughly. */
+    private static final int OVERHEAD_BYTES = 1000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(ExtendCalls.class);
+    private static final ExtendResponse DECLINED = ExtendResponse.getDefaultInstance();
+
+    private final PeerAccess peers;
+    private final ByteString clusterId;
+
+    /** Runs a task at once, or leaves it to the thread that is running one. */
+    private final Executor serial = new SynchronizationContext((_, bug) -> LOG.error("Renewing leases failed", bug));
+    // Only its tasks use these fields.
+    private long epoch;
+    private @Nullable Connection current;
+
+    ExtendCalls(PeerAccess peers, UUID clusterId) {
+        this.peers = peers;
+        this.clusterId = Uuids.bytes(clusterId);
+    }
+
+    @Override
+    public CompletableFuture<ExtendResponse> extend(Leadership leadership, Command command) {
+        ExtendRequest request =
+                ExtendRequest.newBuilder().setClusterId(clusterId).setCommand(command.toByteString()).build();
+        CompletableFuture<ExtendResponse> answer = new CompletableFuture<>();
+        int bytes = OVERHEAD_BYTES + command.getSerializedSize();
+        serial.execute(() -> {
+            Connection connection = connectionTo(leadership);
+            if (connection == null || connection.openBytes.get() + bytes > MAX_OPEN_BYTES) {
+                answer.complete(DECLINED);
+            } else {
+                connection.openBytes.addAndGet(bytes);
+                connection.unanswered.add(new Open(answer, bytes));
+                connection.requests.onNext(request);
+            }
+        });
+        return answer;
+    }
+
+    private @Nullable Connection connectionTo(Leadership leadership) {
+        if (leadership.epoch() < epoch) {
+            return null;
+        }
+        if (current != null && leadership.epoch() > epoch) {
+            current.requests.onError(Status.CANCELLED.withDescription("The leader has changed").asException());
+            current = null;
+        }
+        epoch = leadership.epoch();
+        if (current == null) {
+            try {
+                current = new Connection(peers.channelTo(leadership.leader().nodeId()));
+            } catch (IllegalArgumentException _) {
+                // The leader is not a known member.
+            }
+        }
+        return current;
+    }
+
+    private record Open(CompletableFuture<ExtendResponse> answer, int bytes) {}
+
+    /** One gRPC stream. Answers have no ID, so nothing but an answer or the stream's end may remove a request. */
+    private final class Connection implements StreamObserver<ExtendResponse> {
+        private final Queue<Open> unanswered = new ConcurrentLinkedQueue<>();
+        private final AtomicInteger openBytes = new AtomicInteger();
+        private final StreamObserver<ExtendRequest> requests;
+
+        Connection(Channel leader) {
+            requests = LeasesGrpc.newStub(leader).extendEach(this);
+        }
+
+        @Override
+        public void onNext(ExtendResponse response) {
+            Open oldest = unanswered.remove();
+            openBytes.addAndGet(-oldest.bytes());
+            oldest.answer().complete(response);
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            ended();
+        }
+
+        @Override
+        public void onCompleted() {
+            ended();
+        }
+
+        private void ended() {
+            serial.execute(() -> {
+                if (equals(current)) {
+                    current = null;
+                }
+                while (!unanswered.isEmpty()) {
+                    unanswered.remove().answer().complete(DECLINED);
+                }
+            });
+        }
+    }
+}

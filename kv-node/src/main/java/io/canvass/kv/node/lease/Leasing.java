@@ -1,0 +1,70 @@
+package io.canvass.kv.node.lease;
+
+import java.util.Collections;
+import java.util.List;
+
+import io.canvass.kv.node.config.KvProperties;
+import io.canvass.kv.node.replication.Forwarding;
+import io.canvass.kv.node.replication.SpaceGuard;
+import io.canvass.kv.node.replication.UnloggedRenewals;
+import io.canvass.kv.node.replication.startup.Replica;
+import io.canvass.kv.node.support.tasks.GuardedScheduler;
+import io.canvass.kv.store.KvStore;
+import io.canvass.raft.runtime.Host;
+
+/** The parts that time, renew and expire leases. */
+public final class Leasing {
+    private final Host host;
+    private final LeaseTimes times;
+    private final LeaseService service;
+
+    public Leasing(Host host) {
+        this.host = host;
+        times = new LeaseTimes(host::nanoTime);
+        service = new LeaseService(times);
+    }
+
+    public LeaseTimes times() {
+        return times;
+    }
+
+    /** For the peer port. */
+    public LeaseService service() {
+        return service;
+    }
+
+    /** Called once, before any entry is applied. */
+    public void follow(KvStore store) {
+        times.attach(store);
+    }
+
+    public LeaseDeadlines deadlines(Replica replica) {
+        return new LeaderLeaseDeadlines(times, replica, replica, replica.status().clusterId());
+    }
+
+    public UnloggedRenewals renewer(Replica replica) {
+        ExtendCalls calls = new ExtendCalls(replica, replica.status().clusterId());
+        return new LeaseRenewer(times, replica, calls);
+    }
+
+    /** Answers other nodes, and expires leases until the result is closed. */
+    public AutoCloseable start(
+            Replica replica, Forwarding forwarding, SpaceGuard space, KvProperties settings, ExpiryListener listener) {
+        service.attach(replica.status().clusterId(), replica);
+        GuardedScheduler thread = new GuardedScheduler(host, "kv-leases");
+        LeaseExpirer expirer = new LeaseExpirer(
+                replica,
+                times,
+                () -> times.reached().appliedEpoch(),
+                () -> new LeaseExpirer.Progress(
+                        Collections.max(List.of(replica.node().stalledFor(), forwarding.service().stalledFor())),
+                        replica.node().unreachedFor(),
+                        space.ownShortage().isPresent()),
+                new LeaseExpirer.Timing(
+                        settings.lease().tick(), settings.raft().electionTimeout(), host::currentTimeMillis),
+                listener,
+                thread);
+        expirer.start(thread);
+        return expirer;
+    }
+}

@@ -1,0 +1,121 @@
+package io.canvass.kv.node.lease;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
+
+import io.canvass.kv.node.security.Caller;
+import io.canvass.kv.node.security.SharedBudget;
+import io.canvass.kv.store.LeaseChange;
+import io.canvass.kv.store.StoreObserver;
+import io.canvass.kv.store.model.StoreState;
+
+/**
+ * Wakes a request that waits for a lock or election when its ticket reaches the front or is removed. The request must then
+ * read the queue itself. Thread-safe.
+ */
+public final class QueueWatch implements StoreObserver {
+    private final Duration maxWait;
+    private final Map<Long, Set<Waiter>> byToken = new ConcurrentHashMap<>();
+    private final SharedBudget places;
+
+    /**
+     * @param maxWait the longest time that a request may wait
+     * @param maxWaiting maximum number of waiting requests
+     */
+    public QueueWatch(Duration maxWait, int maxWaiting) {
+        this.maxWait = maxWait;
+        this.places = new SharedBudget(maxWaiting);
+    }
+
+    public Duration maxWait() {
+        return maxWait;
+    }
+
+    public int maxWaiting() {
+        return places.limit();
+    }
+
+    public int count() {
+        return places.used();
+    }
+
+    /** Counts a waiter of the current caller, or returns empty if there are too many. Close the result when done. */
+    public Optional<Waiter> enter() {
+        Caller caller = SharedBudget.currentCaller();
+        return places.tryTake(caller, 1) ? Optional.of(new Waiter(caller)) : Optional.empty();
+    }
+
+    @Override
+    public boolean hasWaiters() {
+        return count() > 0;
+    }
+
+    @Override
+    public void applied(StoreState state, List<LeaseChange> leaseChanges) {
+        // Queue changes arrive through ticketsChanged.
+    }
+
+    @Override
+    public void ticketsChanged(List<Long> tokens) {
+        tokens.forEach(token -> byToken.getOrDefault(token, Set.of()).forEach(Waiter::wake));
+    }
+
+    @Override
+    public void installed(StoreState state) {
+        byToken.values().forEach(all -> all.forEach(Waiter::wake));
+    }
+
+    /** One waiting request. A client's retry can wait for the same ticket as its first attempt. */
+    public final class Waiter implements AutoCloseable {
+        private final Caller caller;
+        private volatile Runnable wakeup = () -> {};
+        /** 0 before the request has a ticket. */
+        private long token;
+
+        private Waiter(Caller caller) {
+            this.caller = caller;
+        }
+
+        /**
+         * Waits for changes to this ticket. Read the queue after this call, so that no change is missed.
+         *
+         * @param action runs on the apply thread, and must not block
+         */
+        public void follow(long ticket, Runnable action) {
+            if (ticket == token) {
+                return;
+            }
+            unfollow();
+            wakeup = action;
+            token = ticket;
+            byToken.compute(ticket, (_, others) -> {
+                Set<Waiter> all = others == null ? new CopyOnWriteArraySet<>() : others;
+                all.add(this);
+                return all;
+            });
+        }
+
+        private void wake() {
+            wakeup.run();
+        }
+
+        private void unfollow() {
+            byToken.computeIfPresent(token, (_, all) -> {
+                all.remove(this);
+                return all.isEmpty() ? null : all;
+            });
+        }
+
+        /** Call this once. */
+        @Override
+        public void close() {
+            unfollow();
+            places.release(caller, 1);
+        }
+    }
+}

@@ -1,0 +1,32 @@
+package io.canvass.kv.node.replication;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+import io.canvass.proto.kv.v1.Command;
+
+/** Records when the leader receives keep-alives, because a TTL starts at that time. Thread-safe. */
+public interface KeepAlives {
+    /** Records nothing. */
+    KeepAlives NONE = new KeepAlives() {
+        @Override
+        public boolean concern(Command command) {
+            return false;
+        }
+
+        @Override
+        public <T> CompletableFuture<T> during(Command command, Supplier<CompletableFuture<T>> proposal) {
+            return proposal.get();
+        }
+    };
+
+    /** Whether a command may keep a lease alive. */
+    boolean concern(Command command);
+
+    /**
+     * Records the command's arrival and proposes it.
+     *
+     * @param proposal must not throw
+     */
+    <T> CompletableFuture<T> during(Command command, Supplier<CompletableFuture<T>> proposal);
+}

@@ -1,0 +1,5 @@
+/** Loading, reloading and expiry monitoring of this node's certificates. */
+@NullMarked
+package io.canvass.kv.node.security.tls;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,256 @@
+package io.canvass.kv.node.service;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+
+import io.canvass.kv.node.config.KvProperties;
+import io.canvass.kv.node.replication.Replication;
+import io.canvass.kv.node.replication.ReplicationException;
+import io.canvass.kv.node.replication.ReplicationException.Reason;
+import io.canvass.kv.node.security.DeniedException.Why;
+import io.canvass.kv.node.security.Security;
+import io.canvass.kv.node.service.ClusterRefusals.Attempt;
+import io.canvass.kv.node.support.tasks.GuardedScheduler;
+import io.canvass.kv.store.model.ApplyLimits;
+import io.canvass.proto.kv.v1.Command;
+import io.canvass.proto.kv.v1.LeaseKeepAlives;
+import io.canvass.proto.kv.v1.Refused;
+import io.canvass.proto.kv.v1.Result;
+
+/**
+ * Renews leases in batches. Each principal has a few batches in flight, and the renewals that find them all busy share
+ * the next one. A renewal never joins a batch that was already sent, because its TTL must start after its arrival.
+ * Batches may overtake each other, which is safe because no renewal brings a deadline forward. Thread-safe.
+ */
+public final class Renewals {
+    public static final int PER_BATCH = ApplyLimits.MAX_RENEWED_LEASES;
+
+    static final int MAX_WAITING = 100_000;
+
+    /** For each principal. With more, a busy node's batches would be small, and each costs a read. */
+    static final int MAX_BATCHES = 4;
+
+    private static final long RETRY_NANOS = Duration.ofMillis(100).toNanos();
+
+    /** Renewing twice is harmless, and giving up at a change of leader could cost the client its lease. */
+    private static final Set<Reason> RETRIED = Set.of(Reason.OUTCOME_UNKNOWN, Reason.NO_QUORUM, Reason.OVERLOADED);
+
+    private final Replication replication;
+    private final Security security;
+    private final GuardedScheduler timers;
+    private final Duration timeout;
+    private final AtomicInteger unanswered = new AtomicInteger();
+
+    /** The principals that have a batch in flight, or wait to repeat one. Guarded by this. */
+    private final Map<Command, Lane> lanes = new HashMap<>();
+
+    /**
+     * @param revision the store's revision at the renewal; 0 for the ID 0, which no lease has
+     * @param ttlMillis 0 if the caller has no such lease
+     */
+    public record Renewed(long revision, long ttlMillis) {}
+
+    private record Renewal(long lease, long deadlineNanos, CompletableFuture<Renewed> answer, Executor thread) {}
+
+    /** The fields are guarded by the enclosing instance. */
+    private static final class Lane {
+        /** A command without leases, which says who renews them. */
+        final Command principal;
+
+        final Deque<Renewal> waiting = new ArrayDeque<>();
+
+        /** The batches in flight, and the failed ones whose pause has not ended. */
+        int batches;
+
+        Lane(Command principal) {
+            this.principal = principal;
+        }
+    }
+
+    public Renewals(Replication replication, Security security, GuardedScheduler timers, KvProperties settings) {
+        this.replication = replication;
+        this.security = security;
+        this.timers = timers;
+        this.timeout = settings.request().timeout();
+    }
+
+    /**
+     * Starts to renew leases for the current request. Does not block.
+     *
+     * @param thread completes the futures of each batch that begins with one of these leases
+     * @return a future for each ID, which fails with a {@link Refusal} if the request timeout passes without a renewal
+     * @throws Refusal if too many renewals are waiting
+     */
+    public List<CompletableFuture<Renewed>> renew(List<Long> leases, Executor thread) {
+        Command principal = security.onBehalf(command(List.of()));
+        if (unanswered.get() + leases.size() > MAX_WAITING) {
+            throw Budgets.overloaded(MAX_WAITING + " lease renewals are waiting on this node", "lease renewals", MAX_WAITING);
+        }
+        // The leases run while the request waits for its next step.
+        Admitted.current().ifPresent(Admitted::markUrgent);
+        long deadlineNanos = timers.host().nanoTime() + timeout.toNanos();
+        List<CompletableFuture<Renewed>> answers = new ArrayList<>(leases.size());
+        List<Renewal> renewals = new ArrayList<>(leases.size());
+        for (long lease : leases) {
+            if (lease == 0) {
+                answers.add(CompletableFuture.completedFuture(new Renewed(0, 0)));
+            } else {
+                answers.add(new CompletableFuture<>());
+                renewals.add(new Renewal(lease, deadlineNanos, answers.getLast(), thread));
+            }
+        }
+        unanswered.addAndGet(renewals.size());
+        enqueue(principal, renewals);
+        return answers;
+    }
+
+    /** Like {@link #renew} for one lease. Getting the result also audits a denial by the state machine. */
+    public Pending<Renewed> begin(long lease, Executor thread) {
+        CompletableFuture<Renewed> answer = renew(List.of(lease), thread).getFirst();
+        return new Pending<>(answer, () -> {
+            try {
+                return Pending.join(answer);
+            } catch (Refusal e) {
+                throw switch (e.kind()) {
+                    case FORBIDDEN -> security.deny(Why.FORBIDDEN, e.detail());
+                    case UNAUTHENTICATED -> security.deny(Why.UNAUTHENTICATED, e.detail());
+                    default -> e;
+                };
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw Refusal.unknown("This node stopped while it waited for the renewal.", Repeat.SAFE);
+            }
+        });
+    }
+
+    private void enqueue(Command principal, List<Renewal> renewals) {
+        Lane lane;
+        List<List<Renewal>> batches;
+        synchronized (this) {
+            lane = lanes.computeIfAbsent(principal, Lane::new);
+            lane.waiting.addAll(renewals);
+            batches = take(lane);
+        }
+        batches.forEach(batch -> send(lane, batch));
+    }
+
+    /** Returns the batches that may be sent now, and ends an idle lane. Call it with the lock. */
+    private List<List<Renewal>> take(Lane lane) {
+        List<List<Renewal>> batches = new ArrayList<>(1);
+        while (lane.batches < MAX_BATCHES && !lane.waiting.isEmpty()) {
+            List<Renewal> batch = new ArrayList<>();
+            while (batch.size() < PER_BATCH && !lane.waiting.isEmpty()) {
+                batch.add(lane.waiting.remove());
+            }
+            batches.add(batch);
+            lane.batches++;
+        }
+        if (lane.batches == 0) {
+            lanes.remove(lane.principal);
+        }
+        return batches;
+    }
+
+    private void send(Lane lane, List<Renewal> batch) {
+        Map<Long, Integer> positions = new LinkedHashMap<>();
+        long now = timers.host().nanoTime();
+        long leftNanos = Long.MAX_VALUE;
+        for (Renewal renewal : batch) {
+            positions.putIfAbsent(renewal.lease(), positions.size());
+            leftNanos = Math.min(leftNanos, Math.max(renewal.deadlineNanos() - now, RETRY_NANOS));
+        }
+        Command.Builder command = command(positions.keySet()).toBuilder().mergeFrom(lane.principal);
+        // The result arrives on a replica thread, which must not send the responses.
+        CompletableFuture<?> _ = propose(command.build(), Duration.ofNanos(leftNanos)).whenCompleteAsync((result, failure) -> {
+            if (failure == null) {
+                answered(lane, batch, positions, result);
+            } else {
+                failed(lane, batch, failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure);
+            }
+        }, batch.getFirst().thread());
+    }
+
+    private CompletableFuture<Result> propose(Command command, Duration within) {
+        try {
+            return replication.write(command, within);
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private void answered(Lane lane, List<Renewal> batch, Map<Long, Integer> positions, Result result) {
+        // Before the answers, so that a client's next renewal finds the lane free.
+        proceed(lane);
+        if (!result.hasLeasesRenewed()) {
+            // The command is valid, so either a migration is running or the principal has lost its right.
+            Refused refused = result.getRefused();
+            boolean migrating = refused.getReason() == Refused.Reason.MIGRATING;
+            Refusal.Kind denial = refused.getLoginEnded() ? Refusal.Kind.UNAUTHENTICATED : Refusal.Kind.FORBIDDEN;
+            fail(batch, Refusal.of(migrating ? Refusal.Kind.MIGRATING : denial, refused.getDetail()));
+            return;
+        }
+        unanswered.addAndGet(-batch.size());
+        for (Renewal renewal : batch) {
+            long ttlMillis = result.getLeasesRenewed().getTtlMillis(positions.getOrDefault(renewal.lease(), -1));
+            if (ttlMillis == 0 && result.getLeasesRenewed().getForbiddenList().contains(renewal.lease())) {
+                renewal.answer().completeExceptionally(Refusal.of(Refusal.Kind.FORBIDDEN, "The principal may not renew this lease."));
+            } else {
+                renewal.answer().complete(new Renewed(result.getRevision(), ttlMillis));
+            }
+        }
+    }
+
+    private void failed(Lane lane, List<Renewal> batch, Throwable failure) {
+        boolean retried = failure instanceof ReplicationException known && RETRIED.contains(known.reason());
+        List<Renewal> over = new ArrayList<>();
+        synchronized (this) {
+            if (retried) {
+                batch.reversed().forEach(lane.waiting::addFirst);
+            } else {
+                over.addAll(batch);
+            }
+            long now = timers.host().nanoTime();
+            // Batches fail in any order, so the oldest renewal need not be the first.
+            Predicate<Renewal> expired = renewal -> renewal.deadlineNanos() - now <= 0;
+            lane.waiting.stream().filter(expired).forEach(over::add);
+            lane.waiting.removeIf(expired);
+        }
+        // A failure that is reported at once must not spin.
+        Future<?> _ = timers.after(RETRY_NANOS, () -> timers.host().execute(() -> proceed(lane)));
+        fail(over, failure instanceof ReplicationException known
+                ? ClusterRefusals.explained(Attempt.REPEATABLE_WRITE, known, replication, timeout)
+                : failure);
+    }
+
+    private void fail(List<Renewal> renewals, Throwable failure) {
+        unanswered.addAndGet(-renewals.size());
+        renewals.forEach(renewal -> renewal.answer().completeExceptionally(failure));
+    }
+
+    /** Called once for each batch that was sent. */
+    private void proceed(Lane lane) {
+        List<List<Renewal>> batches;
+        synchronized (this) {
+            lane.batches--;
+            batches = take(lane);
+        }
+        batches.forEach(batch -> send(lane, batch));
+    }
+
+    private static Command command(Iterable<Long> leases) {
+        return Command.newBuilder().setLeaseKeepAlives(LeaseKeepAlives.newBuilder().addAllLease(leases)).build();
+    }
+}

@@ -1,0 +1,248 @@
+package io.canvass.kv.node.lease;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+
+import io.canvass.kv.node.lease.LeaseExpirer.Progress;
+import io.canvass.kv.node.replication.FakeRaft;
+import io.canvass.kv.node.replication.Statuses;
+import io.canvass.kv.store.LeaseChange;
+import io.canvass.kv.store.model.Commands;
+import io.canvass.proto.kv.v1.Command;
+import io.canvass.proto.kv.v1.DueLease;
+import io.canvass.proto.kv.v1.LeaseKeepAlives;
+import io.canvass.proto.kv.v1.Result;
+import io.canvass.raft.core.Configuration;
+import io.canvass.raft.core.Configuration.Member;
+import io.canvass.raft.core.Configuration.Promotion;
+import io.canvass.raft.runtime.Applied;
+import io.canvass.raft.runtime.RaftException;
+
+/**
+ * One seeded run of the real {@link LeaseExpirer} and {@link LeaseTimes} under a fault. The log, the store and a follower are models.
+ * The follower has one entry of renewals in flight, and each client waits for its answer. Every appended entry commits, if necessary
+ * under the next leader. Times are in milliseconds.
+ */
+final class StallRun {
+    enum Fault {
+        NONE(300),
+        /** Syncs or the applier hang for up to 12 s. */
+        ONE_STALL(25_000),
+        REPEATED_STALLS(24_000),
+        /** Every entry takes up to a second, permanently. */
+        SLOW_DISKS(6_500),
+        /** The follower's renewals do not arrive, and the leader learns that up to 2 s later. */
+        UNREACHABLE(19_000),
+        /** Another follower permanently reports that its calls fail. */
+        FOLLOWER_CUT_OFF(18_500),
+        /** The leader refuses all proposals, as in a transfer that fails. */
+        REFUSING(16_000),
+        /** The leader refuses renewals before it proposes them, as it does for locks. */
+        DISK_FULL(16_000);
+
+        private final long maxLateness;
+
+        Fault(long maxLateness) {
+            this.maxLateness = maxLateness;
+        }
+    }
+
+    private static final long STEP = 20;
+    private static final long TICK = 100;
+    private static final long TIMEOUT = 1_000;
+    private static final long TTL = 5_000;
+    private static final long INTERVAL = 1_700;
+    private static final int PER_ENTRY = 10;
+
+    private record Appended(long at, Command command, CompletableFuture<Applied<Result>> answer) {}
+
+    private static final class Lease {
+        long renewals;
+        long renewAt;
+        long abandonAt;
+        long deadline;
+        boolean ended;
+    }
+
+    private final SplittableRandom random;
+    private final Fault fault;
+    private final FakeRaft raft = new FakeRaft(leader(1).get());
+    private final LeaseTimes times = new LeaseTimes(this::nanos);
+    private final LeaseExpirer expirer;
+    private final List<Lease> leases = new ArrayList<>();
+    private final Deque<Appended> log = new ArrayDeque<>();
+    private final Deque<Long> waiting = new ArrayDeque<>();
+    private final List<String> violations = new ArrayList<>();
+    private final long latency;
+    private final long reportDelay;
+    private final long handoverAt;
+    private CompletableFuture<Applied<Result>> nextExpiry = raft.answersLater();
+    private int expiries;
+    private long now;
+    private long epoch = 1;
+    private long faultFrom;
+    private long faultUntil;
+    private long sendAt;
+
+    /** @param seen changes what the expirer learns, to inject a fault */
+    StallRun(long seed, Fault fault, UnaryOperator<Progress> seen) {
+        this.fault = fault;
+        random = new SplittableRandom(seed);
+        faultFrom = random.nextLong(7_000, 10_000);
+        faultUntil = fault == Fault.FOLLOWER_CUT_OFF ? Long.MAX_VALUE : faultFrom + length();
+        latency = fault == Fault.SLOW_DISKS ? random.nextLong(1_000) : STEP;
+        reportDelay = random.nextLong(2_000);
+        handoverAt = random.nextInt(3) == 0 ? faultUntil : Long.MAX_VALUE;
+        LeaseExpirer.Timing timing = new LeaseExpirer.Timing(Duration.ofMillis(TICK), Duration.ofMillis(TIMEOUT), () -> 1);
+        expirer = new LeaseExpirer(
+                raft, times, () -> epoch, () -> seen.apply(progress()), timing, ExpiryListener.NONE, Runnable::run);
+    }
+
+    /** Returns the first violation. */
+    Optional<String> run() {
+        expirer.tick();
+        int count = random.nextInt(1, 3 * PER_ENTRY);
+        for (int id = 0; id < count; id++) {
+            Lease lease = new Lease();
+            lease.renewAt = random.nextLong(INTERVAL);
+            lease.abandonAt = random.nextInt(3) == 0 ? random.nextLong(35_000) : Long.MAX_VALUE;
+            leases.add(lease);
+            renew(id);
+        }
+        for (; now < 80_000 && violations.isEmpty(); now += STEP) {
+            applyEntries();
+            advanceFault();
+            if (now % TICK == 0) {
+                expirer.tick();
+            }
+            appendExpiry();
+            runClients();
+            forward();
+        }
+        return violations.stream().findFirst();
+    }
+
+    private long length() {
+        return random.nextLong(100, fault == Fault.REPEATED_STALLS ? 4_500 : 12_000);
+    }
+
+    private long nanos() {
+        return TimeUnit.MILLISECONDS.toNanos(now);
+    }
+
+    private boolean has(Fault kind) {
+        return fault == kind && now >= faultFrom && now < faultUntil;
+    }
+
+    private Progress progress() {
+        boolean unreached = (has(Fault.UNREACHABLE) || has(Fault.FOLLOWER_CUT_OFF)) && now > faultFrom + reportDelay;
+        // The replica may report a stall up to a quarter of an election timeout too short.
+        return new Progress(
+                Duration.ofMillis(log.isEmpty() ? 0 : Math.max(0, now - log.getFirst().at() - random.nextLong(TIMEOUT / 4))),
+                Duration.ofMillis(unreached ? now - faultFrom - reportDelay : 0),
+                has(Fault.DISK_FULL));
+    }
+
+    private void advanceFault() {
+        if (now >= handoverAt && epoch == 1) {
+            while (!log.isEmpty()) {
+                apply(log.remove());
+            }
+            raft.status(leader(++epoch));
+            leases.forEach(lease -> lease.deadline = now + TICK + TIMEOUT + TTL);
+        }
+        if (fault == Fault.REPEATED_STALLS && now >= faultUntil) {
+            faultFrom = now + random.nextLong(300);
+            faultUntil = faultFrom + length();
+        }
+    }
+
+    private void applyEntries() {
+        while (!has(Fault.ONE_STALL) && !has(Fault.REPEATED_STALLS) && !log.isEmpty() && now - log.getFirst().at() >= latency) {
+            apply(log.remove());
+        }
+    }
+
+    private void apply(Appended entry) {
+        entry.command().getLeaseKeepAlives().getLeaseList().forEach(this::renew);
+        for (DueLease due : entry.command().getLeaseExpire().getDueList()) {
+            Lease lease = leases.get((int) due.getLease());
+            if (lease.renewals == due.getRenewals()) {
+                lease.ended = true;
+                times.clock().applied(List.of(new LeaseChange.Ended(due.getLease())), nanos());
+                if (entry.at() < lease.abandonAt) {
+                    violations.add("Lost the renewed lease " + due.getLease() + " at " + now);
+                }
+            }
+        }
+        entry.answer().complete(FakeRaft.applied(1));
+    }
+
+    private void renew(long id) {
+        Lease lease = leases.get((int) id);
+        if (!lease.ended) {
+            lease.deadline = Math.max(lease.deadline, now + TTL);
+            times.clock().applied(List.of(new LeaseChange.Renewed(id, TTL, ++lease.renewals, "")), nanos());
+        }
+    }
+
+    private void appendExpiry() {
+        if (raft.proposed().size() > expiries) {
+            CompletableFuture<Applied<Result>> answer = nextExpiry;
+            nextExpiry = raft.answersLater();
+            append(Commands.parse(raft.proposed().get(expiries++)), answer);
+        }
+    }
+
+    private void append(Command command, CompletableFuture<Applied<Result>> answer) {
+        if (has(Fault.REFUSING)) {
+            answer.completeExceptionally(new RaftException.Overloaded("refused"));
+        } else {
+            log.add(new Appended(now, command, answer));
+        }
+    }
+
+    private void runClients() {
+        for (int id = 0; id < leases.size(); id++) {
+            Lease lease = leases.get(id);
+            if (now < lease.abandonAt && now >= lease.renewAt) {
+                lease.renewAt = Long.MAX_VALUE;
+                waiting.add((long) id);
+            }
+            if (!lease.ended && now - lease.deadline > fault.maxLateness) {
+                violations.add("Kept the abandoned lease " + id + " at " + now);
+            }
+        }
+    }
+
+    private void forward() {
+        if (now < sendAt || waiting.isEmpty() || has(Fault.UNREACHABLE) || has(Fault.DISK_FULL)) {
+            return;
+        }
+        List<Long> batch = waiting.stream().limit(PER_ENTRY).toList();
+        Command command = Command.newBuilder().setLeaseKeepAlives(LeaseKeepAlives.newBuilder().addAllLease(batch)).build();
+        sendAt = Long.MAX_VALUE;
+        CompletableFuture<Applied<Result>> answer = new CompletableFuture<>();
+        CompletableFuture<?> _ = times.during(command, () -> answer).whenComplete((_, failure) -> {
+            sendAt = now + random.nextLong(200);
+            if (failure == null) {
+                waiting.removeAll(batch);
+                batch.forEach(id -> leases.get(id.intValue()).renewAt = now + INTERVAL);
+            }
+        });
+        append(command, answer);
+    }
+
+    private static Statuses leader(long epoch) {
+        Member self = new Member(Statuses.replica(0), "kv-0:9080", "", Promotion.AUTO, (short) 0, (short) 3);
+        return Statuses.leader().epoch(epoch).configuration(Configuration.ofVoters(List.of(self)), 1, true);
+    }
+}

@@ -1,5 +1,0 @@
-/** Decides when the leader makes a backup, and reports the outcome. */
-@NullMarked
-package io.canvass.kv.backup.schedule;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Monitors free disk space and writes small files durably. Does not depend on what is stored. */
-@NullMarked
-package io.canvass.kv.disk;
-
-import org.jspecify.annotations.NullMarked;

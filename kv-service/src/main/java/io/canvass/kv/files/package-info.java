@@ -1,5 +1,0 @@
-/** Reads the text files of users and writes files that hold secrets, for the node and for kvctl. It depends on no other package of the service. */
-@NullMarked
-package io.canvass.kv.files;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Adds request IDs to log lines, and keeps log calls from blocking. */
-@NullMarked
-package io.canvass.kv.logging;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Starts this node. {@code ReplicaConfiguration} checks the ports, and {@code Replica} opens the state, the log and the peer
- * port. {@code Bootstrapper} decides how a first start begins, while {@code StartingHttp} answers the probes.
- */
-@NullMarked
-package io.canvass.kv.node;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Merges the members' reports into views of the whole cluster. Pure functions: asking the members belongs in {@code admin}. */
-@NullMarked
-package io.canvass.kv.overview;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-package io.canvass.kv.service;
-
-/** Whether a write can safely be sent again if its outcome is unknown. */
-public enum Repeat {
-    SAFE,
-    UNSAFE
-}

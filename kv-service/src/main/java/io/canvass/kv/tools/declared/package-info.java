@@ -1,7 +1,0 @@
-/**
- * {@code kvctl access apply}. {@code AccessFile} reads the declaration and its tokens, and the node plans the changes.
- */
-@NullMarked
-package io.canvass.kv.tools.declared;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** {@code kvctl export} and {@code kvctl import}, which copy keys between a cluster and a file. */
-@NullMarked
-package io.canvass.kv.tools.transfer;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Maintains the state: compares replicas, scrubs files, compacts history, and heals a damaged state from a peer. */
-@NullMarked
-package io.canvass.kv.upkeep;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,149 @@
+package io.canvass.kv.tools.auth.declared;
+
+import java.io.PrintWriter;
+import java.net.HttpURLConnection;
+import java.net.http.HttpRequest;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+
+import io.canvass.kv.node.service.access.Declaration.Source;
+import io.canvass.kv.tools.cli.ClusterClient;
+import io.canvass.kv.tools.cli.ClusterClient.Answer;
+import io.canvass.kv.tools.cli.ClusterOptions;
+import io.canvass.kv.tools.cli.ExitStatus;
+import io.canvass.kv.tools.cli.JsonOutput;
+import io.canvass.kv.tools.cli.Output;
+import io.canvass.kv.tools.cli.Printable;
+import io.canvass.kv.tools.cli.Session;
+import io.canvass.kv.tools.cli.Table;
+import io.canvass.kv.tools.cli.TimeSpan;
+import io.canvass.kv.tools.cli.ToolException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import tools.jackson.databind.JsonNode;
+
+/** {@code kvctl access}. */
+@Command(
+        name = "access",
+        description = "Manage roles and principals with one file.",
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = AccessCommand.Apply.class)
+public final class AccessCommand {
+    @Option(names = {"-h", "--help"}, usageHelp = true, description = "Show this help.")
+    boolean help;
+
+    @Command(
+            name = "apply",
+            description = "Create and update the roles and principals that a file declares, and delete those that have"
+                    + " left it. Safe to repeat.")
+    static final class Apply implements Callable<Integer> {
+        @Spec
+        private CommandSpec spec = CommandSpec.create();
+
+        @Parameters(
+                paramLabel = "FILE",
+                description = "YAML or JSON with the lists 'roles', 'tokens', 'certificates' and 'identities'.")
+        private Path file = Path.of("");
+
+        @Option(names = "--dry-run", description = "Check the file and show the changes, but do not make them.")
+        private boolean dryRun;
+
+        @Option(
+                names = "--name",
+                paramLabel = "NAME",
+                // Only for the chart's Job, which applies one file, and whose image may be the released one.
+                defaultValue = "${env:KVCTL_CHART_ACCESS_NAME:-}",
+                description = "Tells FILE from the cluster's other files. Default: its Git"
+                        + " repository and its path there, or else this host and its path.")
+        private String name = "";
+
+        @Option(names = "--prune", description = "Also delete what was made by hand or by other files, except the"
+                + " caller, etcd's users and roles in use.")
+        private boolean prune;
+
+        @Option(
+                names = "--overlap",
+                paramLabel = "DURATION",
+                converter = TimeSpan.class,
+                defaultValue = "1d",
+                description = "How long a replaced secret keeps working. 0s also ends earlier overlaps. Default: ${DEFAULT-VALUE}.")
+        private Duration overlap = Duration.ZERO;
+
+        @Option(names = "--json", description = "Print the changes as JSON.")
+        private boolean json;
+
+        @Mixin
+        private ClusterOptions cluster = new ClusterOptions();
+
+        @Override
+        public Integer call() {
+            if (!Source.isValid(name)) {
+                throw new ToolException(ExitStatus.USAGE, "--name " + Source.RULE + ".");
+            }
+            JsonNode result = send(new AccessFile(file).read().toString());
+            if (json) {
+                JsonOutput.print(Output.of(spec), result);
+            } else {
+                print(Output.of(spec), result.path("changes"));
+            }
+            if (result.has("warning")) {
+                spec.commandLine().getErr().println("Warning: " + result.path("warning").asString());
+            }
+            if (!result.has("declaredBy")) {
+                spec.commandLine().getErr().println("The cluster cannot record yet which entries the file declares."
+                        + " Apply it again after the upgrade, before you remove an entry.");
+            }
+            return ExitStatus.DONE;
+        }
+
+        private JsonNode send(String body) {
+            String location = FileLocation.of(file);
+            try (Session session = cluster.session()) {
+                // A session repeats requests only after its first answer, and this one needs no leader.
+                session.get("/v1/auth/whoami");
+                Answer answer = session.send(
+                        "/v1/auth/apply?dry-run=" + dryRun + "&prune=" + prune + "&overlap=" + Math.ceilDiv(overlap.toMillis(), 1000) + "s",
+                        request -> request.header("Content-Type", "application/json")
+                                .header(Source.NAME_HEADER, name)
+                                .header(Source.LOCATION_HEADER, location)
+                                .POST(HttpRequest.BodyPublishers.ofString(body)),
+                        UnaryOperator.identity());
+                boolean uncertain = session.isUncertain() && !dryRun;
+                if (uncertain) {
+                    spec.commandLine().getErr().println("An attempt failed and was repeated. It may have made changes that are not listed.");
+                }
+                if (answer.status() == HttpURLConnection.HTTP_OK) {
+                    return answer.object();
+                }
+                throw new ToolException(uncertain ? ExitStatus.UNKNOWN : ExitStatus.REFUSED,
+                        Printable.text(String.valueOf(ClusterClient.failure(answer).getMessage())));
+            }
+        }
+
+        private void print(PrintWriter out, JsonNode changes) {
+            Table table = new Table("ACTION", "KIND", "NAME", "DETAILS");
+            int count = 0;
+            for (JsonNode change : changes) {
+                String action = change.path("action").asString();
+                count += action.equals("keep") || action.equals("adopt") ? 0 : 1;
+                table.row(action, change.path("kind").asString(), change.path("name").asString(),
+                        change.path("details").valueStream().map(JsonNode::asString).collect(Collectors.joining(", ")));
+            }
+            if (!changes.isEmpty()) {
+                table.print(out);
+            }
+            if (count == 0) {
+                out.println("The cluster already matches the file.");
+            } else {
+                out.println(dryRun ? "Dry run: nothing was changed." : "Made " + count + (count == 1 ? " change." : " changes."));
+            }
+        }
+    }
+}

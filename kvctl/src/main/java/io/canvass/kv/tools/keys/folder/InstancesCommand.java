@@ -1,0 +1,86 @@
+package io.canvass.kv.tools.keys.folder;
+
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+
+import io.canvass.client.CanvassClient;
+import io.canvass.client.CanvassException;
+import io.canvass.kv.tools.cli.ApiJson;
+import io.canvass.kv.tools.cli.ClientFailures;
+import io.canvass.kv.tools.cli.ClusterOptions;
+import io.canvass.kv.tools.cli.ExitStatus;
+import io.canvass.kv.tools.cli.JsonOutput;
+import io.canvass.kv.tools.cli.Output;
+import io.canvass.kv.tools.cli.Printable;
+import io.canvass.kv.tools.cli.Table;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import tools.jackson.databind.node.ObjectNode;
+
+/** {@code kvctl instances}. */
+@Command(
+        name = "instances",
+        description = "List the running Spring applications that import the folder PREFIX and have"
+                + " canvass.config.report=true, with the revision that each has applied or refused, and the"
+                + " properties for which it needs a restart.")
+public final class InstancesCommand implements Callable<Integer> {
+    private static final int MAX_NAMES = 20;
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Parameters(index = "0", paramLabel = "PREFIX", description = "A missing final slash is added.")
+    private String prefixArgument = "";
+
+    @Mixin
+    private ClusterOptions.WithJson cluster = new ClusterOptions.WithJson();
+
+    @Override
+    public Integer call() {
+        String folder = StoredFiles.prefix(prefixArgument);
+        try (CanvassClient client = cluster.keyClient()) {
+            print(StoredFiles.read(client, folder, List.of()), client.list(Report.prefix(folder))
+                    .filter(entry -> entry.lease().isPresent()).map(entry -> Report.of(folder, entry)).toList());
+            return ExitStatus.DONE;
+        } catch (CanvassException e) {
+            throw ClientFailures.explain(e);
+        }
+    }
+
+    private void print(StoredFiles stored, List<Report> reports) {
+        PrintWriter out = Output.of(spec);
+        Table table = new Table("INSTANCE", "PROFILES", "REVISION", "STATE", "PROBLEM");
+        for (Report report : reports) {
+            String state = report.isStarting() ? "starting"
+                    : (report.refused() > 0 ? Report.State.REFUSED : report.state(report.needed(stored)))
+                            .name().toLowerCase(Locale.ROOT);
+            List<String> restart = Report.texts(report.json().path("restart"));
+            if (cluster.json()) {
+                ObjectNode line = ApiJson.object().put("instance", report.name())
+                        .put("application", report.application()).put("profiles", report.profiles())
+                        .put("revision", report.revision()).put("refusedRevision", report.refused())
+                        .put("state", state).put("problem", report.problem());
+                if (report.json().has("restartCount")) {
+                    restart.forEach(line.put("restartCount", report.json().path("restartCount").asLong(0))
+                            .putArray("restart")::add);
+                }
+                JsonOutput.print(out, line);
+            }
+            boolean pending = state.equals("current") && !restart.isEmpty();
+            table.row(report.name(), report.profiles(), Long.toString(report.revision()),
+                    pending ? "needs a restart" : state,
+                    ((pending ? Problems.list(restart, MAX_NAMES) : "") + "  " + report.problem()).strip());
+        }
+        if (reports.isEmpty()) {
+            spec.commandLine().getErr().println("No instance reports on " + Printable.key(stored.prefix())
+                    + ". Set canvass.config.report=true in the applications that import this folder.");
+        } else if (!cluster.json()) {
+            table.print(out);
+        }
+    }
+}

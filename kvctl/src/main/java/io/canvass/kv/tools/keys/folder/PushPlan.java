@@ -1,0 +1,233 @@
+package io.canvass.kv.tools.keys.folder;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+import io.canvass.client.CanvassClient;
+import io.canvass.client.CanvassException;
+import io.canvass.client.Condition;
+import io.canvass.client.Condition.Is;
+import io.canvass.client.Entry;
+import io.canvass.client.KeyRange;
+import io.canvass.client.Transaction;
+import io.canvass.client.TransactionResult;
+import io.canvass.kv.tools.cli.Arguments;
+import io.canvass.kv.tools.cli.ClientFailures;
+import io.canvass.kv.tools.cli.ExitStatus;
+import io.canvass.kv.tools.cli.Printable;
+import io.canvass.kv.tools.cli.ToolException;
+import io.canvass.raft.core.Bytes;
+
+/**
+ * The differences between a folder and a prefix, and the transaction that removes them.
+ *
+ * <p>One comparison of the whole prefix notices every key that was written since the read. It misses deletions, so each
+ * key is also compared by itself. If the transaction cannot hold that, only the keys to update are, and a second read
+ * looks for other deletions. One that follows this read does not fail the push. It is kept, as if it had come later.
+ */
+final class PushPlan {
+    /** The exit status after a concurrent change, as of {@code kvctl undo}. */
+    static final int CONFLICT = 5;
+
+    private static final int MAX_ATTEMPTS = 20;
+    /** The defaults of {@code kv.txn.max-ops} and {@code kv.value.max-size}. */
+    private static final int USUAL_OPERATIONS = 512;
+    private static final int USUAL_BYTES = 1536 << 10;
+    private static final Set<String> TOO_LARGE = Set.of("too-many-operations", "value-too-large", "body-too-large");
+
+    private final StoredFiles stored;
+    final List<Change> changes = new ArrayList<>();
+    /** The managed keys that have no file, and are not deleted. */
+    final List<Entry> extra = new ArrayList<>();
+
+    enum Action {
+        CREATE, UPDATE, DELETE;
+
+        String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** A value that does not exist is empty. The revision is that of the version that is replaced, or 0. */
+    record Change(Action action, Bytes key, long revision, Bytes before, Bytes after) {}
+
+    /** @throws ToolException if a file would replace a key that is not managed */
+    PushPlan(NavigableMap<String, Bytes> files, StoredFiles stored) {
+        this.stored = stored;
+        NavigableMap<String, Bytes> unmatched = new TreeMap<>(files);
+        Problems problems = new Problems();
+        for (Entry entry : stored.spared()) {
+            name(entry).map(unmatched::remove)
+                    .filter(content -> !Arrays.equals(content.array(), entry.value()))
+                    .ifPresent(_ -> problems.add(entry.key(), "the key has a lease, or belongs to ShedLock"));
+        }
+        problems.requireNone("Nothing was pushed. Remove these files, or delete their keys.");
+        for (Entry entry : stored.managed()) {
+            Bytes before = Bytes.wrap(entry.value());
+            Optional<Bytes> content = name(entry).map(unmatched::remove);
+            if (content.isEmpty()) {
+                extra.add(entry);
+            } else if (!content.get().equals(before)) {
+                changes.add(new Change(
+                        Action.UPDATE, Bytes.wrap(entry.keyBytes()), entry.revision(), before, content.get()));
+            }
+        }
+        unmatched.forEach((name, content) ->
+                changes.add(new Change(Action.CREATE, Bytes.ofUtf8(stored.prefix() + name), 0, Bytes.EMPTY, content)));
+    }
+
+    private Optional<String> name(Entry entry) {
+        return Arguments.utf8(entry.keyBytes()).map(key -> key.substring(stored.prefix().length()));
+    }
+
+    /** Also deletes the managed keys that have no file. */
+    void prune() {
+        extra.forEach(entry -> changes.add(
+                new Change(Action.DELETE, Bytes.wrap(entry.keyBytes()), entry.revision(), Bytes.EMPTY, Bytes.EMPTY)));
+        extra.clear();
+    }
+
+    /** @throws ToolException if a new key would be the folder of an existing one, or the reverse, which stops pull */
+    void requirePullable() {
+        Set<String> created = Set.copyOf(changes.stream().filter(change -> change.action() == Action.CREATE)
+                .map(change -> change.key().toUtf8()).toList());
+        Set<String> folders = Set.copyOf(created.stream().flatMap(key -> FileNames.parents(key).stream()).toList());
+        Problems problems = new Problems();
+        for (Entry entry : extra) {
+            if (folders.contains(entry.key()) || FileNames.parents(entry.key()).stream().anyMatch(created::contains)) {
+                problems.add(entry.key(), "with this key, a name would be both a file and a folder");
+            }
+        }
+        problems.requireNone("Nothing was pushed. Delete these keys, or add --prune.");
+    }
+
+    /** The stored files that the push updates or deletes. */
+    List<Entry> replaced() {
+        Set<Bytes> keys = Set.copyOf(changes.stream().map(Change::key).toList());
+        return stored.managed().stream().filter(entry -> keys.contains(Bytes.wrap(entry.keyBytes()))).toList();
+    }
+
+    long count(Action action) {
+        return changes.stream().filter(change -> change.action() == action).count();
+    }
+
+    /**
+     * Asks the cluster about an unusually large push, with a transaction whose conditions cannot hold. A usual push
+     * sends nothing, so that a dry run needs only the right to read.
+     *
+     * @throws ToolException if the push exceeds a limit
+     */
+    void requireFit(CanvassClient client) {
+        long bytes = changes.stream().mapToLong(change -> 2L * change.key().size() + change.after().size()).sum();
+        if (comparedRanges().size() + changes.size() + updated().size() > USUAL_OPERATIONS || bytes > USUAL_BYTES) {
+            try {
+                transaction(client, updated(), Is.LESS, 0).commit();
+            } catch (CanvassException e) {
+                throw explain(e);
+            }
+        }
+    }
+
+    /**
+     * Returns the new revision.
+     *
+     * @throws ToolException if a managed key has changed since the read, or the push exceeds a limit
+     */
+    long commit(CanvassClient client) {
+        Map<Bytes, Long> read = stored.revisions();
+        List<Bytes> existing = List.copyOf(read.keySet());
+        long revision = stored.revision();
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+            try {
+                TransactionResult result = transaction(client, existing, Is.LESS_OR_EQUAL, revision).commit();
+                if (result.succeeded()) {
+                    return result.revision();
+                }
+            } catch (CanvassException e) {
+                if (!isTooLarge(e) || existing.size() == updated().size()) {
+                    throw explain(e);
+                }
+                existing = updated();
+            }
+            // The write may have been to a spared key, such as the registration of an instance.
+            StoredFiles now = StoredFiles.read(client, stored.prefix(), stored.hidden());
+            requireUnchanged(read, now);
+            revision = now.revision();
+        }
+        throw new ToolException(CONFLICT, "Other keys under the prefix, such as leased ones, were written during each"
+                + " of " + MAX_ATTEMPTS + " attempts. Nothing was pushed.");
+    }
+
+    private void requireUnchanged(Map<Bytes, Long> read, StoredFiles now) {
+        Map<Bytes, Long> current = now.revisions();
+        Set<Bytes> changed = new HashSet<>(read.keySet());
+        changed.addAll(current.keySet());
+        changed.removeIf(key -> read.getOrDefault(key, 0L).equals(current.getOrDefault(key, 0L)));
+        Set<Bytes> keys = Set.copyOf(changes.stream().map(Change::key).toList());
+        now.spared().stream().map(entry -> Bytes.wrap(entry.keyBytes())).filter(keys::contains).forEach(changed::add);
+        if (!changed.isEmpty()) {
+            List<String> names = changed.stream().map(key -> Printable.key(key.array())).sorted().limit(10).toList();
+            throw new ToolException(CONFLICT, "Changed by others since revision " + stored.revision() + ": "
+                    + String.join(", ", names) + (changed.size() > names.size() ? ", ..." : "")
+                    + ". Nothing was pushed. Pull these changes, or push again to replace them.");
+        }
+    }
+
+    private List<Bytes> updated() {
+        return changes.stream().filter(change -> change.action() == Action.UPDATE).map(Change::key).toList();
+    }
+
+    private Transaction transaction(CanvassClient client, List<Bytes> existing, Is relation, long revision) {
+        Transaction transaction = client.transaction();
+        comparedRanges().forEach(range -> transaction.when(Condition.revision(range, relation, revision)));
+        existing.forEach(key -> transaction.when(Condition.revision(key.array(), Is.GREATER, 0)));
+        for (Change change : changes) {
+            if (change.action() == Action.DELETE) {
+                transaction.delete(change.key().array());
+            } else {
+                transaction.put(change.key().array(), change.after().array());
+            }
+        }
+        return transaction;
+    }
+
+    /** The prefix without ShedLock's folders, which each run of a job writes to. A zero sorts right after a slash. */
+    private List<KeyRange> comparedRanges() {
+        List<String> folders = stored.spared().stream()
+                .flatMap(entry -> Arguments.utf8(entry.keyBytes()).flatMap(StoredFiles::shedLockFolder).stream())
+                .distinct()
+                .toList();
+        List<KeyRange> ranges = new ArrayList<>();
+        String start = stored.prefix();
+        for (String folder : folders) {
+            ranges.add(KeyRange.between(start, folder));
+            start = folder.replaceFirst("/\\z", "0");
+        }
+        ranges.add(KeyRange.between(start, stored.prefix().replaceFirst("/\\z", "0")));
+        return ranges;
+    }
+
+    private static boolean isTooLarge(CanvassException failure) {
+        return TOO_LARGE.contains(failure.type()) && failure.outcome() == CanvassException.Outcome.NOT_APPLIED;
+    }
+
+    private ToolException explain(CanvassException failure) {
+        if (!isTooLarge(failure)) {
+            return ClientFailures.explain(failure);
+        }
+        Change largest = changes.stream().max(Comparator.comparingInt(change -> change.after().size())).orElseThrow();
+        return new ToolException(ExitStatus.REFUSED, "The push does not fit in one transaction. Nothing was pushed. It"
+                + " needs " + (comparedRanges().size() + changes.size() + updated().size()) + " comparisons and"
+                + " operations for " + changes.size() + " keys. The largest is " + Printable.key(largest.key().array())
+                + ", with " + largest.after().size() + " bytes.\n" + failure.getMessage());
+    }
+}

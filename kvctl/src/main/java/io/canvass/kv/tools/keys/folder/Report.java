@@ -1,0 +1,108 @@
+package io.canvass.kv.tools.keys.folder;
+
+import java.util.List;
+
+import io.canvass.client.Entry;
+import io.canvass.kv.tools.cli.ApiJson;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * What a running instance has written beside a folder. The Spring Boot starter's {@code Reporter} is the other side.
+ *
+ * @param written the revision of the report's own key
+ */
+record Report(String name, long written, JsonNode json) {
+    static String prefix(String folder) {
+        return beside(folder, "instances/");
+    }
+
+    static String beside(String folder, String name) {
+        return folder.substring(0, folder.length() - 1) + ".canvass/" + name;
+    }
+
+    /** A report that cannot be read stands for an instance that reads every file and never answers. */
+    static Report of(String folder, Entry entry) {
+        String name = entry.key().substring(prefix(folder).length());
+        try {
+            JsonNode json = JsonMapper.shared().readTree(entry.value());
+            if (json.path("format").asInt(0) == 1) {
+                return new Report(name, entry.revision(), json);
+            }
+        } catch (JacksonException _) {
+            // The same as an unknown format.
+        }
+        ObjectNode unknown = ApiJson.object().put("problem", "This kvctl cannot read the report");
+        unknown.putArray("reads").add(folder);
+        return new Report(name, entry.revision(), unknown);
+    }
+
+    static List<String> texts(JsonNode array) {
+        return array.valueStream().map(text -> text.asString("")).toList();
+    }
+
+    String application() {
+        return json.path("application").asString("");
+    }
+
+    String profiles() {
+        return String.join(",", texts(json.path("profiles")));
+    }
+
+    /** Instances of one kind read the same files. */
+    String kind() {
+        return application() + (profiles().isEmpty() ? "" : " (" + profiles() + ")");
+    }
+
+    /** Whether the name is that of the application, alone or with a slash and one of its profiles. */
+    boolean is(String name) {
+        return name.equals(application())
+                || texts(json.path("profiles")).stream().anyMatch(one -> name.equals(application() + "/" + one));
+    }
+
+    JsonNode answer() {
+        return json.path("answer");
+    }
+
+    long revision() {
+        return json.path("revision").asLong(0);
+    }
+
+    long refused() {
+        return json.path("refusedRevision").asLong(0);
+    }
+
+    String problem() {
+        return json.path("problem").asString("");
+    }
+
+    /** Only this tells an orderly stop from a crash or a hang, because the key is deleted in each case. */
+    boolean isStopping() {
+        return json.path("stopping").asBoolean(false);
+    }
+
+    boolean isStarting() {
+        return json.path("starting").asBoolean(false);
+    }
+
+    boolean reads(String key) {
+        return json.path(isStarting() ? "willRead" : "reads").valueStream().map(place -> place.asString(""))
+                .anyMatch(place -> place.endsWith("/") ? key.startsWith(place) : key.equals(place));
+    }
+
+    /** The last write of a stored file that the instance reads. It hears of no other revisions. */
+    long needed(StoredFiles stored) {
+        return stored.managed().stream().filter(file -> reads(file.key())).mapToLong(Entry::revision).max().orElse(1);
+    }
+
+    enum State { CURRENT, BEHIND, REFUSED }
+
+    State state(long needed) {
+        if (revision() >= needed && refused() != revision()) {
+            return State.CURRENT;
+        }
+        return refused() >= needed ? State.REFUSED : State.BEHIND;
+    }
+}
