@@ -7,7 +7,7 @@ import java.util.concurrent.ScheduledExecutorService;
 
 import io.canvass.kv.node.support.tasks.ClientClock;
 
-/** The transport of one call. Times are those of the port's {@link io.canvass.kv.node.support.tasks.ClientClock}. Thread-safe. */
+/** The transport of one call. Times are those of the port's {@code ClientClock}. Thread-safe. */
 public interface Link {
     /** The client's IP address. */
     String address();

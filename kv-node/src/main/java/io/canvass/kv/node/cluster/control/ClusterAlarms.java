@@ -12,7 +12,8 @@ public interface ClusterAlarms {
      * Queries all members in parallel, including this node, and waits at most two seconds.
      *
      * @param disarm whether to clear the alarms about past events
-     * @throws io.canvass.kv.node.replication.ReplicationException if too many queries are in progress; no member is asked
+     * @throws io.canvass.kv.node.replication.ReplicationException if too many queries are in progress; no member is
+     *     asked
      */
     List<Member> ask(boolean disarm) throws InterruptedException;
 

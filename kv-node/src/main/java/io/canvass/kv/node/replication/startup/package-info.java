@@ -1,6 +1,6 @@
 /**
- * Starts this node. {@code ReplicaConfiguration} checks the ports, and {@code Replica} opens the state, the log and the peer
- * port. {@code Bootstrapper} decides how a first start begins, while {@code StartingHttp} answers the probes.
+ * Starts this node's replica. {@code Replica} opens the state, the log and the peer port, and {@code Bootstrapper}
+ * decides how a first start begins.
  */
 @NullMarked
 package io.canvass.kv.node.replication.startup;
