@@ -7,7 +7,6 @@ import java.util.Timer;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 
-import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
@@ -45,7 +44,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Holds all rules that need more than one package's classes, because importing them takes seconds. */
+/** The rules for the APIs, and those that span the modules. They share one class, because the import takes seconds. */
 @AnalyzeClasses(
         packages = "io.canvass",
         importOptions = {ImportOption.DoNotIncludeTests.class, ArchitectureTest.WrittenByHand.class},
@@ -56,17 +55,6 @@ class ArchitectureTest {
     private static final String CONSOLE = "io.canvass.kv.console..";
     private static final String ETCD = "io.canvass.kv.etcd..";
     private static final String SERVICE = "io.canvass.kv.node.service..";
-
-    @ArchTest
-    static final ArchRule STORE_USES_NO_FRAMEWORK_OR_NETWORK = noClasses()
-            .that().resideInAPackage("io.canvass.kv.store..")
-            .should().dependOnClassesThat().resideInAnyPackage("org.springframework..", "jakarta..", "java.net..", "io.grpc..");
-
-    @ArchTest
-    static final ArchRule STORE_USES_NO_OTHER_PACKAGE = usesNoOtherPackage("io.canvass.kv.store..");
-
-    @ArchTest
-    static final ArchRule SETTINGS_USE_NO_OTHER_PACKAGE = usesNoOtherPackage("io.canvass.kv.node.config..");
 
     @ArchTest
     static final ArchRule HTTP_USES_NO_RAFT_GRPC_OR_HEALTH = noClasses()
@@ -92,13 +80,8 @@ class ArchitectureTest {
     static final ArchRule THE_CONSOLE_REACHES_NO_DATA = noClasses()
             .that().resideInAPackage(CONSOLE)
             .should().dependOnClassesThat(resideInAPackage("io.canvass..")
-                    .and(not(resideInAnyPackage(CONSOLE, HTTP, "io.canvass.kv.node.config..", "io.canvass.kv.node.support.syntax.."))));
-
-    @ArchTest
-    static final ArchRule THE_SERVICE_LAYER_USES_NO_API = noClasses()
-            .that().resideInAPackage(SERVICE)
-            .should().dependOnClassesThat()
-            .resideInAnyPackage(SERVER, HTTP, ETCD, "io.canvass.proto.etcd..", "org.apache..", "org.springframework.http..", "org.springframework.web..", "tools.jackson..");
+                    .and(not(resideInAnyPackage(
+                            CONSOLE, HTTP, "io.canvass.kv.node.config..", "io.canvass.kv.node.support.syntax.."))));
 
     /** The exceptions only describe values, and give no access to the replica. */
     @ArchTest
@@ -124,15 +107,7 @@ class ArchitectureTest {
     static final ArchRule HTTP_PACKAGES_HAVE_NO_CYCLES = slices().matching("io.canvass.kv.http.(*)..").should().beFreeOfCycles();
 
     @ArchTest
-    static final ArchRule EVERY_PART_STANDS_ABOVE_OR_BELOW_ITS_PARENT = slices().matching("io.canvass.kv.(**)")
-            .that(describe("belong to the store or the service layer", slice -> slice.getNamePart(1).matches("(store|service).*")))
-            .should().beFreeOfCycles();
-
-    @ArchTest
     static final ArchRule ETCD_PACKAGES_HAVE_NO_CYCLES = slices().matching("io.canvass.kv.etcd.(*)..").should().beFreeOfCycles();
-
-    @ArchTest
-    static final ArchRule TOOL_PACKAGES_HAVE_NO_CYCLES = slices().matching("io.canvass.kv.tool(**)").should().beFreeOfCycles();
 
     @ArchTest
     static final ArchRule ETCD_HANDLERS_KNOW_NO_TRANSPORT = noClasses()
@@ -165,18 +140,6 @@ class ArchitectureTest {
             .that().resideInAPackage("io.canvass.kv..").and().haveNameNotMatching("io\\.canvass\\.kv\\.store\\.Cursor(\\$.*)?")
             .should().dependOnClassesThat().areAssignableTo(AbstractRocksIterator.class)
             .orShould().callMethodWhere(describe("it opens an iterator", call -> call.getName().startsWith("newIterator")));
-
-    /**
-     * The simulator runs these packages on its own {@link Host}. The exceptions run before the node exists or after its
-     * replica has halted, use real sockets, make secrets, or work on RocksDB's files beside its native threads.
-     */
-    @ArchTest
-    static final ArchRule THE_NODE_GETS_TIME_THREADS_AND_CHANCE_FROM_ITS_HOST = noClasses()
-            .that().haveNameMatching("io\\.canvass\\.kv\\.(health\\.Node(Health|Status)|"
-                    + "(admin|assembly|disk|lease|members|replica|service|store|upkeep|watch)\\.).*")
-            .and().haveNameNotMatching(".*\\.(NodeConfiguration|NodeBootstrapper|Discovery|MembershipNotes|StateHealing|"
-                    + "HaltedPort|Users|PasswordHashes|FileUpkeep|Compactions|Scrub|RequestLock)(\\$.*)?")
-            .should().accessTargetWhere(describe("it bypasses the host", ArchitectureTest::bypassesHost));
 
     /** The libraries cannot depend on the service, so the client, the Raft runtime and its transport each have a guard of their own. */
     @ArchTest
@@ -216,35 +179,10 @@ class ArchitectureTest {
         }
     }
 
-    private static boolean bypassesHost(JavaAccess<?> access) {
-        String owner = access.getTargetOwner().getName();
-        String member = owner.substring(owner.lastIndexOf('.') + 1) + "." + access.getName();
-        String signature = access.getTarget().getFullName();
-        if (member.equals("Host.SYSTEM")) {
-            // Tools and tests open a store without a node.
-            return !access.getOriginOwner().isEquivalentTo(KvStore.class);
-        }
-        boolean timedWait = owner.startsWith("java.util.concurrent") && signature.contains("TimeUnit)")
-                && !member.matches("TimeUnit\\..*|.*\\.(schedule.*|awaitTermination)");
-        boolean foreignPool = member.matches("Executors\\..*|CompletableFuture\\..*Async")
-                && !signature.matches(".*(ThreadFactory|Executor)\\)");
-        return timedWait || foreignPool || signature.endsWith("GuardedScheduler.<init>(java.lang.String)")
-                || (owner.startsWith("java.") && member.matches(
-                        "System\\.(nanoTime|currentTimeMillis)|\\w+\\.now|(Clock|InstantSource)\\.system.*|\\w+\\.sleep"
-                                + "|Thread\\.(<init>|of.*|startVirtualThread)|\\w+\\.(wait|awaitNanos|parkNanos)"
-                                + "|\\w*Random\\.(<init>|current)|Math\\.random|UUID\\.randomUUID"));
-    }
-
     private static boolean createsScheduler(JavaCall<?> call) {
         return call.getName().equals("<init>")
                 ? call.getTargetOwner().isEquivalentTo(ScheduledThreadPoolExecutor.class)
                         || call.getTargetOwner().isEquivalentTo(Timer.class)
                 : call.getTargetOwner().isEquivalentTo(Executors.class) && call.getName().contains("Scheduled");
-    }
-
-    private static ArchRule usesNoOtherPackage(String name) {
-        return noClasses()
-                .that().resideInAPackage(name)
-                .should().dependOnClassesThat(resideInAPackage("io.canvass.kv..").and(not(resideInAPackage(name))));
     }
 }
