@@ -13,6 +13,17 @@ info:
 
     Responses name their cluster in `Kv-Cluster-Id`. Any request may send that header back. A node of another cluster then
     returns 412 `cluster-changed` and does nothing.
+
+    Responses also name the node in `Kv-Served-By`, the epoch in `Kv-Epoch` and, if one is known, the leader in
+    `Kv-Leader`. A read has the store's revision in `Kv-Store-Revision`, and the level that was used in
+    `Kv-Consistency`. A local read has `Kv-Staleness`: the time since the leader sent its last message, and the number
+    of committed but unapplied entries. After a start, that is `contact=never, lag=unknown`, which fails any
+    `max-staleness` or `max-lag`.
+
+    An unknown, repeated, valueless or out-of-range parameter returns 400, and is never silently lowered. In a query,
+    `+` is a space, and in a path it is a plus. In JSON, `key64` and `name64` are unpadded base64url, and `value64` is
+    padded standard base64. After a 400, pipelined requests get no response. If an error occurs after the response has
+    begun, the node closes the connection.
   version: v1
   license:
     name: Apache 2.0
@@ -48,6 +59,12 @@ paths:
     get:
       tags: [keys]
       summary: Read a key or its history
+      description: >-
+        `ETag` and `Kv-Revision` have the key's revision, `Kv-Create-Revision` the one that created it, and `Kv-Version`
+        its number of writes. A missing key has the ETag "0". `Kv-Lease` and `Kv-Ttl` have its lease and the granted
+        TTL, not the remaining time. `Accept: application/json` returns 406 without format=json. Every version in a
+        history can be read at its revision, also below the compact revision. A key without history returns 404, a
+        compacted revision 410, and a future one 400.
       operationId: getKey
       parameters:
         - {$ref: '#/components/parameters/format'}
@@ -74,6 +91,11 @@ paths:
     put:
       tags: [keys]
       summary: Write a key; the body is the value
+      description: >-
+        The value is stored as it is. A form or `Content-Encoding` returns 415, and `Content-Range` 400. A 201 has no
+        `Location`. Under kv.require-precondition-prefixes, a write returns 428 unless it has a condition, or its
+        transaction compares its key. So do range deletes and imports that overlap such a prefix, and the deletion of a
+        counter, but not an addition.
       operationId: putKey
       parameters:
         - {$ref: '#/components/parameters/prev'}
@@ -200,6 +222,13 @@ paths:
     get:
       tags: [keys]
       summary: List a range of keys, in pages or as a stream
+      description: >-
+        A page holds at least one item, and the header `Link` leads to the next. limit, max-bytes and keys-only may
+        change between pages, but the range may not. A lagging node waits for the cursor's revision. With sizes, a page
+        covers at most 32 MiB of values. A page with a separator skips each folder in one step. A count takes about the
+        same time for any range, except just after a start, for a revision with very many later changes, and with a
+        separator. A count that times out returns 503. A stream does not support separator, sizes and after. A key that
+        is too long for a URL is listed too. To name it, use a transaction, a batch or an import.
       operationId: getRange
       parameters:
         - {$ref: '#/components/parameters/prefix'}
@@ -278,7 +307,14 @@ paths:
     get:
       tags: [keys]
       summary: List the folders below a prefix that take the most disk space
-      description: The keys are exact. The bytes are estimates for the node that answers, and include history.
+      description: >-
+        The keys are exact. The bytes are estimates for the node that answers, and include history. They come from the
+        indexes of its files and a sample of its changes, in blocks of about 4 KiB, so a small folder can show 0. Recent
+        writes count before compression. Leases, locks and the Raft log belong to no folder. A folder includes those
+        below it, and may be listed until the history of its deleted keys is compacted. The search covers 10,000 folders
+        with 1 MiB of names, and 250,000 keys directly in them, where a key counts once more for each 512 bytes. Beyond
+        that, folders with less than 1% of the bytes may be missing. A folder whose name exceeds 1024 bytes counts for
+        the one above. The caller needs the right to read the prefix.
       operationId: getUsage
       parameters:
         - {$ref: '#/components/parameters/prefix'}
@@ -318,6 +354,11 @@ paths:
     post:
       tags: [transactions]
       summary: Compare keys, then run one of two lists of operations atomically
+      description: >-
+        A put takes key, value, ttl, lease and prev. A delete takes a key or a range, and prev. An error names the
+        invalid field, such as then[3].put.key. With on-fail=412, else may contain only get and range. A range with a
+        limit in ascending order of keys counts only its items and one more key towards the keys that a transaction may
+        read.
       operationId: transact
       parameters:
         - {$ref: '#/components/parameters/on-fail'}
@@ -340,7 +381,10 @@ paths:
       summary: Run independent operations, one per line
       description: >-
         After a line fails for a temporary reason, later lines that could run out of order return 424. With an
-        Idempotency-Key, send the whole batch again
+        Idempotency-Key, send the whole batch again. Its writes are applied in the order of their lines, each at most
+        once. A write that has already run returns its first result with replayed=true, and a get reads again. A line
+        whose result has been deleted returns 410, and so does one that was forbidden when a later line ran. Results are
+        sent while the client still sends. At most 64 lines are in flight, with the size of one transaction together.
       operationId: batch
       parameters:
         - {$ref: '#/components/parameters/Idempotency-Key'}
@@ -378,6 +422,10 @@ paths:
     post:
       tags: [transactions]
       summary: Import the keys from an export
+      description: >-
+        An interrupted import reports the outcome unknown, and the keys written so far in `imported`. It can be sent
+        again, also without an Idempotency-Key. With a key, a retry skips the transactions that were written, or returns
+        410 if the result of the first has been deleted.
       operationId: importKeys
       parameters:
         - {$ref: '#/components/parameters/Idempotency-Key'}
@@ -867,6 +915,8 @@ paths:
     get:
       tags: [leases]
       summary: List leases
+      description: >-
+        The pages are read at different times, so they do not form a snapshot.
       operationId: getLeases
       parameters:
         - {$ref: '#/components/parameters/limit'}
@@ -944,6 +994,9 @@ paths:
     post:
       tags: [leases]
       summary: Renew a lease for its full TTL
+      description: >-
+        A renewal needs a majority, but usually no disk write. One that fails with a 5xx status may still have restarted
+        the TTL.
       operationId: keepLeaseAlive
       responses:
         "200":
@@ -955,6 +1008,9 @@ paths:
     get:
       tags: [locks]
       summary: List the held locks
+      description: >-
+        Each lock has its first ten waiters. The pages are read at different times, so they do not form a snapshot. The
+        caller needs the right `lock` on the prefix.
       operationId: getLocks
       parameters:
         - {$ref: '#/components/parameters/prefix'}
@@ -987,6 +1043,12 @@ paths:
     put:
       tags: [locks]
       summary: Acquire, wait for or renew a lock
+      description: >-
+        Retries with the same owner share one place in the queue, so an earlier one that gives up cannot release the
+        lock. A request that was delayed before it joined the queue can take a lock that its owner has already released.
+        A wait that fails may keep its place: with ttl, it returns 409 or 503, and the place expires within the TTL plus
+        30 s, as after a crash of the node. With lease, it returns 504, and the place lasts as long as the lease. If the
+        waiter's lease ends, it gets 404 if it sent lease, or 409 if it sent ttl.
       operationId: takeLock
       parameters:
         - {$ref: '#/components/parameters/wait'}
@@ -1008,6 +1070,9 @@ paths:
     delete:
       tags: [locks]
       summary: Release a lock, or leave its queue
+      description: >-
+        If-Match has the token. Without it, the response is 428. An unknown token returns 412 if the lock is held, and
+        released=false if it is free.
       operationId: releaseLock
       parameters:
         - {$ref: '#/components/parameters/If-Match'}
@@ -1024,6 +1089,8 @@ paths:
     get:
       tags: [watching]
       summary: Watch a lock's queue
+      description: >-
+        Each event has the holder, or null, and the first 100 waiters. A slow reader gets only the latest state.
       operationId: watchLock
       parameters:
         - {$ref: '#/components/parameters/require-leader'}
@@ -1257,7 +1324,14 @@ paths:
     get:
       tags: [watching]
       summary: Watch the changes to a key or range, in order
-      description: A change event has the optional fields author and time of a History's items, next to its revision.
+      description: >-
+        A change event has the optional fields author and time of a History's items, next to its revision. The first id
+        is the revision after which the stream starts. Last-Event-ID overrides from-revision and initial. A node waits
+        until it has that revision, and returns 400 if the cluster has not reached it. A client that resumes before the
+        last part of a large revision gets all parts again. A compaction does not end a stream that has caught up. The
+        reason of a goodbye is shutdown, removed, damaged, out-of-service, leader-lost or revoked. With watches, each
+        watch begins with connected, or gets refused with an error. progress, require-leader and the read options then
+        belong to the request itself.
       operationId: watch
       parameters:
         - {$ref: '#/components/parameters/key-q'}
@@ -1297,6 +1371,8 @@ paths:
     get:
       tags: [cluster]
       summary: Show the cluster's status, from the leader if it is reachable
+      description: >-
+        If the leader does not answer in 2 s, the node returns its own view. `source` shows whose view it is.
       operationId: getCluster
       responses:
         "200":
@@ -1309,7 +1385,13 @@ paths:
     get:
       tags: [cluster]
       summary: Show what each member reports about itself
-      description: The node queries all members in parallel and needs no leader.
+      description: >-
+        The node queries all members in parallel and needs no leader. A member that does not answer in 1 s is
+        unreachable. The request can be polled: callers share each answer for 200 ms, and wait only 200 ms for a member
+        that was asked in the last 3 s. If that member is slower, its previous answer is used. A link between voters is
+        broken if either gets no direct answers within an election timeout. After two failures within 30 s, it must work
+        for 10 s. The failure tolerance counts it after about four election timeouts, and at least 3 s. safe-to-stop and
+        a change of the voters count it after about one.
       operationId: getClusterStatus
       responses:
         "200":
@@ -1321,6 +1403,9 @@ paths:
     get:
       tags: [cluster]
       summary: List the elections of the cluster's leader, and those that were prevented
+      description: >-
+        Each member keeps its last elections and its last 64 different answers to candidates, in memory only. Times are
+        converted to the clock of the node that answers.
       operationId: getClusterElections
       parameters:
         - {name: limit, in: query, description: Maximum number of items, schema: {type: integer, minimum: 1, maximum: 200, default: 50}}
@@ -1405,6 +1490,8 @@ paths:
     delete:
       tags: [cluster]
       summary: Remove a member; a leader transfers leadership first
+      description: >-
+        The last voter cannot be removed.
       operationId: removeMember
       parameters:
         - {$ref: '#/components/parameters/dryRun'}
@@ -1431,6 +1518,8 @@ paths:
     post:
       tags: [cluster]
       summary: Make a voter an observer
+      description: >-
+        The observer is not promoted automatically.
       operationId: demoteMember
       parameters:
         - {$ref: '#/components/parameters/dryRun'}
@@ -1444,6 +1533,8 @@ paths:
     post:
       tags: [cluster]
       summary: Replace a member's lost data directory with its new one
+      description: >-
+        The member must be disconnected. It rejoins as an observer.
       operationId: replaceMember
       parameters:
         - {$ref: '#/components/parameters/dryRun'}
@@ -1539,8 +1630,8 @@ paths:
       tags: [operations]
       summary: Back up to the destination of the scheduled backups now
       description: >-
-        The leader makes a backup with every write that was acknowledged before the request. The response comes when
-        the backup is verified. The backup continues if the client disconnects.
+        The leader makes a backup with every write that was acknowledged before the request. The response comes when the
+        backup is verified. The backup continues if the client disconnects. It needs only the right `backup`.
       operationId: backUpNow
       responses:
         "200":
@@ -1553,7 +1644,9 @@ paths:
     get:
       tags: [operations]
       summary: List the alarms of all members
-      description: The node queries all members in parallel and needs no leader. Members that do not respond are listed in `silent`.
+      description: >-
+        The node queries all members in parallel and needs no leader. Members that do not respond are listed in
+        `silent`. It waits for them for 2 s.
       operationId: getAlarms
       responses:
         "200":
@@ -1737,7 +1830,9 @@ components:
     wait:
       name: wait
       in: query
-      description: Maximum time to wait for a change or a lock
+      description: >-
+        Maximum time to wait for a change or a lock. A long poll also needs If-None-Match. A wait ends without a
+        response if the client shuts down its sending side
       schema: {$ref: '#/components/schemas/Duration'}
     consistency-of-stream:
       name: consistency
@@ -1922,7 +2017,9 @@ components:
     If-Match:
       name: If-Match
       in: header
-      description: The key must have one of these ETags; * means that it must exist
+      description: >-
+        The key must have one of these ETags; * means that it must exist. A compressing proxy may change an ETag to
+        W/"17" or "17-gzip". These forms never match, so send "17"
       schema: {type: string}
     If-None-Match:
       name: If-None-Match
@@ -1933,19 +2030,30 @@ components:
       name: Idempotency-Key
       in: header
       description: >-
-        For at least 10 minutes, a retry with the same key returns the first result and is not applied again. To have later
-        copies refused, also send the header Idempotency-Since with the Kv-Time of an earlier response. Idempotency-Since: 0
-        returns 428 with Kv-Time. Batches and imports do not accept Idempotency-Since
+        For at least 10 minutes, a retry with the same key returns the first result and is not applied again. To have
+        later copies refused, also send the header Idempotency-Since with the Kv-Time of an earlier response.
+        Idempotency-Since: 0 returns 428 with Kv-Time. Batches and imports do not accept Idempotency-Since. Quotes
+        around the key are optional. A retry must describe the same operation, and returns 409 while the first attempt
+        is in flight on the same node. Even a first response can have Idempotency-Replayed, because a follower repeats a
+        write whose outcome it cannot learn. Keys belong to the principal's name. Locks, elections and renewals ignore
+        the header, because a stored result would confirm a renewal without renewing. Other requests that write no keys
+        or leases return 400 if they have it. Of the results above 512 bytes, the newest 64 MiB are stored in full, and
+        older ones are rebuilt from history. If that is compacted, or the transaction had more than about 20 operations,
+        the retry returns 410 with the revision of the first attempt
       schema: {type: string}
     Prefer:
       name: Prefer
       in: header
-      description: return=minimal (RFC 7240), or wait=30
+      description: >-
+        return=minimal (RFC 7240), or wait=30. prev=true overrides return=minimal. A wait above the limit is shortened
       schema: {type: string}
     Kv-Routing:
       name: Kv-Routing
       in: header
-      description: 'How a follower handles a write: forward (the default), redirect (307) or local (421)'
+      description: >-
+        How a follower handles a write: forward (the default), redirect (307) or local (421). A forwarded write waits
+        for the next leader, and is applied once. Its outcome is unknown only after kv.request.timeout, or if the
+        follower receives a snapshot. curl drops the token on a redirect, except with --location-trusted
       schema: {type: string}
     Last-Event-ID:
       name: Last-Event-ID
@@ -1966,7 +2074,9 @@ components:
     Failure:
       description: Refused or failed; a Problem as application/problem+json
     Changed:
-      description: The change that was made, or that a dry run would make
+      description: >-
+        The change that was made, or that a dry run would make, with the member and the log `index`. A change waits up
+        to kv.request.timeout for an election or a transfer to finish
       content:
         application/json:
           schema: {type: object}
@@ -2071,7 +2181,11 @@ components:
         key64: {type: string, contentEncoding: base64url}
         revision: {type: integer, format: int64}
         version: {type: integer, format: int64, description: 'Only for a put, and 1 if it created the key'}
-        author: {type: string, description: "The caller's name. Absent without authentication, and for an expiry"}
+        author:
+          type: string
+          description: >-
+            The principal's name, file:admin, or for a JWT the issuer's name, a slash and the caller's name. Absent
+            without authentication, and for an expiry
         time:
           type: string
           description: >-
@@ -2118,15 +2232,19 @@ components:
     Compare:
       type: object
       description: >-
-        Tests whether a key exists, or compares its revision, createRevision, version, value or lease using eq, ne, gt, gte, lt or lte.
-        With prefix, start, end or all in place of key, it must hold for every key of the range. An empty range compares like a missing key
+        Tests whether a key exists, or compares its revision, createRevision, version, value or lease using eq, ne, gt,
+        gte, lt or lte. With prefix, start, end or all in place of key, it must hold for every key of the range. An
+        empty range compares like a missing key. For a missing key, the numbers count as 0, and every comparison of the
+        value is false except ne. value64 compares a binary value
       examples: [{key: a, revision: {eq: 17}}, {key: b, exists: false}, {key: c, value: {eq: x}}, {prefix: jobs/, revision: {lte: 17}}]
     Operation:
       type: object
       description: >-
-        One of put, delete, get and, in a transaction, range. A range has prefix, start, end or all, and optionally limit, reverse, keysOnly,
-        countOnly and sortBy (key, revision, createRevision, version or value). Its result has items, count and more. In a transaction,
-        a delete of a range with prev returns the deleted entries in prevItems
+        One of put, delete, get and, in a transaction, range. A range has prefix, start, end or all, and optionally
+        limit, reverse, keysOnly, countOnly and sortBy (key, revision, createRevision, version or value). Its result has
+        items, count and more. In a transaction, a delete of a range with prev returns the deleted entries in prevItems.
+        Sorting comes before the limit, and ties are in the order of their keys. With countOnly, the result has only the
+        count of the whole range
       minProperties: 1
       maxProperties: 1
       examples: [{put: {key: a, value: '1'}}, {delete: {prefix: tmp/}}, {get: {key: b}}, {range: {prefix: jobs/, limit: 1}}]
@@ -2147,6 +2265,12 @@ components:
         revision: {type: integer, format: int64}
     Lease:
       type: object
+      description: >-
+        The ID is hexadecimal, and may be padded with zeros to 16 digits. expiresInMs is a lower bound. It is null if
+        the leader is new or does not answer within a second, and for a local read on a follower. The ttl of a key
+        creates an anonymous lease, which ends with its last key. While a lease is deleted in steps, it is ending, and
+        cannot be used. The owner is a principal's name, usually with @ and a number that tells it from an earlier one.
+        For a JWT, it is the issuer and a hash of the subject
       additionalProperties: true
       required: [id, ttl]
       properties:
@@ -2186,6 +2310,9 @@ components:
         next: {type: string}
     ClusterStatus:
       type: object
+      description: >-
+        quorum says how many voters are needed and reachable. members includes the answering node, even if it has not
+        joined or was removed
       additionalProperties: true
       required: [node, time, epoch, failureTolerance, members, alarms]
       properties:
@@ -2230,6 +2357,13 @@ components:
         node: {type: string}
     MemberStatus:
       type: object
+      description: >-
+        Without the leader's report, lag is compared with the longest reported log. A reporting member has its own view
+        of role, epoch, and leader or noLeader. It also has the report's ageMs, startedAt, notReady with a reason,
+        lastIndex, commitIndex, appliedIndex and revision. disk describes its fullest disk. A silent link is open, but
+        broken or unanswered. requests counts the requests for keys, leases and locks on both client ports: for a rate,
+        divide the growth of total by that of atMs. Its latency is a cumulative histogram, which includes long polls but
+        no streams, batches or locks
       additionalProperties: true
       required: [id, voter, state]
       properties:
@@ -2257,6 +2391,14 @@ components:
         silent: {type: array, items: {type: object}, description: Members whose records are missing}
     ClusterElection:
       type: object
+      description: >-
+        An election is a time without a leader. leaderlessMs runs from the last contact with formerLeader until a leader
+        was known, as the member seenBy saw it. If epoch equals formerEpoch, the leader returned after more than an
+        election timeout without a majority. A prevented item is a series of failed pre-votes while the records show
+        that one leader served, with its candidate, the count of its rounds, and the voters' refusals. rounds has the
+        first and last rounds, and omittedRounds counts the others. Equal rounds in a row are one entry with a count. A
+        phase is PRE_VOTE or VOTE. An answer is granted, refused with a reason, silent, or late if the round was already
+        decided. A round whose source is voters was rebuilt from their records
       additionalProperties: true
       required: [id, kind, startedAt, over, epoch, rounds]
       properties:
@@ -2278,6 +2420,9 @@ components:
       pattern: '^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$'
     Problem:
       type: object
+      description: >-
+        retryable says whether the same request is safe to send again and may succeed. property and limit have the name
+        of an exceeded setting or budget, and its value
       additionalProperties: true
       required: [type, title, status, detail, retryable, node, epoch, requestId]
       properties:

@@ -96,9 +96,10 @@ class NewProjectIT {
                     .isDirectoryRecursivelyContaining("glob:**-javadoc.jar");
         }
 
+        String install = Files.readString(clone.resolve("docs/java/client.md")).split("## Install the libraries", 2)[1];
         Path project = folder.resolve("demo");
         write(project, "pom.xml", POM.replace("@boot@", SpringBootVersion.getVersion())
-                .replace("@bom@", block(Files.readString(clone.resolve("docs/java/installing.md")), "xml"))
+                .replace("@bom@", block(install, "xml"))
                 .replace("@starter@", block(steps, "xml")));
         write(project.resolve("src/main/java/demo"), "Demo.java", APPLICATION);
         write(project.resolve("src/main/java/demo"), "Painter.java", "package demo;\n" + block(steps, "java"));

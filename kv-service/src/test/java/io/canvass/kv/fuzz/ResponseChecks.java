@@ -13,7 +13,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Checks the rules that apply to every response (docs/reference/http.md, docs/reference/errors.md). */
+/** Checks the rules that apply to every response (openapi.yaml, docs/reference/errors.md). */
 final class ResponseChecks {
     /** The documented statuses, except 500, which always counts as a failure here. */
     private static final Set<Integer> DOCUMENTED = Set.of(

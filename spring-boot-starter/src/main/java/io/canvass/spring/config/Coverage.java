@@ -25,6 +25,10 @@ import org.springframework.util.ClassUtils;
 /**
  * Extends the check of a proposal to what only a start reads, and says what the check has covered. A property counts as
  * checked only if no code outside the check is known to get its value. Used by one thread.
+ *
+ * <p>Such code is a condition, an expression, a lookup in the environment, Spring Boot, a {@code @Bean} method, a
+ * {@code @Value} parameter, or a bean with an init method. Text, such as a JDBC URL, is not checked either if another
+ * bean injects its holder.
  */
 final class Coverage {
     /** A binder leaves any placeholder without a value as it is. Other forms may be part of a template. */

@@ -30,6 +30,9 @@ import org.springframework.security.crypto.encrypt.RsaSecretEncryptor;
 /**
  * Decrypts values as Config Server does, with its {@code encrypt.*} settings. A key is loaded only when a value needs
  * it, because an application may use these names for something else. Not thread-safe.
+ *
+ * <p>A private key in {@code encrypt.key} may have either PEM form. Config Server reads only the one that {@code
+ * openssl rsa -traditional} writes.
  */
 final class Decryptor {
     private static final String DEFAULT_SALT = "deadbeef";

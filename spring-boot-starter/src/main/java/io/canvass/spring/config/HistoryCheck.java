@@ -18,6 +18,9 @@ import org.springframework.core.env.ConfigurableEnvironment;
  * Goes back to earlier values if a start has values that the properties beans refuse. The import cannot know
  * that, because it is read before the beans are defined. The check runs once, before the first of them or the ordinary
  * singletons are created.
+ *
+ * <p>All imports go back to the same revision, so a new instance has the values that running ones have kept.
+ * Conditions, and whatever else Spring has read by then, keep the values of the newest revision that parses.
  */
 final class HistoryCheck implements InstantiationAwareBeanPostProcessor, InitializingBean {
     private static final Log LOG = LogFactory.getLog(HistoryCheck.class);

@@ -19,7 +19,18 @@ import org.apache.commons.logging.LogFactory;
 import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
-/** The current values of {@code @ConfigurationProperties} classes and records. Thread-safe. */
+/**
+ * The current values of {@code @ConfigurationProperties} classes and records. Thread-safe.
+ *
+ * <p>The check of a revision calls the constructors or {@code @Bean} methods, setters and validators of the affected
+ * classes. It runs no init or destroy method. A class gets the singletons that exist, and an empty stand-in for any
+ * other bean that it injects. A class that needs the real bean is judged only when the revision is applied.
+ *
+ * <p>An init method runs once on each snapshot that is put into use, after the whole check has passed. If it throws,
+ * the revision is refused, but its other effects stay. If it has never worked for a snapshot, the log warns, and the
+ * class gets its new values without it. A class with a destroy method, or one that is {@code AutoCloseable} or {@code
+ * Lifecycle}, is bound but not initialized again.
+ */
 public final class LiveProperties {
     private static final Log LOG = LogFactory.getLog(LiveProperties.class);
 

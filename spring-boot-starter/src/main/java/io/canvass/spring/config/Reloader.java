@@ -22,7 +22,12 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.context.ApplicationEventPublisher;
 
-/** Follows the store until its thread is interrupted, and knows whether the application has the store's values. */
+/**
+ * Follows the store until its thread is interrupted, and knows whether the application has the store's values.
+ *
+ * <p>A failed check is repeated every 10 s. A revision that a bean has rejected is tried again only at the next write
+ * to the imported keys.
+ */
 final class Reloader implements ConfigStatus {
     private static final Log LOG = LogFactory.getLog(Reloader.class);
     private static final long RECONNECT_MILLIS = 2000;

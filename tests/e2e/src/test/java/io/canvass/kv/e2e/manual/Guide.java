@@ -29,7 +29,7 @@ public class Guide {
     /** In reading order: each page continues with the data of the previous one. */
     private static final List<String> PAGES = List.of(
             "api/README.md", "api/keys.md", "api/writes.md", "api/retries.md", "api/leases-and-locks.md",
-            "api/watch.md", "api/recipes.md", "reference/http.md");
+            "api/watch.md", "api/recipes.md");
 
     private final LocalCluster cluster;
 
