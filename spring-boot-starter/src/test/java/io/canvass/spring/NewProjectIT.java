@@ -96,7 +96,8 @@ class NewProjectIT {
                     .isDirectoryRecursivelyContaining("glob:**-javadoc.jar");
         }
 
-        String install = Files.readString(clone.resolve("docs/java/client.md")).split("## Install the libraries", 2)[1];
+        String install = Files.readString(clone.resolve("docs/java/client.md"))
+                .split("## Install the libraries", 2)[1];
         Path project = folder.resolve("demo");
         write(project, "pom.xml", POM.replace("@boot@", SpringBootVersion.getVersion())
                 .replace("@bom@", block(install, "xml"))
