@@ -13,18 +13,17 @@ class ErrorReferenceTest {
         StringBuilder page = new StringBuilder("""
                 # Errors
 
-                Each node also explains these types at `/problems/{type}`. To decide on a retry, use the response's
-                [`outcome` and `retryable` fields](../api/README.md#errors).
+                To decide on a retry, use the response's [`outcome` and `retryable` fields](../api/README.md#errors).
+                Each node says what to do about a type at `/problems/{type}`, such as `/problems/outcome-unknown`.
 
-                | Status | Type | Meaning | What to do |
-                |---|---|---|---|
+                | Status | Type | Meaning |
+                |---|---|---|
                 """);
         for (ProblemType type : ProblemType.values()) {
             page.append(ReferencePage.row(
                     Integer.toString(type.status()),
                     "`" + type.slug() + "`",
-                    ReferencePage.text(type.meaning()),
-                    ReferencePage.text(type.remedy())));
+                    ReferencePage.text(type.meaning())));
         }
         ReferencePage.check("errors.md", page);
     }

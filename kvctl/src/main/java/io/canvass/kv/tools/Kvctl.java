@@ -158,7 +158,8 @@ public final class Kvctl {
         return status == ExitStatus.DONE && out.checkError() ? failed(Output.failure(), err) : status;
     }
 
-    static CommandLine commands() {
+    /** The model of all commands and their options. */
+    public static CommandLine commands() {
         return commands(SUBCOMMANDS.keySet());
     }
 

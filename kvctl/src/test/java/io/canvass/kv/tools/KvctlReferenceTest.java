@@ -1,16 +1,13 @@
 package io.canvass.kv.tools;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.canvass.kv.node.support.files.ReferencePage;
 import org.junit.jupiter.api.Test;
-import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -19,6 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Generates {@code docs/reference/kvctl.md} from the commands' help texts. */
 class KvctlReferenceTest {
     private static final Pattern DEFAULT_FROM_ENVIRONMENT = Pattern.compile("\\$\\{env:\\w+:-([^}]*)}");
+    private static final Pattern SENTENCE_END = Pattern.compile("(?<=\\.) (?=[A-Z-])");
 
     @Test
     void thePageIsCurrent() throws IOException {
@@ -28,7 +26,8 @@ class KvctlReferenceTest {
                 # kvctl
 
                 Run `bin/kvctl` in a checkout, or `java -jar canvass-kv-service.jar kvctl`. Without a URL, `bin/kvctl` looks for a node started by
-                `bin/cluster`, then for a local node on ports 8080 to 8083. Every command has `--help`.
+                `bin/cluster`, then for a local node on ports 8080 to 8083.
+                **`kvctl COMMAND --help` lists a command's options and rules.**
 
                 Arguments keep their bytes in every locale, and `--` ends the options. Keys to read or write and lock names must be UTF-8, and a file name must be
                 valid in the locale. Otherwise the command fails with status 2. Messages are always UTF-8.
@@ -38,18 +37,24 @@ class KvctlReferenceTest {
                 """);
         root.usageMessage().exitCodeList().forEach((status, meaning) -> page.append(ReferencePage.row(status, meaning)));
 
-        List<String> common = commonOptions(root);
-        page.append("\n## Connection options\n\nThey can also stand before the command. A [context](../operate/kvctl.md#contexts) saves them.\n\n")
-                .append(String.join("", common));
-        leaves(root).forEach(command -> page.append(section(command, common)));
+        page.append("\n## Commands\n\n");
+        leaves(root).forEach(command -> page.append(line(command)));
+        page.append("""
+
+                ## Connection options
+
+                They can also stand before the command. A [context](../operate/kvctl.md#contexts) saves them.
+
+                """);
+        commonOptions(root).forEach(page::append);
 
         assertThat(page).as("unexpanded variables").doesNotContain("${");
         ReferencePage.check("kvctl.md", page);
     }
 
-    /** Options that most commands share are listed once. */
+    /** The options that most commands share. */
     private static List<String> commonOptions(CommandSpec root) {
-        List<List<String>> commands = leaves(root).map(KvctlReferenceTest::arguments).toList();
+        List<List<String>> commands = leaves(root).map(KvctlReferenceTest::options).toList();
         return commands.stream()
                 .flatMap(List::stream)
                 .distinct()
@@ -66,36 +71,25 @@ class KvctlReferenceTest {
                         .sorted(Comparator.comparing(leaf -> leaf.qualifiedName()));
     }
 
-    private static String section(CommandSpec command, List<String> common) {
-        List<String> arguments = new ArrayList<>(arguments(command));
-        if (command.findOption("--url") != null) {
-            String missing = Stream.of("--json", "--timeout").filter(name -> command.findOption(name) == null).collect(Collectors.joining("` and `"));
-            arguments.removeAll(common);
-            arguments.add("- [Connection options](#connection-options)" + (missing.isEmpty() ? "" : ", without `" + missing + "`") + "\n");
-        }
-        return "\n## " + command.qualifiedName() + "\n\n" + text(command.usageMessage().description()) + "\n\n"
-                + String.join("", arguments);
+    /** A command and the first sentence of its help. */
+    private static String line(CommandSpec command) {
+        String summary = SENTENCE_END.split(text(command.usageMessage().description()), 2)[0];
+        assertThat(summary).as(command.qualifiedName()).endsWith(".");
+        return "- `" + command.qualifiedName().substring(Kvctl.NAME.length() + 1) + "`: " + summary + "\n";
     }
 
-    private static List<String> arguments(CommandSpec command) {
-        return Stream.concat(
-                        command.positionalParameters().stream().map(parameter -> item(parameter.paramLabel(), parameter)),
-                        command.options().stream()
-                                .filter(option -> !option.hidden() && !option.usageHelp() && !option.versionHelp())
-                                .map(option -> item(label(option), option))
-                                .sorted())
+    private static List<String> options(CommandSpec command) {
+        return command.options().stream()
+                .filter(option -> !option.hidden() && !option.usageHelp() && !option.versionHelp())
+                .map(KvctlReferenceTest::item)
+                .sorted()
                 .toList();
     }
 
-    private static String label(OptionSpec option) {
-        return String.join(", ", option.names()) + (option.arity().max() == 0 ? "" : " " + option.paramLabel());
-    }
-
-    private static String item(String label, ArgSpec argument) {
-        String fallback = DEFAULT_FROM_ENVIRONMENT.matcher(argument.defaultValueString()).replaceAll("$1");
-        String description = text(argument.description()).replace("${DEFAULT-VALUE}", fallback);
-        return "- `" + label + "`" + (argument.required() ? " (required)" : "")
-                + (description.isEmpty() ? "" : ": " + description) + "\n";
+    private static String item(OptionSpec option) {
+        String label = String.join(", ", option.names()) + (option.arity().max() == 0 ? "" : " " + option.paramLabel());
+        String fallback = DEFAULT_FROM_ENVIRONMENT.matcher(option.defaultValueString()).replaceAll("$1");
+        return "- `" + label + "`: " + text(option.description()).replace("${DEFAULT-VALUE}", fallback) + "\n";
     }
 
     private static String text(String[] lines) {

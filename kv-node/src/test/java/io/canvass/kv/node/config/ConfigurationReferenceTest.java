@@ -244,7 +244,7 @@ class ConfigurationReferenceTest {
                 - Durations need a unit: `100ms`, `10s`, `5m`, `24h`. Sizes use powers of 1024: `64KB`, `16MB`, `1GB`.
                 - A host is a name (underscores are allowed), an IPv4 address, or an IPv6 address in brackets.
                 - Spring Boot's settings also apply, such as `server.port` (8080), `server.address` (127.0.0.1) and
-                  `logging.*`. Some [move the probes and the actuator](health.md#spring-boots-settings).
+                  `logging.*`. Some [move the probes and the actuator](../operate/monitoring.md#spring-boots-settings).
                 - `spring.config.location` replaces the other places. The built-in defaults still apply, except that
                   `server.address` then defaults to all addresses. `spring.main.lazy-initialization` has no effect.
                 """);
