@@ -10,7 +10,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/** The requests that acquire one lock, with one place in the store's queue. No thread is blocked while they wait. */
+/**
+ * The requests that acquire one lock, with one place in the store's queue. No thread is blocked while they wait.
+ *
+ * <p>The place moves to the end of the queue if its node fails, after a 401, and after each {@code kv.lock.max-wait}
+ * or ten minutes. A lock that is granted just as the wait is cancelled is released. It expires after its TTL instead if
+ * it has an owner's name, or if the store does not answer for about two seconds.
+ */
 // Every callback either completes the result or sends the next request.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Acquisition implements Open {

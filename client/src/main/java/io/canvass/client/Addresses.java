@@ -15,6 +15,9 @@ import java.util.stream.Stream;
 /**
  * The further addresses of the names in node URLs. The JDK's HTTP client connects only to a name's first address, so each of the
  * others gets a URL of its own. They are looked up only once the name has failed. Thread-safe.
+ *
+ * <p>A request to such an address has it in its {@code Host} header, and no TLS server name. The certificate must still
+ * match the name.
  */
 final class Addresses {
     private static final int MAX_ADDRESSES = 8;

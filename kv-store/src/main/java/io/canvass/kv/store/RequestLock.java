@@ -7,6 +7,9 @@ import java.util.concurrent.locks.ReentrantLock;
 /**
  * A lock that requests share with the node's own threads. A release wakes only the first waiter, and in a burst, a virtual thread
  * runs seconds later. So each other thread tries again by itself.
+ *
+ * <p>A request must not spin with {@code Thread.yield} instead, because a virtual thread that holds the lock may then
+ * never run again.
  */
 public final class RequestLock {
     private static final long RETRY_MILLIS = 1;

@@ -9,7 +9,13 @@ import java.util.function.LongSupplier;
 
 import org.jspecify.annotations.Nullable;
 
-/** Decides when the {@link CoreLoop} makes its next pass on a thread that may also serve sockets: after an event, or at a deadline. */
+/**
+ * Decides when the {@link CoreLoop} makes its next pass on a thread that may also serve sockets: after an event, or at
+ * a deadline.
+ *
+ * <p>Work for those sockets can delay a pass. That does not count against a peer, because the listening clock stands
+ * still while this thread is late.
+ */
 final class PassScheduler {
     /** What a pass returns when it was the last. */
     static final long ENDED = Long.MIN_VALUE;

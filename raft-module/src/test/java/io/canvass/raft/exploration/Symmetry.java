@@ -2,8 +2,10 @@ package io.canvass.raft.exploration;
 
 /**
  * Merges states that differ only in the replicas' names, by taking the smallest hash over all rotations. A follower's
- * turn depends on its distance from the leader in the list of voters, which only a rotation preserves. One inexact case is
- * described in {@code docs/design/exploration.md}.
+ * turn depends on its distance from the leader in the list of voters, which only a rotation preserves.
+ *
+ * <p>One case is inexact: a resigning leader picks the first of two equally good successors, so the search may miss
+ * the state in which it picks the other.
  */
 final class Symmetry {
     private static final int[][] ROTATIONS = {{0, 1, 2}, {1, 2, 0}, {2, 0, 1}};

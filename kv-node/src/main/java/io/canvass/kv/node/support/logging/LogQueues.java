@@ -15,6 +15,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Puts a {@link LogQueue} in front of every configured appender, so that a full pipe or a hung disk blocks no thread that logs. This
  * is done in code, because an operator's own Logback file would replace a bundled one.
+ *
+ * <p>At exit, the node waits up to 2 s for each output, and a killed node loses its queued lines. Patterns that show
+ * the caller, such as {@code %line}, print {@code ?}.
  */
 public final class LogQueues {
     private LogQueues() {}

@@ -11,6 +11,9 @@ import jdk.management.VirtualThreadSchedulerMXBean;
  * Keeps requests running while others wait for the disk. A virtual thread that reads from RocksDB keeps its carrier thread, and
  * there is only one carrier per processor. So the scheduler gets further carriers for as long as reads are stalled. In a burst,
  * the carriers get a {@link LowPriority}.
+ *
+ * <p>A pool for those reads would add a change of thread to each, and let values pile up before their memory is
+ * reserved.
  */
 public final class CarrierThreads implements AutoCloseable {
     private static final long PAUSE_MILLIS = 100;

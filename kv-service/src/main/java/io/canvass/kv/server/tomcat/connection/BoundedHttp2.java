@@ -26,6 +26,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tomcat's HTTP/2, within a budget of streams. Tomcat allocates a stream's buffers before the application can refuse it, so each
  * connection reserves all the streams that it may open. A client for which they do not suffice gets HTTP/1.1. Thread-safe.
+ *
+ * <p>Some things differ from HTTP/1.1. Malformed or oversized headers get a reset instead of a problem document, and a
+ * host name with an underscore gets 400. A client that stops reading keeps the memory of its response until
+ * {@code server.tomcat.connection-timeout}. Rarely, Tomcat ends a connection when a frame crosses the end of its
+ * stream.
  */
 public final class BoundedHttp2 extends Http2Protocol {
     static final String LIMIT = "capacity.http2_streams";
