@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Finds the command blocks of the manual by page, heading and number, and runs them.
 
-readonly GUIDE=docs/operate/helm.md CHANGES=docs/operate/helm-changes.md RUNBOOK=docs/runbooks/containers.md
+readonly GUIDE=docs/operate/helm.md RUNBOOK=docs/runbooks/containers.md
 readonly SIGN_IN=docs/operate/sign-in.md
 # This block needs the Prometheus operator.
 readonly NOT_RUN="$GUIDE: Monitoring: 1"
@@ -36,10 +36,9 @@ adapt() {
 
 # guide HEADING [NUMBER]: every command must succeed.
 guide() {
-    local script page=$GUIDE
-    grep -qxE "#+ $1" "$ROOT/$page" || page=$CHANGES
-    script=$(block "$page" "$@" | adapt) || return
-    printf '%s\n' "--- $page: $*" "$script" ---
+    local script
+    script=$(block "$GUIDE" "$@" | adapt) || return
+    printf '%s\n' "--- $GUIDE: $*" "$script" ---
     timeout 1200 bash -e -o pipefail -c "$script"
 }
 
@@ -61,7 +60,7 @@ runbook() {
 require_every_block_was_run() {
     local missed page
     echo "$NOT_RUN" >>"$WORK/blocks"
-    missed=$(for page in "$GUIDE" "$CHANGES" "$RUNBOOK" "$SIGN_IN"; do command_lines "$page"; done |
+    missed=$(for page in "$GUIDE" "$RUNBOOK" "$SIGN_IN"; do command_lines "$page"; done |
         awk -F '\t' '$2 ~ /kubectl|helm|_maintenance/ { print $1 }' | sort -u | grep -vxFf "$WORK/blocks") || true
     [ -z "$missed" ] || fail "no scenario runs these blocks: $missed"
 }

@@ -76,9 +76,7 @@ class ChartCommandsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "docs/operate/helm.md", "docs/operate/helm-changes.md", "helm/canvass/README.md", "helm/canvass/templates/NOTES.txt"
-    })
+    @ValueSource(strings = {"docs/operate/helm.md", "helm/canvass/README.md", "helm/canvass/templates/NOTES.txt"})
     void documentedCommandsExist(String page) throws IOException {
         for (String command : COMMAND.matcher(Files.readString(REPOSITORY.resolve(page))).results().map(match -> match.group(1)).toList()) {
             List<String> words = new ArrayList<>(List.of(command.split(" ")));

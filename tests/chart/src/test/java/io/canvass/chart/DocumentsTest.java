@@ -28,7 +28,6 @@ class DocumentsTest {
     private static final Pattern ROW = Pattern.compile("(?m)^\\| `([^`]+)` \\| .+ \\| `([^`]*)` \\|$");
     private static final Pattern SET = Pattern.compile("--set ([A-Za-z.\\\\-]+)=(\"[^\"]*\"|[^ \\\\\\n)`]+)");
     private static final Path GUIDE = Path.of("docs", "operate", "helm.md");
-    private static final String CHANGES = "docs/operate/helm-changes.md";
 
     @Test
     void theReadmeListsExactlyTheValuesAndTheirDefaults() throws JsonProcessingException {
@@ -53,7 +52,7 @@ class DocumentsTest {
     }
 
     static List<Path> pages() {
-        return List.of(GUIDE, Path.of(CHANGES), Path.of("helm/canvass/README.md"), Path.of("docs/runbooks/containers.md"));
+        return List.of(GUIDE, Path.of("helm/canvass/README.md"), Path.of("docs/runbooks/containers.md"));
     }
 
     /** Sets each value separately, so that the schema checks it too. */
@@ -95,7 +94,9 @@ class DocumentsTest {
 
     /** Helm reuses values, and a rollback without a revision may return to one that failed. */
     @ParameterizedTest
-    @ValueSource(strings = {"docs/operate/helm.md", CHANGES, "helm/canvass/templates/NOTES.txt", "helm/canvass/files/preflight.sh"})
+    @ValueSource(strings = {
+        "docs/operate/helm.md", "helm/canvass/templates/NOTES.txt", "helm/canvass/files/preflight.sh"
+    })
     void noCommandLeavesACheckOffOrRollsBackBlindly(String page) {
         assertThat(Chart.text(Chart.repository().resolve(page)))
                 .doesNotContain("--set preflight.enabled=false", "--set preflight.url", "--set preflight.version", "--set updateStrategy")

@@ -37,8 +37,8 @@ class PitfallsTest {
             assertThat(lifecycle.getPreStop().getExec()).isNull();
             assertThat(lifecycle.getPreStop().getHttpGet()).isNull();
         }
-        assertThat(Chart.text(Chart.source().resolve("README.md")) + Chart.text(Chart.repository().resolve("docs/operate/helm.md"))
-                        + Chart.text(Chart.repository().resolve("docs/operate/helm-changes.md")))
+        assertThat(Chart.text(Chart.source().resolve("README.md"))
+                        + Chart.text(Chart.repository().resolve("docs/operate/helm.md")))
                 .as("the docs describe only existing hooks").doesNotContain("leave_on", "pre-delete", "removes the member");
     }
 
@@ -78,7 +78,7 @@ class PitfallsTest {
     @Test
     void anOldVolumeOfARemovedNodeIsNotAMember() {
         assertThat(Manifests.of("three-nodes").environmentOf("kv-canvass-4")).containsEntry("KV_NODE_ID", "kv-canvass-4");
-        assertThat(Chart.text(Chart.repository().resolve("docs/operate/helm-changes.md")))
+        assertThat(Chart.text(Chart.repository().resolve("docs/operate/helm.md")))
                 .contains("kubectl delete pvc data-", "was removed from its cluster");
     }
 

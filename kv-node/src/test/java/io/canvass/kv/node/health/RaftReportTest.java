@@ -114,7 +114,8 @@ class RaftReportTest {
         Statuses full = Statuses.follower().peers(peer)
                 .preVote(new RaftStatus.PreVote(true, false, 2, Optional.of(new RaftStatus.LastRound(round, 1))));
         String reports = json(full, Gates.open()) + json(Statuses.follower().noLeader(-1), Gates.open());
-        String page = Files.readString(Path.of("../docs/reference/health.md"));
+        String manual = Files.readString(Path.of("../docs/operate/monitoring.md"));
+        String page = manual.substring(manual.indexOf("## The Raft report"), manual.indexOf("## Elections"));
 
         assertThat(groups("`(\\w+)`", page))
                 .containsAll(groups("\"(\\w+)\" :", reports))

@@ -42,7 +42,7 @@ class TlsLimitsTest {
     @Test
     void theManualsLimitsApplyToAllPortsAlsoAfterAReload() throws IOException {
         Matcher block = Pattern.compile("(?s)## Limit TLS versions and ciphers\n.*?```yaml\n(.*?)```")
-                .matcher(Files.readString(Path.of("../docs/operate/security.md")));
+                .matcher(Files.readString(Path.of("../docs/operate/tls.md")));
         assertThat(block.find()).isTrue();
         Path limits = Files.writeString(folder.resolve("limits.yaml"), block.group(1));
         HttpCertificates files = files();

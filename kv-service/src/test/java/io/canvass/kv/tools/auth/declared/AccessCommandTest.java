@@ -90,7 +90,8 @@ class AccessCommandTest {
 
     @Test
     void theManualsFileIsPreviewedAppliedAndThenChangesNothing() throws IOException {
-        String[] blocks = Files.readString(Path.of("../docs/operate/declared-access.md")).split("```\\w*\n", -1);
+        String page = Files.readString(Path.of("../docs/operate/security.md"));
+        String[] blocks = page.substring(page.indexOf("## Declared access")).split("```\\w*\n", -1);
         applied(blocks[1], "--dry-run");
         assertThat(output).contains("+write prefix 'app/'", "Dry run");
         assertThat(server.store().commands()).isEmpty();

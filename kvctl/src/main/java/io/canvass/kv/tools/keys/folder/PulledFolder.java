@@ -39,6 +39,17 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
  * A folder of ordinary files, any number of which change at one instant. It can be a mount point or a Git checkout, and
  * can hold other files. An update is taken back unless it is {@linkplain #keep kept}, even if the process is killed.
  * Like Git, this does not sync the files to disk. Not thread-safe, except for {@link #close}.
+ *
+ * <p>Later releases read the subfolder {@code .kvctl}. It has these files:
+ *
+ * <ul>
+ * <li>{@code prefix}: the prefix that the folder follows. {@code lock} keeps a second pull out.
+ * <li>{@code files}: the SHA-256 and the name of each pulled file.
+ * <li>{@code accepted}: the revision of the files, if the command has succeeded with them.
+ * <li>{@code current}: a relative link to the {@link CurrentCopy}, if there is one.
+ * <li>{@code undo}: the replaced files as JSON, until the command has ended. Only its owner can read it.
+ * <li>{@code old}, {@code new}, {@code ready}, {@code switch} and {@code next}: the changed files during an update.
+ * </ul>
  */
 final class PulledFolder implements AutoCloseable {
     static final String STATE = ".kvctl";
