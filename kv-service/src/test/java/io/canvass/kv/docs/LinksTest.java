@@ -18,19 +18,20 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Checks the relative links and anchors of all Markdown files, and the documents that source files cite. */
+/** Checks the relative links and anchors of all Markdown files, and those that source files cite. */
 class LinksTest {
     private static final Pattern FENCED = Pattern.compile("(?ms)^ *```.*?^ *```");
     private static final Pattern CODE = Pattern.compile("`[^`\n]*`");
     private static final Pattern LINK = Pattern.compile("]\\((?![a-z]+:)([^)\\s]+)[^)]*\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
     private static final Pattern URL = Pattern.compile("https?://\\S+");
-    /** Matches the path of a Markdown file. The capturing group excludes a leading shell variable or "../". */
+    /** Matches a Markdown file's path and anchor. The capturing group excludes a leading shell variable or "../". */
     private static final Pattern CITATION =
-            Pattern.compile("(?<![\\w.$-])(?:\\$\\w+/|(?:\\.\\.?/)+)?(\\w[\\w./-]*\\.md)\\b");
+            Pattern.compile("(?<![\\w.$-])(?:\\$\\w+/|(?:\\.\\.?/)+)?(\\w[\\w./-]*\\.md\\b(?:#[\\w-]+)?)");
     /** Text files, including scripts without an extension. */
     private static final Pattern SOURCE =
-            Pattern.compile("[a-z-]+|Dockerfile|.+\\.(java|proto|xml|ya?ml|json|properties|tpl|txt|sh|py|c|tla|cfg|fault|flags|options)");
+            Pattern.compile("[a-z-]+|Dockerfile|.+\\.(java|m?js|html|proto|xml|ya?ml|json|properties|tpl|txt|sh|py|c"
+                    + "|tla|cfg|fault|flags|options|service)");
     private static final Set<String> HIDDEN_SOURCES = Set.of(".ci", ".github");
     private static final Set<String> BUILD_OUTPUT = Set.of("target", "node_modules");
 
@@ -71,15 +72,16 @@ class LinksTest {
 
     @Test
     void citationsOfMissingDocumentsAreReported(@TempDir Path folder) throws IOException {
-        Files.createFile(Files.createDirectory(folder.resolve("docs")).resolve("page.md"));
+        Files.writeString(Files.createDirectory(folder.resolve("docs")).resolve("page.md"), "# Top");
         Path java = Files.writeString(folder.resolve("A.java"), """
                 // See docs/page.md, ../docs/page.md#top, page.md and https://example.net/public.md.
-                // (NOT-HERE.md, section 2), other/page.md
+                // (NOT-HERE.md, section 2), other/page.md, docs/page.md#bottom.
                 """);
         Path script = Files.writeString(folder.resolve("script"), "cat $ROOT/docs/page.md $ROOT/age.md");
 
         assertThat(missingDocuments(filesIn(folder)))
-                .containsExactlyInAnyOrder(java + ": NOT-HERE.md", java + ": other/page.md", script + ": age.md");
+                .containsExactlyInAnyOrder(java + ": NOT-HERE.md", java + ": other/page.md",
+                        java + ": docs/page.md#bottom", script + ": age.md");
     }
 
     /** Skips build output and hidden working folders, whose files may change while the test runs. */
@@ -103,21 +105,35 @@ class LinksTest {
         return files.stream().filter(file -> file.toString().endsWith(".md")).toList();
     }
 
-    /** A citation is valid if the path of some page ends with it. */
+    /** A citation is valid if the path of some page ends with it, and that page has its anchor. */
     private static Set<String> missingDocuments(List<Path> files) throws IOException {
         List<Path> pages = pagesAmong(files);
         Set<String> missing = new TreeSet<>();
         for (Path file : files) {
             if (SOURCE.matcher(String.valueOf(file.getFileName())).matches()) {
                 // ISO 8859-1 accepts any bytes, in case a file without an extension is binary.
-                Files.readAllLines(file, StandardCharsets.ISO_8859_1).stream()
+                List<String> citations = Files.readAllLines(file, StandardCharsets.ISO_8859_1).stream()
                         .filter(line -> line.contains(".md"))
                         .flatMap(line -> matches(CITATION, URL.matcher(line).replaceAll("")).stream())
-                        .filter(cited -> pages.stream().noneMatch(page -> page.endsWith(cited)))
-                        .forEach(cited -> missing.add(file + ": " + cited));
+                        .toList();
+                for (String cited : citations) {
+                    if (!exists(cited, pages)) {
+                        missing.add(file + ": " + cited);
+                    }
+                }
             }
         }
         return missing;
+    }
+
+    private static boolean exists(String citation, List<Path> pages) throws IOException {
+        String[] parts = citation.split("#", 2);
+        for (Path page : pages) {
+            if (page.endsWith(parts[0]) && (parts.length == 1 || anchors(page).contains(parts[1]))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static List<String> brokenLinks(Path page) throws IOException {

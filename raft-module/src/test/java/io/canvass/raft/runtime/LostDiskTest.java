@@ -15,7 +15,7 @@ import static org.awaitility.Awaitility.await;
 /**
  * A voter returns with an empty disk, in a cluster whose configuration has no directory IDs. It gets a new identity and
  * the whole log. {@link MembersTest} covers voters that are listed with a directory ID. Such a voter cannot vote with a
- * new disk until the new replica replaces the old one (see {@code docs/design/membership.md}).
+ * new disk until the new replica replaces the old one (see {@code docs/design/replication.md#membership}).
  */
 @Timeout(180)
 class LostDiskTest {

@@ -16,7 +16,7 @@ import io.canvass.raft.progress.Impairment;
 import io.canvass.raft.runtime.RaftStatus;
 
 /**
- * Interprets the replica's status for the health probes. See the probe table in docs/reference/health.md.
+ * Interprets the replica's status for the health probes. See the probe table in docs/operate/monitoring.md.
  *
  * @param lasting an empty start, or a {@link LastingFault}
  * @param silenceMillis the {@link ObservedAge} of the last contact with a leader

@@ -32,7 +32,7 @@ import static io.canvass.kv.node.health.HealthSettings.DEFAULTS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-/** Checks each row of the probe table in docs/reference/health.md. The election timeout is one second. */
+/** Checks each row of the probe table in docs/operate/monitoring.md. The election timeout is one second. */
 class ProbeTableTest {
     private static final long T = 1000;
     private static final long STUCK = 30_000;

@@ -154,7 +154,7 @@ final class WatchFollower implements AutoCloseable {
 
     /**
      * A starting or stopping node may reject the watch, but no node may report the revision as unknown or compacted. A
-     * restarted node may not know the token until it has caught up (docs/reference/access.md).
+     * restarted node may not know the token until it has caught up (docs/operate/security.md).
      */
     private synchronized void refused(String status) {
         boolean unknownToken = status != null && status.contains(" 401") && !access.token().isEmpty();
