@@ -75,8 +75,7 @@ class ReleasedNamesTest {
         }
         Stream<String> own = Stream.concat(
                 command.positionalParameters().stream().map(PositionalParamSpec::paramLabel),
-                command.options().stream().filter(option -> !option.hidden())
-                        .flatMap(option -> Stream.of(option.names())));
+                command.options().stream().flatMap(option -> Stream.of(option.names())));
         return Stream.concat(Stream.of(command.qualifiedName()), own.map(name -> command.qualifiedName() + " " + name));
     }
 
