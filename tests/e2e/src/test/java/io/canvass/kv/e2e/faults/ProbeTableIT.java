@@ -19,7 +19,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Checks the probe table of docs/operate/monitoring.md on real processes, for the states that no other integration test covers.
+ * Checks the probe table of docs/operate/monitoring.md on real processes, for the states that no other
+ * integration test covers.
  */
 @Timeout(400)
 @EnabledIf(value = "canCompile", disabledReason = "the layer that makes syncs hang is compiled by cc, on Linux only")

@@ -86,7 +86,7 @@ class MembersIT {
     void twoVotersWithEmptyDisksDoNotFormASecondCluster() throws IOException, InterruptedException {
         startAll();
         Backups.write(cluster.node("kv-1"), "kept", "yes");
-        // Right after bootstrap, kv-3 may not know the others' directory IDs yet (docs/design/replication.md#bootstrap).
+        // Right after bootstrap, kv-3 may not know the others' directory IDs yet (docs/design/replication.md).
         cluster.nodes().forEach(LocalNode::kill);
         List<LocalNode> blank = List.of(cluster.node("kv-1"), cluster.node("kv-2"));
         for (LocalNode node : blank) {
