@@ -28,6 +28,7 @@ class FailureWordsTest {
             Map.entry("Database", 1), // RocksDB
             Map.entry("RocksFiles", 1), // RocksDB
             Map.entry("StartFailureAnalyzer", 1), // Spring Boot
+            Map.entry("CanvassFailureAnalyzer", 1), // Spring Cloud
             Map.entry("SyntaxCheck", 1), // SnakeYAML
             Map.entry("ConfigFile", 2), // SnakeYAML
             Map.entry("Probe", 2), // The JDK
