@@ -100,6 +100,15 @@ final class Attempts {
         return Math.max(least, Math.min(wanted, Math.min(leftNanos / 2, leftNanos - untried * least)));
     }
 
+    /**
+     * Whether a background request waits at every node of a cluster that is only busy, so that another attempt would
+     * just cost a handshake. Behind a single URL, it may reach another node.
+     */
+    boolean waitsEverywhere() {
+        return request.isBackground() && calls.nodes().size() > 1 && calls.nodes().patience().isStreaming()
+                && open.stream().map(Attempt::route).toList().containsAll(calls.nodes().inOrder());
+    }
+
     /** Ends an attempt if there are too many. The oldest stays, because its node may be slow but working. */
     private void makeRoom() {
         if (open.size() >= Math.max(MAX_OPEN, calls.nodes().size())) {

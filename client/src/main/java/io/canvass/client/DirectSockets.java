@@ -88,7 +88,7 @@ final class DirectSockets {
             CompletableFuture<Reply> response) {
         request.beginAttempt();
         ByteBuffer bytes = ByteBuffer.wrap(encode(route, request, secret));
-        SocketPool.Job job = new SocketPool.Job(target(route), bytes, arrival, response);
+        SocketPool.Job job = new SocketPool.Job(target(route), bytes, arrival, response, request.isBackground());
         if (request.isBackground() && !fresh) {
             pool.sendInTurn(job);
             return;

@@ -16,10 +16,12 @@ final class Patience {
     // Guarded by this.
     private long latencyNanos;
     private long measuredNanos;
+    private volatile long streamDueNanos;
 
     Patience(Duration least, LongSupplier nanoClock) {
         this.least = least;
         this.nanoClock = nanoClock;
+        this.streamDueNanos = nanoClock.getAsLong();
     }
 
     /**
@@ -33,6 +35,16 @@ final class Patience {
 
     private synchronized long latencyNanos() {
         return nanoClock.getAsLong() - measuredNanos < LIMIT.toNanos() ? latencyNanos : 0;
+    }
+
+    /** Records a watch's event. */
+    void streamed() {
+        streamDueNanos = nanoClock.getAsLong() + WatchStream.SILENCE_NANOS;
+    }
+
+    /** Whether a watch gets its events, which shows that the network works. */
+    boolean isStreaming() {
+        return nanoClock.getAsLong() - streamDueNanos < 0;
     }
 
     /** Twice the latency, up to {@link #LIMIT}. */

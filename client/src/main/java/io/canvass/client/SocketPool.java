@@ -50,8 +50,13 @@ final class SocketPool {
 
     record Target(URI route, SSLContext tls) {}
 
-    /** @param response once it is cancelled, the request is not sent */
-    record Job(Target target, ByteBuffer request, Arrival arrival, CompletableFuture<Reply> response) {}
+    /**
+     * @param response once it is cancelled, the request is not sent
+     * @param background see {@link Request#background}
+     */
+    record Job(
+            Target target, ByteBuffer request, Arrival arrival, CompletableFuture<Reply> response,
+            boolean background) {}
 
     SocketPool(Calls calls) {
         this.calls = calls;
@@ -120,7 +125,7 @@ final class SocketPool {
             // Only a response reads the handshake's last message, which would make the connection look broken.
             ByteBuffer probe = DirectSockets.probe(target.route());
             abandon(socket);
-            exchange(socket, new Job(target, probe, Arrival.ofProbe(), new CompletableFuture<>()), true);
+            exchange(socket, new Job(target, probe, Arrival.ofProbe(), new CompletableFuture<>(), false), true);
         } else {
             offer(socket, target);
         }
@@ -136,7 +141,7 @@ final class SocketPool {
         List<DirectSocket> begun =
                 connecting.keySet().stream().filter(one -> job.target().equals(connecting.get(one))).toList();
         long spare = begun.size() - waiting.stream().filter(other -> other.target().equals(job.target())).count();
-        if (spare >= 0 && !fresh) {
+        if (!fresh && (spare >= 0 || (spare >= -MAX_IN_TURN && job.background() && owesResponse(job.target())))) {
             return null;
         }
         if (spare >= MAX_ABANDONED) {
@@ -145,6 +150,11 @@ final class SocketPool {
         DirectSocket socket = new DirectSocket();
         connecting.put(socket, job.target());
         return socket;
+    }
+
+    /** Whether the node has yet to answer a request whose call has ended. It would not answer a new one sooner. */
+    private boolean owesResponse(Target target) {
+        return abandoned.keySet().stream().map(busy::get).anyMatch(job -> job != null && job.target().equals(target));
     }
 
     /** Returns the job that gets the result. */
@@ -215,11 +225,11 @@ final class SocketPool {
     }
 
     private synchronized void end(DirectSocket socket, Target target) {
-        abandoned.remove(socket);
-        if (busy.remove(socket) != null && socket.isReusable()) {
+        if (socket.isReusable() && busy.remove(socket) != null) {
+            abandoned.remove(socket);
             offer(socket, target);
         } else {
-            socket.close();
+            close(socket);
         }
     }
 
@@ -287,9 +297,13 @@ final class SocketPool {
 
     private synchronized void close(DirectSocket socket) {
         connecting.remove(socket);
-        busy.remove(socket);
-        abandoned.remove(socket);
+        Job ended = busy.remove(socket);
         socket.close();
+        // A request may have waited for this connection instead of a handshake.
+        Job next = abandoned.remove(socket) == null || ended == null ? null : nextWaiting(ended.target());
+        if (next != null) {
+            sendOnWorker(next, false);
+        }
     }
 
     synchronized void close() {

@@ -291,6 +291,7 @@ final class WatchGroup {
                 throw new IOException(kind);
             }
             accepted();
+            calls.nodes().patience().streamed();
             Watch watch = watches.get((int) number);
             boolean progress = kind.equals("progress");
             boolean needsOther = progress && calls.nodes().spread().shouldLeave(calls, route, returns);

@@ -24,7 +24,7 @@ import java.util.concurrent.TimeoutException;
 final class WatchStream implements AutoCloseable {
     static final Duration PROGRESS = Duration.ofSeconds(2);
     /** A node that pauses for three seconds keeps its streams. */
-    private static final long SILENCE_NANOS = PROGRESS.multipliedBy(3).toNanos();
+    static final long SILENCE_NANOS = PROGRESS.multipliedBy(3).toNanos();
 
     private final Calls calls;
     private final long sentNanos = System.nanoTime();

@@ -51,7 +51,12 @@ final class Watchdog {
     }
 
     private void slow(Attempts.Attempt attempt) {
-        if (attempts.isOpen(attempt) && !awaitsArrival()) {
+        if (!attempts.isOpen(attempt) || awaitsArrival()) {
+            return;
+        }
+        if (attempts.waitsEverywhere()) {
+            expectResponse(attempt);
+        } else {
             call.passOver(attempt);
         }
     }

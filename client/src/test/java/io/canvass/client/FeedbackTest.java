@@ -184,6 +184,31 @@ class FeedbackTest {
     }
 
     @Test
+    void aRegisteredKeyKeepsOneConnectionToEachSilentNodeWhileAWatchWorks() throws InterruptedException {
+        AtomicInteger unanswered = new AtomicInteger();
+        nodes.forEach(node -> node.behaviour = exchange -> {
+            if (exchange.getRequestMethod().equals("GET")) {
+                FakeNode.streams("{\"event\":\"connected\",\"revision\":1}\n").answer(exchange);
+            } else {
+                unanswered.incrementAndGet();
+            }
+        });
+        Calls calls = client(Duration.ofMillis(20));
+        Watch watch = Watch.ofKeys(calls, WatchTarget.prefix("a"), (revision, changes) -> {});
+
+        for (int i = 0; i < 2; i++) {
+            assertThat(calls.send(renewal().background(), Duration.ofSeconds(1))).failsWithin(LONG);
+        }
+        assertThat(unanswered).hasValueLessThanOrEqualTo(nodes.size());
+
+        CompletableFuture<Reply> waiting = calls.send(renewal().background());
+        watch.close();
+        clock.addAndGet(Patience.LIMIT.toNanos());
+        await(() -> unanswered.get() > nodes.size());
+        waiting.cancel(true);
+    }
+
+    @Test
     void aHungNodeFailsNoCallAndAddsNoPatience() {
         Duration patience = Duration.ofMillis(200);
         Calls calls = client(patience);

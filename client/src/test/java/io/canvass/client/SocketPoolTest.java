@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.canvass.client.RawServer.sends;
@@ -100,6 +101,13 @@ class SocketPoolTest {
         return unfinished.take();
     }
 
+    /** A worker ends when it has queued its request. One stays with the abandoned connection. */
+    private void awaitQueued() throws InterruptedException {
+        await(() -> Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> !earlierThreads.contains(thread) && thread.getName().equals("canvass-client-worker"))
+                .count() == 1);
+    }
+
     private void abandonHandshake() throws InterruptedException {
         CompletableFuture<Reply> response = claim("unwanted");
         await(() -> node.connections() == 1);
@@ -141,6 +149,21 @@ class SocketPoolTest {
     }
 
     @ParameterizedTest
+    @CsvSource({END + ", 1", "Connection: close|" + END + ", 2", "malformed||, 2"})
+    void aBackgroundRequestWaitsForTheResponseThatItsNodeOwes(String end, int connections) throws Exception {
+        Socket slow = abandonResponse();
+        handshakes.release();
+        CompletableFuture<Reply> next = inBackground("next");
+        awaitQueued();
+        assertThat(node.connections()).isEqualTo(1);
+
+        sends(end).answer("", slow);
+
+        assertThat(next.get().status()).isEqualTo(200);
+        assertThat(node.connections()).isEqualTo(connections);
+    }
+
+    @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aBackgroundRequestGoesOnIfTheEarlierOneFailsOrIsCancelled(boolean fails) throws Exception {
         handshakes.release(2);
@@ -152,6 +175,7 @@ class SocketPoolTest {
             sends("malformed||").answer("", slow);
         } else {
             first.cancel(true);
+            sends(END).answer("", slow);
         }
 
         assertThat(next.get().status()).isEqualTo(200);
@@ -171,10 +195,7 @@ class SocketPoolTest {
     void laterCallsWaitForTheSameHandshake() throws Exception {
         abandonHandshake();
         CompletableFuture<Reply> next = claim("next");
-        // The worker ends when it has queued the request.
-        await(() -> Thread.getAllStackTraces().keySet().stream()
-                .filter(thread -> !earlierThreads.contains(thread) && thread.getName().equals("canvass-client-worker"))
-                .count() == 1);
+        awaitQueued();
         handshakes.release(2);
 
         assertThat(next.get().status()).isEqualTo(200);
