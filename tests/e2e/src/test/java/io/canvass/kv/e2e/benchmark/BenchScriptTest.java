@@ -23,6 +23,7 @@ class BenchScriptTest {
             --value-size 31          | --value-size must be a number from 32 to 4096
             --rows load              | the row 'load' needs --keys
             --memory-limit 2048      | --memory-limit is only for 'large'
+            --instances 100          | --instances is only for 'fleet'
             --rows                   | --rows needs a value
             --rows read,reed         | unknown row 'reed'
             --rows tool-put          | needs --tool
@@ -34,6 +35,22 @@ class BenchScriptTest {
             """)
     void aBadOptionIsNamed(String options, String message) {
         Shell.Result result = compare(options);
+
+        assertThat(result.exitValue()).isEqualTo(2);
+        assertThat(result.err()).contains(message);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            --instances 9              | --instances must be a number from 10 to 20000
+            --ttl 301                  | --ttl must be a number from 2 to 300
+            --keys 20000               | has no option '--keys'
+            --rows read                | The rows are pause,kill,restart
+            --instances 20000 --ttl 2  | is not an etcd server
+            """)
+    void aBadOptionOfTheFleetIsNamed(String options, String message) {
+        Shell.Result result = Shell.run(Repository.root(), Duration.ofMinutes(1),
+                List.of("sh", "-c", "bin/bench fleet --no-build --etcd true " + options));
 
         assertThat(result.exitValue()).isEqualTo(2);
         assertThat(result.err()).contains(message);

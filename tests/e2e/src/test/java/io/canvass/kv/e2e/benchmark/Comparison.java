@@ -61,21 +61,37 @@ public final class Comparison {
         this.other = other;
     }
 
+    /** What a benchmark does with the running stores. */
+    interface Task {
+        /** @param stores Canvass, and the other store if the options name one */
+        void run(List<String> launcher, List<Store> stores) throws IOException, InterruptedException;
+    }
+
     /** @param args the JVM arguments of a node */
     public static void main(String[] args) throws IOException {
+        Options options = Options.ofProperties();
+        onStores(options, List.of(args), "--server.ssl.client-auth=want",
+                (launcher, stores) -> new Comparison(options, stores.getFirst(), stores.getLast()).run(launcher));
+    }
+
+    /** Starts the stores, runs the task, and ends this JVM. */
+    static void onStores(Options options, List<String> application, String setting, Task task) throws IOException {
         Locale.setDefault(Locale.ROOT);
         ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED);
-        Options options = Options.ofProperties();
         List<String> launcher = compileLauncher();
         // etcd's programs look up the names in the certificates. The mount is private to these namespaces.
         shell("mount --bind hosts /etc/hosts");
-        ZonedCluster.runAndExit(launcher, Tempo.PRODUCTION, List.of(args), List.of("--server.ssl.client-auth=want"), cluster -> {
+        ZonedCluster.runAndExit(launcher, Tempo.PRODUCTION, application, List.of(setting), cluster -> {
             EventLoop loop = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory()).next();
             try {
                 Files.writeString(Store.AUTHORITY, cluster.secured().authority.pem());
                 EtcdTool.writeCertificate(cluster.secured().authority);
-                Store other = new Store(startOther(options, launcher, cluster), loop);
-                new Comparison(options, new Store(new CanvassServers("Canvass", cluster), loop), other).run(launcher);
+                List<Store> stores = new ArrayList<>();
+                if (!options.etcd().isEmpty() || !options.baseline().isEmpty()) {
+                    stores.add(new Store(startOther(options, launcher, cluster), loop));
+                }
+                stores.addFirst(new Store(new CanvassServers("Canvass", cluster), loop));
+                task.run(launcher, stores);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -127,12 +143,16 @@ public final class Comparison {
     }
 
     private String describe(Floor floor) {
-        return ("%s, on %d cores (%s) with Java %d. A round trip takes %.2f ms, and a sync %.2f ms."
+        return ("%s, on %s. A round trip takes %.2f ms, and a sync %.2f ms."
                 + " There are %,d keys with values of %d bytes. Pairs of runs: %d, of %d s each.").formatted(
-                options.versions(), Runtime.getRuntime().availableProcessors(),
+                options.versions(), machine(), floor.roundTripMillis(), floor.syncMillis(), Keys.COUNT,
+                Keys.VALUE_BYTES, options.pairs(), options.run().toSeconds());
+    }
+
+    static String machine() {
+        return "%d cores (%s) with Java %d".formatted(Runtime.getRuntime().availableProcessors(),
                 shell("sed -n 's/^model name[^:]*: //p' /proc/cpuinfo; uname -m").lines().findFirst().orElseThrow(),
-                Runtime.version().feature(), floor.roundTripMillis(), floor.syncMillis(), Keys.COUNT, Keys.VALUE_BYTES,
-                options.pairs(), options.run().toSeconds());
+                Runtime.version().feature());
     }
 
     private static void warmUp(Store store, Duration length) throws InterruptedException {

@@ -3,14 +3,18 @@ package io.canvass.kv.e2e.benchmark;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 import io.canvass.kv.e2e.harness.Namespaces;
 import io.canvass.kv.e2e.harness.Repository;
 
-/** Runs the {@link Comparison} or the {@link LargeStore} in its own namespaces. */
+/** Runs the {@link Comparison}, the {@link FleetComparison} or the {@link LargeStore} in its own namespaces. */
 public final class Main {
     /** With less inlining, the optimizing compiler finishes the generator's code during the warm-up. */
     private static final List<String> COMPILER = List.of("-XX:FreqInlineSize=60", "-XX:InlineSmallCode=600", "-XX:MaxInlineLevel=8");
+    /** One JVM has the clients of all instances. */
+    private static final List<String> FLEET_FLAGS =
+            Stream.concat(COMPILER.stream(), Stream.of("-Xmn256m", "-Xms1g", "-Xmx3g")).toList();
 
     private Main() {}
 
@@ -30,6 +34,11 @@ public final class Main {
             if (!options.baseline().isEmpty()) {
                 List<String> baseline = Repository.imageApplication(Path.of(options.baseline()));
                 System.setProperty(Comparison.BASELINE_ARGUMENTS, String.join("\n", baseline));
+            }
+            if (args[0].equals("fleet")) {
+                Namespaces.run(FLEET_FLAGS, FleetComparison.class, options.limit().plusHours(1), List.of(),
+                        Repository.imageApplication());
+                return;
             }
             Namespaces.run(COMPILER, Comparison.class, options.limit(), List.of(), Repository.imageApplication());
         } catch (AssertionError e) {

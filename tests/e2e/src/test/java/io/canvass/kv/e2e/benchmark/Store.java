@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 
 import javax.net.ssl.SSLException;
 
@@ -53,7 +54,7 @@ final class Store {
     private CpuMeter cpu = new CpuMeter(List::of);
     private List<ManagedChannel> connections = List.of();
     private List<Channel> channels = List.of();
-    private Servers.Credentials credentials = new Servers.Credentials("", "");
+    private volatile Servers.Credentials credentials = new Servers.Credentials("", "");
 
     Store(Servers servers, EventLoop loop) throws SSLException {
         this.servers = servers;
@@ -151,11 +152,24 @@ final class Store {
         return withToken(connections.get(nodes().indexOf(node)), credentials.adminToken());
     }
 
+    /** With the token of the last login. */
+    Channel asApplication(Channel connection) {
+        return withToken(connection, credentials.token());
+    }
+
     double meanResidentBytes() {
-        return 1024 * nodes().stream()
-                .mapToLong(node -> Long.parseLong(shell("grep VmRSS /proc/" + node.pid() + "/status").replaceAll("\\D", "")))
-                .average()
-                .orElseThrow();
+        return memoryBytes("VmRSS").average().orElseThrow();
+    }
+
+    long peakResidentBytes() {
+        return memoryBytes("VmHWM").max().orElseThrow();
+    }
+
+    /** Of the running nodes. */
+    private LongStream memoryBytes(String field) {
+        return nodes().stream().filter(NamespacedNode::isRunning)
+                .map(node -> shell("grep " + field + " /proc/" + node.pid() + "/status"))
+                .mapToLong(line -> 1024 * Long.parseLong(line.replaceAll("\\D", "")));
     }
 
     /** Of the running nodes. */
@@ -172,7 +186,7 @@ final class Store {
         return servers.name();
     }
 
-    private ManagedChannel connect(NamespacedNode node) {
+    ManagedChannel connect(NamespacedNode node) {
         return NettyChannelBuilder.forAddress(new InetSocketAddress(InetAddress.ofLiteral(node.address()), ZonedCluster.ETCD_PORT))
                 .overrideAuthority(node.id())
                 .sslContext(tls)
