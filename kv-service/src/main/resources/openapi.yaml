@@ -996,7 +996,7 @@ paths:
       summary: Renew a lease for its full TTL
       description: >-
         A renewal needs a majority, but usually no disk write. One that fails with a 5xx status may still have restarted
-        the TTL.
+        the TTL. With the header `Kv-Renewal: unhurried`, it may wait 100 ms for others, which saves CPU time.
       operationId: keepLeaseAlive
       responses:
         "200":

@@ -12,6 +12,9 @@ import java.util.function.Consumer;
  * this process crashes. Thread-safe.
  */
 public final class Lease implements AutoCloseable, Open {
+    /** With this much time left, a renewal lets the node wait a tenth of a second for those of other clients. */
+    private static final Duration AMPLE = Duration.ofSeconds(3);
+
     private final Calls calls;
     private final String id;
     private final Optional<String> cluster;
@@ -72,8 +75,11 @@ public final class Lease implements AutoCloseable, Open {
         CompletableFuture<?> unused = closeAsync();
     }
 
-    private CompletableFuture<Boolean> renew(Duration left) {
+    CompletableFuture<Boolean> renew(Duration left) {
         Request request = Request.of("POST", path() + "/keepalive").expecting(cluster).urgent();
+        if (left.compareTo(AMPLE) >= 0 && isValid()) {
+            request.header("Kv-Renewal", "unhurried");
+        }
         return calls.send(renewal.outlastsOutages() ? request.background() : request, left).handle((reply, failure) -> {
             if (failure == null) {
                 return true;

@@ -81,6 +81,24 @@ class RenewalRoutesTest {
     }
 
     @Test
+    void onlyAValidLeaseWithAmpleTimeLetsTheNodeWaitForOtherRenewals() {
+        List<String> paces = new CopyOnWriteArrayList<>();
+        Lease lease = Lease.grant(calls(exchange -> {
+            if (exchange.getRequestURI().getPath().endsWith("/keepalive")) {
+                paces.add(exchange.getRequestHeaders().getFirst("Kv-Renewal"));
+            }
+            FakeNode.answers(200, "{\"id\":\"1\"}").answer(exchange);
+        }), LONG).join();
+
+        lease.renew(LONG).join();
+        lease.renew(Duration.ofMillis(2999)).join();
+        lease.close();
+        lease.renew(LONG).join();
+
+        assertThat(paces).startsWith("unhurried").containsOnlyOnce("unhurried").hasSizeGreaterThanOrEqualTo(3);
+    }
+
+    @Test
     void anErrorOfEveryNodeIsReportedAfterOneRound() {
         assertThatThrownBy(calls(first(ROUTES, refuses(500, "internal"))).send(renewal())::join).hasCauseInstanceOf(UnavailableException.class);
         assertThat(requests).hasValue(ROUTES);

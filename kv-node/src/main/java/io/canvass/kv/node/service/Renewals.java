@@ -43,6 +43,11 @@ public final class Renewals {
     /** For each principal. With more, a busy node's batches would be small, and each costs a read. */
     static final int MAX_BATCHES = 4;
 
+    /** So many {@link Pace#UNHURRIED} renewals are sent at once. More would hold up the thread that answers them. */
+    static final int MAX_GATHERED = 64;
+
+    private static final long GATHER_NANOS = Duration.ofMillis(100).toNanos();
+
     private static final long RETRY_NANOS = Duration.ofMillis(100).toNanos();
 
     /** Renewing twice is harmless, and giving up at a change of leader could cost the client its lease. */
@@ -56,6 +61,15 @@ public final class Renewals {
 
     /** The principals that have a batch in flight, or wait to repeat one. Guarded by this. */
     private final Map<Command, Lane> lanes = new HashMap<>();
+
+    /** The unhurried renewals of each principal. They leave together, and so share a read. Guarded by this. */
+    private Map<Command, List<Renewal>> gathered = new LinkedHashMap<>();
+
+    public enum Pace {
+        AT_ONCE,
+        /** The renewal waits for others, even if a batch could be sent. A batch costs far more than a renewal in it. */
+        UNHURRIED
+    }
 
     /**
      * @param revision the store's revision at the renewal; 0 for the ID 0, which no lease has
@@ -95,6 +109,10 @@ public final class Renewals {
      * @throws Refusal if too many renewals are waiting
      */
     public List<CompletableFuture<Renewed>> renew(List<Long> leases, Executor thread) {
+        return renew(leases, Pace.AT_ONCE, thread);
+    }
+
+    private List<CompletableFuture<Renewed>> renew(List<Long> leases, Pace pace, Executor thread) {
         Command principal = security.onBehalf(command(List.of()));
         if (unanswered.get() + leases.size() > MAX_WAITING) {
             throw Budgets.overloaded(MAX_WAITING + " lease renewals are waiting on this node", "lease renewals", MAX_WAITING);
@@ -113,13 +131,16 @@ public final class Renewals {
             }
         }
         unanswered.addAndGet(renewals.size());
-        enqueue(principal, renewals);
+        switch (pace) {
+            case AT_ONCE -> enqueue(principal, renewals);
+            case UNHURRIED -> renewals.forEach(renewal -> gather(principal, renewal));
+        }
         return answers;
     }
 
     /** Like {@link #renew} for one lease. Getting the result also audits a denial by the state machine. */
-    public Pending<Renewed> begin(long lease, Executor thread) {
-        CompletableFuture<Renewed> answer = renew(List.of(lease), thread).getFirst();
+    public Pending<Renewed> begin(long lease, Pace pace, Executor thread) {
+        CompletableFuture<Renewed> answer = renew(List.of(lease), pace, thread).getFirst();
         return new Pending<>(answer, () -> {
             try {
                 return Pending.join(answer);
@@ -134,6 +155,34 @@ public final class Renewals {
                 throw Refusal.unknown("This node stopped while it waited for the renewal.", Repeat.SAFE);
             }
         });
+    }
+
+    private void gather(Command principal, Renewal renewal) {
+        Map<Command, List<Renewal>> group;
+        int size;
+        synchronized (this) {
+            group = gathered;
+            group.computeIfAbsent(principal, _ -> new ArrayList<>()).add(renewal);
+            size = group.values().stream().mapToInt(List::size).sum();
+        }
+        if (size == 1) {
+            Future<?> _ = timers.after(GATHER_NANOS, () -> renewal.thread().execute(() -> release(group)));
+        } else if (size >= MAX_GATHERED) {
+            release(group);
+        }
+    }
+
+    /** A second call for a group does nothing. */
+    private void release(Map<Command, List<Renewal>> group) {
+        Map<Command, List<Renewal>> due;
+        synchronized (this) {
+            due = new LinkedHashMap<>(group);
+            group.clear();
+            if (!due.isEmpty()) {
+                gathered = new LinkedHashMap<>();
+            }
+        }
+        due.forEach(this::enqueue);
     }
 
     private void enqueue(Command principal, List<Renewal> renewals) {

@@ -117,8 +117,10 @@ final class LeaseRequests implements Endpoints {
         JsonBody.read(request, List.of());
         Executor thread =
                 request.getAttribute(PendingReply.LOOP) instanceof Executor loop ? loop : Thread::startVirtualThread;
+        Renewals.Pace pace =
+                "unhurried".equals(request.getHeader("Kv-Renewal")) ? Renewals.Pace.UNHURRIED : Renewals.Pace.AT_ONCE;
         // Ignore any idempotency key, because a stored result would not renew the lease.
-        Pending<Renewals.Renewed> renewal = renewals.begin(id, thread);
+        Pending<Renewals.Renewed> renewal = renewals.begin(id, pace, thread);
         return PendingReply.after(renewal.done(), () -> {
             LeaseInfo lease = LeaseInfo.newBuilder().setId(id).setTtlMillis(renewal.get().ttlMillis()).build();
             if (lease.getTtlMillis() == 0) {

@@ -3,7 +3,10 @@ package io.canvass.kv.node.service;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -12,6 +15,7 @@ import io.canvass.kv.api.TestServer;
 import io.canvass.kv.node.replication.ReplicationException.Reason;
 import io.canvass.kv.node.security.DeniedException;
 import io.canvass.kv.node.security.Security;
+import io.canvass.kv.node.service.Renewals.Pace;
 import io.canvass.kv.node.service.Renewals.Renewed;
 import io.canvass.kv.node.support.tasks.GuardedScheduler;
 import io.canvass.kv.store.model.Right;
@@ -60,6 +64,41 @@ class RenewalsTest extends ServiceTest {
         assertThat(next).isExhausted();
         store.answerWritesBy(this::applyLast);
         return held;
+    }
+
+    private Pending<Renewed> beginUnhurried(long lease, Executor thread) {
+        return admin().run(() -> renewals.begin(lease, Pace.UNHURRIED, thread));
+    }
+
+    @Test
+    void unhurriedRenewalsShareABatchWhenTheirTimeIsUpAndHoldUpNoOther() throws InterruptedException {
+        grant(1, 1000);
+        grant(2, 2000);
+        grant(3, 3000);
+        BlockingQueue<Runnable> loop = new LinkedBlockingQueue<>();
+        Pending<Renewed> one = beginUnhurried(1, loop::add);
+        Pending<Renewed> other = beginUnhurried(2, loop::add);
+
+        assertThat(ttls(renew(admin(), List.of(3L)))).containsExactly(3000L);
+        while (!other.done().isDone()) {
+            loop.take().run();
+        }
+
+        assertThat(List.of(one.get().ttlMillis(), other.get().ttlMillis())).containsExactly(1000L, 2000L);
+        assertThat(entries()).containsExactly(List.of(3L), List.of(1L, 2L));
+    }
+
+    @Test
+    void aFullGroupOfUnhurriedRenewalsLeavesAtOnceAndItsTimerSendsNothing() throws InterruptedException {
+        BlockingQueue<Runnable> timed = new LinkedBlockingQueue<>();
+        store.answerWritesBy(CompletableFuture::new);
+        for (long lease = 1; lease <= Renewals.MAX_GATHERED + 1; lease++) {
+            beginUnhurried(lease, lease == 1 ? timed::add : _ -> {});
+        }
+
+        timed.take().run();
+
+        assertThat(entries()).singleElement().satisfies(batch -> assertThat(batch).hasSize(Renewals.MAX_GATHERED));
     }
 
     @Test
@@ -127,7 +166,7 @@ class RenewalsTest extends ServiceTest {
         store.answerWritesBy(() -> CompletableFuture.completedFuture(Result.newBuilder().setRefused(refused).build()));
         for (DeniedException.Why why : List.of(DeniedException.Why.FORBIDDEN, DeniedException.Why.UNAUTHENTICATED)) {
             refused.setLoginEnded(why == DeniedException.Why.UNAUTHENTICATED);
-            assertThatThrownBy(() -> admin().run(() -> renewals.begin(1, timers.host()::execute).get()))
+            assertThatThrownBy(() -> admin().run(() -> renewals.begin(1, Pace.AT_ONCE, Runnable::run).get()))
                     .isInstanceOfSatisfying(DeniedException.class, denied -> assertThat(denied.why()).isEqualTo(why));
         }
     }

@@ -140,6 +140,7 @@ class FastPathTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             200 | true  | POST /v1/leases/7/keepalive     | Idempotency-Key: ignored       | ''
+            200 | true  | POST /v1/leases/7/keepalive     | Kv-Renewal: unhurried          | ''
             404 | true  | POST /v1/leases/8/keepalive     | Connection: close              | ''
             400 | true  | POST /v1/leases/0/keepalive     | X-Request-Id: mine             | ''
             400 | true  | POST /v1/leases/7/keepalive     | Kv-Cluster-Id: x               | ''
