@@ -1,4 +1,7 @@
-/** {@code kvctl init}: the certificates, settings and first token of a secured cluster. Nothing here contacts a node. */
+/**
+ * {@code kvctl init}: the certificates, settings and first token of a secured cluster. Only {@code AskedNodes}
+ * contacts nodes.
+ */
 @NullMarked
 package io.canvass.kv.tools.setup.init;
 
