@@ -52,7 +52,7 @@ public final class FleetComparison {
                         .map(row -> "| " + row.getKey() + " | " + String.join(" | ", row.getValue()) + " |\n")
                         .collect(joining()));
         System.out.print(report);
-        Files.writeString(options.out().resolve("fleet.md"), report);
+        Files.writeString(options.out().resolve("report.md"), report);
     }
 
     private void measure(Store store) throws InterruptedException {
