@@ -27,7 +27,7 @@ class PromtoolTest {
 
     @Test
     void promtoolAcceptsTheRules() throws Exception {
-        assertThat(promtool("check", "rules", "alerts.yaml")).contains("SUCCESS: 37 rules found");
+        assertThat(promtool("check", "rules", "alerts.yaml")).contains("SUCCESS: 38 rules found");
     }
 
     @Test
