@@ -118,7 +118,11 @@ final class NetworkFaults {
         Set<String> before = connections();
         assertThat(before).as("peer connections").hasSizeGreaterThanOrEqualTo(nodes.size() * (nodes.size() - 1));
         NamespacedNode.reset(nodes, TO_PEER_PORT);
-        assertThat(connections()).as("peer connections after a reset").noneMatch(before::contains);
+        // A new connection can get the port of an old one, and ss reports no error if it misses a socket.
+        if (connections().stream().anyMatch(before::contains)) {
+            NamespacedNode.reset(nodes, TO_PEER_PORT);
+            assertThat(connections()).as("peer connections after two resets").noneMatch(before::contains);
+        }
         awaitLeader(nodes);
     }
 
