@@ -13,6 +13,9 @@ import io.canvass.raft.runtime.RaftException;
  * leader would send, so that local and forwarded writes share one mapping.
  */
 final class Failures {
+    /** The name of the limit on writes that wait for the log. */
+    static final String PROPOSALS = "capacity.proposals";
+
     private Failures() {}
 
     /** Builds the leader's response for a failed proposal. An unexpected error leaves the outcome unknown. */
@@ -24,7 +27,7 @@ final class Failures {
         }
         return (switch (failure) {
             case RaftException.TooManyProposals _ ->
-                response.setRefusal(Refusal.OVERLOADED).setLimit("capacity.proposals");
+                response.setRefusal(Refusal.OVERLOADED).setLimit(PROPOSALS);
             case RaftException.Overloaded _ -> response.setRefusal(Refusal.OVERLOADED);
             case RaftException.Superseded _ -> response.setRefusal(Refusal.SUPERSEDED);
             case RaftException.Stopped _ -> response.setRefusal(Refusal.STOPPING);

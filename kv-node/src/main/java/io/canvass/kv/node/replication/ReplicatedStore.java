@@ -31,6 +31,7 @@ final class ReplicatedStore implements Replication {
     private final SpaceGuard space;
     private final AppliedRevisions revisions;
     private final RenewalAttempts renewals;
+    private final LargeWrites largeWrites;
     private final AtomicInteger inFlight = new AtomicInteger();
 
     /** @param maxInFlight maximum number of concurrent reads and writes, including those waiting for a leader */
@@ -50,6 +51,7 @@ final class ReplicatedStore implements Replication {
         this.space = space;
         this.revisions = revisions;
         this.renewals = renewals;
+        this.largeWrites = new LargeWrites(context.delays(), () -> context.raft().leadership().epoch());
     }
 
     @Override
@@ -57,7 +59,9 @@ final class ReplicatedStore implements Replication {
         Supplier<Optional<SpaceGuard.Shortage>> shortage = space.refusalsOf(command);
         return admitted(() -> {
             WriteAttempt write = new WriteAttempt(context, command, timeout.toNanos(), shortage);
-            return UnloggedRenewals.concern(command) ? renewals.start(command, write, timeout) : write.start();
+            return UnloggedRenewals.concern(command)
+                    ? renewals.start(command, write, timeout)
+                    : largeWrites.start(command.getSerializedSize(), timeout, write::start);
         }, this::count);
     }
 

@@ -67,6 +67,24 @@ class ReplicatedStoreTest {
         assertThat(delays.waiting()).as("deadlines that are still scheduled").isZero();
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {64 << 10, 1 << 20})
+    void aSmallWritePassesLargeOnes(int valueBytes) {
+        ReplicatedStore wide = store(100);
+        Command large = COMMAND.toBuilder()
+                .setPut(COMMAND.getPut().toBuilder().setValue(ByteString.copyFrom(new byte[valueBytes])))
+                .build();
+        for (int i = 0; i < 80; i++) {
+            CompletableFuture<?> _ = raft.answersLater();
+            CompletableFuture<?> _ = wide.write(large, TIMEOUT);
+        }
+        CompletableFuture<?> _ = raft.answersLater();
+        CompletableFuture<?> _ = wide.write(COMMAND, TIMEOUT);
+
+        assertThat(raft.proposed().getLast()).isEqualTo(Bytes.wrap(COMMAND.toByteArray()));
+        assertThat(raft.proposed().size() - 1).as("large writes before it").isEqualTo((1 << 20) / valueBytes);
+    }
+
     @Test
     void aRenewalInMemoryProposesNothingAndIsCounted() {
         CompletableFuture<Result> renewal = store.write(RENEWAL, TIMEOUT);
