@@ -44,9 +44,10 @@ public final class Train {
             if (!time.isZero()) {
                 String token = load.createToken();
                 Duration loaded = time.minus(FAILOVER_TIME);
-                try (EtcdLoad etcd = new EtcdLoad(cluster.etcdPort(), cluster.trust(), token)) {
-                    load.run(loaded.dividedBy(3), 1, token, etcd);
-                    load.run(loaded.multipliedBy(2).dividedBy(3), 0, token, etcd);
+                try (EtcdLoad etcd = new EtcdLoad(cluster.etcdPort(), cluster.trust(), token);
+                        FleetLoad fleet = new FleetLoad(urls.getFirst(), cluster.trust(), token)) {
+                    load.run(loaded.dividedBy(3), 1, token, etcd, fleet);
+                    load.run(loaded.multipliedBy(2).dividedBy(3), 0, token, etcd, fleet);
                 }
                 load.failOver(cluster);
             }

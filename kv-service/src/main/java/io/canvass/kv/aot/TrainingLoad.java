@@ -30,6 +30,7 @@ import org.springframework.boot.ssl.SslBundle;
 /** The requests that train a node. */
 final class TrainingLoad {
     private static final int CONNECTIONS = 32;
+    private static final int STARTING_INSTANCES = 4;
     private static final int KEYS = 5000;
     private static final int TIMEOUT_MILLIS = 60_000;
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
@@ -74,11 +75,12 @@ final class TrainingLoad {
         send("POST", base + "maintenance/status", "{}");
     }
 
-    /** Creates a token that may read and write the training keys. */
+    /** Creates a token that may read, write and lock the training keys. */
     String createToken() throws IOException {
         String auth = urls.getFirst() + "/v1/auth/";
         send("PUT", auth + "roles/train", """
-                {"rights":[{"right":"read","prefix":"train/"},{"right":"write","prefix":"train/"}]}""");
+                {"rights":[{"right":"read","prefix":"train/"},{"right":"write","prefix":"train/"},
+                    {"right":"lock","prefix":"train/"}]}""");
         String created = send("POST", auth + "tokens", """
                 {"name":"train","roles":["train"]}""").body();
         Matcher token = TOKEN.matcher(created);
@@ -93,7 +95,8 @@ final class TrainingLoad {
      * idempotency key. The JVM would otherwise compile the write path without these cases, and compile it again when they
      * occur. Some requests go to the recording node's etcd port.
      */
-    void run(Duration time, int leader, String token, EtcdLoad etcd) throws IOException, InterruptedException {
+    void run(Duration time, int leader, String token, EtcdLoad etcd, FleetLoad fleet)
+            throws IOException, InterruptedException {
         makeLeader(leader);
         long deadline = System.nanoTime() + time.toNanos();
         Map<String, String> user = Map.of("Authorization", "Bearer " + token);
@@ -116,7 +119,14 @@ final class TrainingLoad {
             }
             return true;
         };
-        runAll(Collections.nCopies(CONNECTIONS, client));
+        List<Callable<Boolean>> tasks = new ArrayList<>(Collections.nCopies(CONNECTIONS, client));
+        tasks.addAll(Collections.nCopies(STARTING_INSTANCES, () -> {
+            while (deadline - System.nanoTime() > 0) {
+                fleet.startAndStopAnInstance();
+            }
+            return true;
+        }));
+        runAll(tasks);
     }
 
     /**
