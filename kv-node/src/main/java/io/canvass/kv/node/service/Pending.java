@@ -29,12 +29,14 @@ public record Pending<T>(CompletableFuture<?> done, Supplier<T> result) {
     /** Returns the future's result, or throws its exception unwrapped. The future must have a deadline of its own. */
     public static <T> T join(CompletableFuture<T> future) throws InterruptedException {
         try {
-            Optional<Admitted> request = future.isDone() ? Optional.empty() : Admitted.current();
-            Runnable resume = request.map(Admitted::stepAside).orElse(() -> {});
+            Optional<Admitted> request = Admitted.current();
+            Runnable resume = request.filter(_ -> !future.isDone()).map(Admitted::stepAside).orElse(() -> {});
             try {
                 return future.get();
             } finally {
                 resume.run();
+                // The time that the cluster took must not make the client look stalled.
+                request.ifPresent(Admitted::madeProgress);
             }
         } catch (ExecutionException e) {
             switch (e.getCause()) {
