@@ -36,6 +36,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -191,6 +193,39 @@ class ConfigAskIT {
             return cache.size() + url + environment.getProperty("web.shared");
         }
     }
+
+    @ConfigurationProperties("mail")
+    static class Mail {
+        int threads = 1;
+
+        void setThreads(int value) {
+            threads = value;
+        }
+    }
+
+    record Keeper(Mail mail) {}
+
+    record Sender(Mail mail) {
+        Sender {
+            Assert.isTrue(mail.threads > 0, "No threads");
+        }
+    }
+
+    record Outbox(Keeper keeper) {
+        Outbox {
+            Assert.isTrue(keeper.mail().threads > 0, "No threads");
+        }
+    }
+
+    @EnableConfigurationProperties(Mail.class)
+    @Import(Keeper.class)
+    static class Keeps {}
+
+    @Import({Keeps.class, Sender.class})
+    static class Sends {}
+
+    @Import({Keeps.class, Outbox.class})
+    static class PassesOn {}
 
     /** Waits for its own first report. */
     static class Slow {
@@ -384,6 +419,17 @@ class ConfigAskIT {
                     .mapToObj(i -> "\"a\\n" + i + "x".repeat(300) + "\": 1\n").collect(Collectors.joining()));
             assertThat(many.path("unreadCount").asInt()).isEqualTo(152);
             assertThat(names(many, "unread")).hasSize(100).allMatch(name -> name.matches("[ -~]{200}"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {Keeps.class, Sends.class, PassesOn.class})
+    void aNumberIsCheckedOnlyIfNoConstructorUsesIt(Class<?> configuration) throws IOException {
+        try (var app = start(configuration, "mail.threads: 4")) {
+            JsonNode answer = ask("shop.yml", "mail.threads: 0");
+            assertThat(names(answer, configuration == Keeps.class ? "checked" : "unchecked"))
+                    .as(answer.toString()).containsExactly("mail.threads");
+            assertThat(app.getBean(Mail.class).threads).isEqualTo(4);
         }
     }
 

@@ -6,6 +6,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.time.temporal.TemporalAmount;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -187,14 +188,19 @@ final class Beans {
     }
 
     /**
-     * Whether no code is known to use this bean's value at startup. The constructor of a bean that injects it might,
-     * so then the type must say what is valid. Text can be anything, such as a JDBC URL.
+     * Whether no code uses this bean's value at startup. A bean that injects it uses it later, so then the type must
+     * say what is valid. Text can be anything, such as a JDBC URL.
      */
     boolean onlyHolds(String bean, ResolvableType value) {
         Class<?> type = ClassUtils.resolvePrimitiveIfNecessary(value.toClass());
         boolean strict = Stream.of(Number.class, Boolean.class, Enum.class, TemporalAmount.class, DataSize.class)
                 .anyMatch(kind -> kind.isAssignableFrom(type));
-        return !actsAtStartup(bean) && users(bean).allMatch(user -> strict && !consumes(user, bean));
+        return !actsAtStartup(bean) && (strict || users(bean).findAny().isEmpty()) && isOnlyKept(bean, new HashSet<>());
+    }
+
+    /** A user's method may pass the value on, so the users of users count too. */
+    private boolean isOnlyKept(String bean, Set<String> seen) {
+        return !seen.add(bean) || users(bean).allMatch(user -> !consumes(user, bean) && isOnlyKept(user, seen));
     }
 
     private Stream<String> users(String bean) {
@@ -205,7 +211,8 @@ final class Beans {
 
     private boolean consumes(String user, String bean) {
         return actsAtStartup(user) || creator(user).isPresent()
-                || fields(user).noneMatch(field -> field.getType().isAssignableFrom(type(bean)));
+                || fields(user).noneMatch(field -> field.getType().isAssignableFrom(type(bean)))
+                || Construction.uses(type(user), type(bean));
     }
 
     /** Spring's interfaces include those of init methods, runners and configurers. */
