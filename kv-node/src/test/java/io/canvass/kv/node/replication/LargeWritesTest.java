@@ -32,7 +32,9 @@ class LargeWritesTest {
     private final List<Reason> refusals = new ArrayList<>();
 
     @ParameterizedTest
-    @CsvSource({"2, 1048576, 1", "10, 1048576, 1", "10, 20000, 1", "30, 1048576, 1", "30, 100000, 3", "10, 1048576, 3"})
+    @CsvSource({
+        "2, 1048576, 1", "10, 1048576, 1", "10, 100000, 1", "30, 1048576, 1", "30, 300000, 3", "10, 1048576, 3"
+    })
     void theLogHasAShortQueueHoweverManyWrite(int mibPerSecond, int bytes, int nodes) {
         bytesPerSecond = (long) mibPerSecond * MIB;
         for (int node = 0; node < nodes; node++) {
