@@ -70,6 +70,7 @@ public final class ServiceLayer {
         Host host = timers.host();
         Replication replication = from.replication();
         Security security = from.security();
+        security.deferDenialsUntil(from.outages()::hasCaughtUp);
 
         queries = new GuardedQueries(host, from.store(), security);
         budgets = new Budgets(capacity, from.results(), settings, timers);

@@ -26,11 +26,13 @@ public final class DeniedException extends RuntimeException {
         /** Too many JWTs are waiting for their check. */
         BUSY,
         /** A JWT has a key that this node does not know, and its issuer does not answer. */
-        ISSUER_DOWN;
+        ISSUER_DOWN,
+        /** The node has not applied all tokens and roles since its start. */
+        BEHIND;
 
         /** Whether the credentials may be valid, and the client should try again. */
         public boolean isTemporary() {
-            return this == BUSY || this == ISSUER_DOWN;
+            return this == BUSY || this == ISSUER_DOWN || this == BEHIND;
         }
     }
 }

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -35,6 +36,10 @@ public final class Security {
     private static final String UNCHECKED = "This node has not checked the token yet. Try again.";
     private static final Caller.Nobody UNKNOWN_TOKEN = new Caller.Nobody(
             "The token is not known on this node: it is invalid, revoked, or not yet replicated here.");
+    private static final Caller.Nobody TOO_EARLY = new Caller.Nobody(Why.BEHIND,
+            "This node has not caught up since its start, and may not know these credentials or rights yet."
+                    + " Use another node, or retry after a second.",
+            Optional.empty());
     private static final Caller.Nobody OTHER_SCHEME = new Caller.Nobody(
             "The Authorization header must use the Bearer scheme. If a proxy needs that header, send the token in Kv-Token.");
 
@@ -46,6 +51,8 @@ public final class Security {
     private final AuditLog audit;
     private final AtomicReference<TokenIndex> tokens = new AtomicReference<>(new TokenIndex(AuthState.EMPTY));
     private final Secrets secrets = new Secrets(this::isKnownSecret);
+    /** Empty once the node has caught up, because asking is too costly for each request. */
+    private volatile Optional<BooleanSupplier> catchingUp = Optional.empty();
 
     private Security(
             boolean alwaysOn, Supplier<AuthState> auth, AdminFile file, Optional<JwtVerifier> jwts,
@@ -65,6 +72,30 @@ public final class Security {
         Security security = new Security(settings.authentication(), auth, file, jwts, clockMillis, audit);
         audit.maskWith(security.secrets, security::isName);
         return security;
+    }
+
+    /**
+     * After a crash, the state lacks tokens and roles until the log has been applied again. A final denial would end
+     * the watches and leases of their holders, so denials are temporary until then.
+     */
+    public void deferDenialsUntil(BooleanSupplier hasCaughtUp) {
+        catchingUp = Optional.of(hasCaughtUp);
+    }
+
+    private boolean isBehind() {
+        if (catchingUp.filter(BooleanSupplier::getAsBoolean).isPresent()) {
+            catchingUp = Optional.empty();
+        }
+        return catchingUp.isPresent();
+    }
+
+    /** Whether credentials were offered and rejected. */
+    private static boolean isFinal(Caller.Nobody nobody) {
+        return !nobody.kind().isTemporary() && !offersNothing(nobody);
+    }
+
+    private static boolean offersNothing(Caller.Nobody nobody) {
+        return nobody.equals(Caller.Nobody.SILENT) || nobody.equals(OTHER_SCHEME);
     }
 
     public boolean isOn() {
@@ -127,10 +158,11 @@ public final class Security {
         if (!isOn()) {
             return new Caller.Anybody();
         }
-        if (authorization.isPresent()) {
-            return ofToken(authorization.get(), remote);
-        }
-        return certificates.isEmpty() ? Caller.Nobody.SILENT : ofCertificate(certificates.getFirst());
+        // Asked first, because the node may catch up between this lookup and the denial.
+        boolean behind = isBehind();
+        Caller caller = authorization.isPresent() ? ofToken(authorization.get(), remote)
+                : certificates.isEmpty() ? Caller.Nobody.SILENT : ofCertificate(certificates.getFirst());
+        return behind && caller instanceof Caller.Nobody nobody && isFinal(nobody) ? TOO_EARLY : caller;
     }
 
     private Caller ofToken(String header, String remote) {
@@ -319,7 +351,7 @@ public final class Security {
      * is no attempt to get access, and is not audited. Neither is a password that was meant for a proxy.
      */
     public Optional<String> whyUnknown(Call call) {
-        if (call.caller() instanceof Caller.Nobody nobody && (nobody.equals(Caller.Nobody.SILENT) || nobody.equals(OTHER_SCHEME))) {
+        if (call.caller() instanceof Caller.Nobody nobody && offersNothing(nobody)) {
             return Optional.of(nobody.why());
         }
         try {
@@ -334,6 +366,11 @@ public final class Security {
     }
 
     private DeniedException denied(Call call, Optional<RequiredPermission> need) {
+        boolean byState = call.caller() instanceof Caller.Known
+                || (call.caller() instanceof Caller.Nobody nobody && isFinal(nobody));
+        if (byState && isBehind()) {
+            return denied(call, TOO_EARLY.kind(), TOO_EARLY.why());
+        }
         return switch (call.caller()) {
             case Caller.Nobody nobody -> denied(call, nobody.kind(), nobody.why());
             case Caller.Known known when known.jwt().isPresent() && principal(auth.get(), known).isEmpty() -> {

@@ -108,7 +108,9 @@ public final class Logins {
     private Caller identify(String token) {
         String remote = security.current().remote();
         Caller caller = security.identify(Optional.of("Bearer " + token), List.of(), remote).awaited();
-        if (caller instanceof Caller.Nobody nobody && nobody.kind().isTemporary()) {
+        // A login catches up by itself.
+        if (caller instanceof Caller.Nobody nobody && nobody.kind().isTemporary()
+                && nobody.kind() != DeniedException.Why.BEHIND) {
             throw Refusal.from(new DeniedException(nobody.kind(), nobody.why())).orElseThrow();
         }
         return caller;

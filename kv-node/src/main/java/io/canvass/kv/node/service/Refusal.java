@@ -102,6 +102,7 @@ public final class Refusal extends RuntimeException {
                 case FORBIDDEN -> Kind.FORBIDDEN;
                 case BUSY -> Kind.OVERLOADED;
                 case ISSUER_DOWN -> Kind.OUT_OF_SERVICE;
+                case BEHIND -> Kind.STARTING;
             }, message);
             case DamagedStateException _ -> ClusterRefusals.of(ClusterRefusals.Attempt.READ, Reason.DAMAGED, message);
             case BusyStoreException _ ->

@@ -152,13 +152,9 @@ final class WatchFollower implements AutoCloseable {
         return lastId;
     }
 
-    /**
-     * A starting or stopping node may reject the watch, but no node may report the revision as unknown or compacted. A
-     * restarted node may not know the token until it has caught up (docs/operate/security.md).
-     */
+    /** A starting or stopping node may reject the watch, but no node may call its revision or its token unknown. */
     private synchronized void refused(String status) {
-        boolean unknownToken = status != null && status.contains(" 401") && !access.token().isEmpty();
-        if (status != null && !status.contains(" 503") && !unknownToken) {
+        if (status != null && !status.contains(" 503")) {
             violations.add("After " + lastId + " the stream was refused: " + status);
         }
     }
