@@ -9,8 +9,8 @@ import java.util.List;
  * @param leaderContactNanos when this replica last heard from its leader or, if it is the leader, from a majority; -1
  *     if never
  * @param catchUpTarget the index that the replica must apply to count as caught up after startup; -1 if not known yet.
- *     It is the commit index in the first message from a leader or, if this replica becomes leader before any such
- *     message, the index of its epoch's first entry
+ *     It covers the commit index in the first message from a leader, and the first entry of that leader's epoch. If
+ *     this replica becomes leader before any such message, it is the first entry of its own epoch
  * @param configurationIndex the log index of the current configuration; 0 if it was received when joining
  * @param removed whether a committed configuration has removed this replica
  * @param peers empty unless this replica is the leader
@@ -41,9 +41,9 @@ public record CoreStatus(
         peers = List.copyOf(peers);
     }
 
-    static CoreStatus of(ReplicaState state, long preVoteRounds, long commitAtFirstContact) {
+    static CoreStatus of(ReplicaState state, long preVoteRounds, long followerTarget) {
         long contact = state.memory().lastContactNanos();
-        long caughtUpAt = commitAtFirstContact;
+        long caughtUpAt = followerTarget;
         List<Peer> peers = List.of();
         if (state.role() instanceof Role.Leader leader) {
             LeaderState leading = leader.replication().leaderState();

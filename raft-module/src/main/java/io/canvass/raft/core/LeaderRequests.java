@@ -10,6 +10,7 @@ final class LeaderRequests {
     private final Elections elections;
     private final FollowerCommit followerCommit;
     private long commitAtFirstContact = -1;
+    private long epochAtFirstContact;
     private @Nullable Installing installing;
 
     LeaderRequests(ReplicaState state, Elections elections, FollowerCommit followerCommit) {
@@ -18,9 +19,12 @@ final class LeaderRequests {
         this.followerCommit = followerCommit;
     }
 
-    /** The commit index in the first message from a leader since startup; -1 until then. */
-    long commitAtFirstContact() {
-        return commitAtFirstContact;
+    /**
+     * An index that covers all that was committed before the first message from a leader; -1 until then. A leader that
+     * has restarted too announces an old commit index until the first entry of its epoch is committed.
+     */
+    long catchUpTarget() {
+        return commitAtFirstContact < 0 ? -1 : Math.max(commitAtFirstContact, state.log.startOf(epochAtFirstContact));
     }
 
     // ---- entries and heartbeats
@@ -135,6 +139,7 @@ final class LeaderRequests {
         state.heardLeader();
         if (commitAtFirstContact < 0) {
             commitAtFirstContact = commitIndex;
+            epochAtFirstContact = epoch;
         }
         state.become(
                 new Role.Follower(from, true, Turns.afterContact(state, from)), RoundSummary.Ending.ENDED_BY_LEADER_CONTACT);

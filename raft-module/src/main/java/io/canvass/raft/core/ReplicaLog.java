@@ -126,6 +126,11 @@ final class ReplicaLog {
         return index == 0 ? LogPosition.ZERO : new LogPosition(epochs.epochOf(index), index);
     }
 
+    /** The first index after the entries of earlier epochs. It lies past the end while the log has only those. */
+    long startOf(long epoch) {
+        return epochs.lastIndexUpTo(epoch - 1, lastIndex) + 1;
+    }
+
     /**
      * Positions before the base always match, because they are committed and every leader has the same entries there.
      */

@@ -3,13 +3,17 @@ package io.canvass.raft.core;
 import java.util.List;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.canvass.raft.core.CoreFixture.N1;
 import static io.canvass.raft.core.CoreFixture.N2;
 import static io.canvass.raft.core.CoreFixture.N3;
 import static io.canvass.raft.core.CoreFixture.NONE;
 import static io.canvass.raft.core.CoreFixture.at;
+import static io.canvass.raft.core.CoreFixture.command;
 import static io.canvass.raft.core.CoreFixture.configurationOf;
+import static io.canvass.raft.core.CoreFixture.leaderChange;
 import static io.canvass.raft.core.CoreFixture.voters;
 import static io.canvass.raft.core.Messages.append;
 import static io.canvass.raft.core.Messages.heartbeat;
@@ -79,12 +83,29 @@ class CoreStatusTest {
         assertThat(replica.core.status().commitIndex()).isEqualTo(3);
     }
 
+    /** After a crash of all nodes, the new leader's commit index is as old as its state. */
+    @ParameterizedTest
+    @ValueSource(longs = {0, 1, 3})
+    void catchUpIndexReachesTheFirstEntryOfANewLeader(long oldCommit) {
+        CoreFixture replica = RoleFixtures.unattached(voters(3));
+        replica.request(N2, append(5, END, oldCommit));
+        assertThat(target(replica)).isEqualTo(4);
+
+        replica.request(N2, append(5, END, oldCommit, command(4, 4), command(5, 4)));
+        assertThat(target(replica)).as("entries of an earlier leader").isEqualTo(6);
+
+        replica.request(N2, append(5, at(5, 4), 7, leaderChange(6, 5), command(7, 5)));
+        replica.request(N3, append(6, at(7, 5), 8, leaderChange(8, 6)));
+        assertThat(target(replica)).as("later entries and leaders add nothing").isEqualTo(6);
+    }
+
     @Test
-    void catchUpIndexOfZeroIsKeptWhenTheReplicaBecomesLeader() {
+    void catchUpIndexIsKeptWhenTheReplicaBecomesLeader() {
         CoreFixture replica = RoleFixtures.unattached(voters(3));
         replica.request(N2, heartbeat(5));
-        replica.request(N2, append(5, END, 3));
-        assertThat(target(replica)).isZero();
+        replica.request(N2, append(5, END, 3, leaderChange(4, 5)));
+        replica.persisted();
+        assertThat(target(replica)).isEqualTo(4);
 
         replica.timeReached(replica.deadline());
         replica.response(N2, replica.asked(N2), preVoteGranted(5, NONE, replica.round().id()));
@@ -92,7 +113,7 @@ class CoreStatusTest {
         replica.response(N2, replica.asked(N2), voteGranted(6, replica.round().id()));
 
         assertThat(replica.role().name()).isEqualTo(RoleName.LEADER);
-        assertThat(target(replica)).isZero();
+        assertThat(target(replica)).isEqualTo(4);
     }
 
     @Test

@@ -79,6 +79,7 @@ enum Merge {
         table.put("Round.contacts", CONTACTS);
         table.put("Elections.preVoteRounds", ZERO);
         table.put("LeaderRequests.commitAtFirstContact", FORGOTTEN);
+        table.put("LeaderRequests.epochAtFirstContact", FORGOTTEN);
         table.put("ForwardedReads.lastReadId", READ_ID);
         table.put("ForwardedReads$Asked.readId", READ_ID);
         table.put("ForwardedReads$Asked.deadlineNanos", DUE);
