@@ -140,12 +140,16 @@ abstract class Instance {
                 return;
             } catch (Exception e) {
                 if (!threads.isShutdown()) {
-                    events.accept(FAILED + e.toString().lines().findFirst().orElseThrow());
+                    failed(e);
                     Thread.sleep(ThreadLocalRandom.current().nextLong(100, 500));
                 }
             }
         }
         throw new CancellationException();
+    }
+
+    final void failed(Exception failure) {
+        events.accept(FAILED + failure.toString().lines().findFirst().orElseThrow());
     }
 
     final void close() {

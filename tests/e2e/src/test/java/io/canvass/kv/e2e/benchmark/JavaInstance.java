@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 import io.canvass.client.CanvassClient;
+import io.canvass.client.CanvassException;
 import io.canvass.client.Change;
 import io.canvass.client.Entry;
 import io.canvass.client.HeldLock;
@@ -45,6 +46,11 @@ final class JavaInstance extends Instance implements WatchListener {
     @Override
     public void changed(long revision, List<Change> changes) {
         saw(changes.getLast().value().orElseThrow().text());
+    }
+
+    @Override
+    public void ended(CanvassException reason) {
+        failed(new IllegalStateException("The watch has ended: " + reason.getMessage()));
     }
 
     @Override
