@@ -3,6 +3,10 @@ package io.canvass.kv.e2e.benchmark;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 import io.canvass.client.CanvassClient;
@@ -16,11 +20,22 @@ import io.canvass.client.WatchTarget;
 import io.canvass.kv.e2e.harness.NamespacedNode;
 import io.canvass.kv.e2e.harness.ZonedCluster;
 import org.jspecify.annotations.Nullable;
+import org.springframework.test.util.ReflectionTestUtils;
 
 import static java.util.Objects.requireNonNull;
 
 /** An instance with the Java client and its defaults. It shares no TLS session with another. */
 final class JavaInstance extends Instance implements WatchListener {
+    /**
+     * One JVM starts threads one at a time, and each start takes longer the more it has. With workers of their own, the
+     * instances would take more CPU time than a node. A client that closes must not end the pool.
+     */
+    private static final ExecutorService WORKERS = new ThreadPoolExecutor(
+            0, Integer.MAX_VALUE, 1, TimeUnit.HOURS, new SynchronousQueue<>(), Thread.ofPlatform().daemon().factory()) {
+        @Override
+        public void shutdown() {}
+    };
+
     private final CanvassClient client;
     private @Nullable RegisteredKey registered;
 
@@ -31,6 +46,8 @@ final class JavaInstance extends Instance implements WatchListener {
                 .token(cluster.clients().token())
                 .sslContext(requireNonNull(cluster.secured().access().tls()))
                 .build();
+        Object calls = requireNonNull(ReflectionTestUtils.getField(client, "calls"));
+        ReflectionTestUtils.setField(calls, "workers", WORKERS);
     }
 
     @Override
