@@ -96,17 +96,28 @@ final class Attempts {
         if (wanted <= least) {
             return least;
         }
-        int untried = Math.max(calls.nodes().round(), calls.nodes().inOrder().size()) - count;
-        return Math.max(least, Math.min(wanted, Math.min(leftNanos / 2, leftNanos - untried * least)));
+        return Math.max(least, Math.min(wanted, Math.min(leftNanos / 2, leftNanos - untried() * least)));
+    }
+
+    private int untried() {
+        return Math.max(calls.nodes().round(), calls.nodes().inOrder().size()) - count;
     }
 
     /**
-     * Whether a background request waits at every node of a cluster that is only busy, so that another attempt would
-     * just cost a handshake. Behind a single URL, it may reach another node.
+     * How long a background request goes on waiting, because a watch shows that the cluster is only busy. When a whole
+     * fleet reports a change, further attempts would multiply its writes, and each would cost a handshake. The other
+     * routes keep their turns, in case one connection is silent. Behind a single URL, the watch may have another node.
      */
-    boolean waitsEverywhere() {
-        return request.isBackground() && calls.nodes().size() > 1 && calls.nodes().patience().isStreaming()
-                && open.stream().map(Attempt::route).toList().containsAll(calls.nodes().inOrder());
+    long busyNanos(Attempt attempt, long leftNanos) {
+        if (!request.isBackground() || calls.nodes().size() == 1) {
+            return 0;
+        }
+        Patience watched = calls.nodes().patience();
+        long least = patience().toNanos();
+        if (open.stream().map(Attempt::route).toList().containsAll(calls.nodes().inOrder())) {
+            return watched.isStreaming() ? least : 0;
+        }
+        return watched.isLive(attempt.route) ? Math.min(least, leftNanos - (Math.max(0, untried()) + 1) * least) : 0;
     }
 
     /** Ends an attempt if there are too many. The oldest stays, because its node may be slow but working. */

@@ -1,6 +1,8 @@
 package io.canvass.client;
 
+import java.net.URI;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
@@ -17,6 +19,7 @@ final class Patience {
     private long latencyNanos;
     private long measuredNanos;
     private volatile long streamDueNanos;
+    private volatile Optional<URI> streamRoute = Optional.empty();
 
     Patience(Duration least, LongSupplier nanoClock) {
         this.least = least;
@@ -38,13 +41,20 @@ final class Patience {
     }
 
     /** Records a watch's event. */
-    void streamed() {
+    void streamed(URI route) {
+        streamRoute = Optional.of(route);
         streamDueNanos = nanoClock.getAsLong() + WatchStream.SILENCE_NANOS;
     }
 
     /** Whether a watch gets its events, which shows that the network works. */
     boolean isStreaming() {
         return nanoClock.getAsLong() - streamDueNanos < 0;
+    }
+
+    /** Whether a watch on this route has missed no progress event, which shows that its node works and has a leader. */
+    boolean isLive(URI route) {
+        return streamRoute.equals(Optional.of(route))
+                && streamDueNanos - nanoClock.getAsLong() > WatchStream.PROGRESS.toNanos();
     }
 
     /** Twice the latency, up to {@link #LIMIT}. */

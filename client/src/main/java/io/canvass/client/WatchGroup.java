@@ -291,7 +291,7 @@ final class WatchGroup {
                 throw new IOException(kind);
             }
             accepted();
-            calls.nodes().patience().streamed();
+            calls.nodes().patience().streamed(route);
             Watch watch = watches.get((int) number);
             boolean progress = kind.equals("progress");
             boolean needsOther = progress && calls.nodes().spread().shouldLeave(calls, route, returns);

@@ -54,8 +54,9 @@ final class Watchdog {
         if (!attempts.isOpen(attempt) || awaitsArrival()) {
             return;
         }
-        if (attempts.waitsEverywhere()) {
-            expectResponse(attempt);
+        long busyNanos = attempts.busyNanos(attempt, call.leftNanos());
+        if (busyNanos > 0) {
+            call.schedule(busyNanos, () -> slow(attempt));
         } else {
             call.passOver(attempt);
         }

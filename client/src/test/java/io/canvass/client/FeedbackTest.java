@@ -208,6 +208,53 @@ class FeedbackTest {
         waiting.cancel(true);
     }
 
+    /** The first node streams, and leaves each other request unanswered. */
+    private Calls clientOfBusyNode() {
+        Calls calls = client(Duration.ofMillis(20));
+        // A watch that is slow to start would move on.
+        calls.nodes().patience().took(Patience.LIMIT.toNanos());
+        nodeAt(calls, 0).behaviour = exchange -> {
+            if (exchange.getRequestMethod().equals("GET")) {
+                clock.addAndGet(Patience.LIMIT.toNanos());
+                FakeNode.streams("{\"event\":\"connected\",\"revision\":1}\n").answer(exchange);
+            }
+        };
+        open.push(Watch.ofKeys(calls, WatchTarget.prefix("a"), (revision, changes) -> {}));
+        LongStream.range(0, 40).forEach(calls.nodes().patience()::took);
+        return calls;
+    }
+
+    @Test
+    void aRegisteredKeyStaysWithABusyNodeUntilItsWatchMissesAnEvent() throws InterruptedException {
+        Calls calls = clientOfBusyNode();
+
+        CompletableFuture<Reply> waiting = calls.send(renewal().background());
+        Thread.sleep(500);
+        assertThat(waiting).as("another node has been asked").isNotDone();
+
+        clock.addAndGet(WatchStream.PROGRESS.multipliedBy(2).toNanos());
+        assertThat(waiting.join().status()).isEqualTo(200);
+    }
+
+    @Test
+    void aLockDoesNotStayWithABusyNode() {
+        renew(clientOfBusyNode());
+    }
+
+    /** Only the request's connection may be silent. */
+    @ParameterizedTest
+    @ValueSource(longs = {3750, 7500, 45_000})
+    void aRegisteredKeyLeavesABusyNodeWhileTheOthersHaveTime(long millis) {
+        Calls calls = client(Nodes.PATIENCE);
+        Attempts attempts = new Attempts(calls, renewal().background(), Duration.ofMillis(millis));
+        Attempts.Attempt first = attempts.begin();
+        calls.nodes().patience().streamed(first.route());
+        long turns = nodes.size() * attempts.patience().toNanos();
+
+        assertThat(attempts.busyNanos(first, turns + 1)).isOne();
+        assertThat(attempts.busyNanos(first, turns)).isZero();
+    }
+
     @Test
     void aHungNodeFailsNoCallAndAddsNoPatience() {
         Duration patience = Duration.ofMillis(200);
