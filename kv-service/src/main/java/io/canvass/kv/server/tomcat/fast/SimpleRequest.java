@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The rule for which requests take the fast path: a well-formed HTTP/1.1 request without anything that Tomcat would decode,
- * act on or refuse. It is a GET, PUT or DELETE of one key without a query, it renews a lease, or it may wait.
+ * act on or refuse. It is a GET, PUT or DELETE of one key without a query, a PUT with only a lease, a renewal, or it may
+ * wait.
  *
  * @param target the path and the query
  * @param headers names and values, alternating
@@ -27,7 +28,9 @@ record SimpleRequest(String method, String target, List<String> headers, int hea
             "GET /v1(/(locks|elections)(64)?/[^?]+)?/watch(\\?.+)?",
             "(GET /v1/kv|PUT /v1/(locks|elections))(64)?/[^?]+\\?(.+&)?wait=.*"));
 
-    private static final Pattern RENEWAL = Pattern.compile("POST /v1/leases/[0-9a-f]+/keepalive");
+    /** What each instance of a fleet sends. Other parameters may make a write block. */
+    private static final Pattern OF_LEASE =
+            Pattern.compile("POST /v1/leases/[0-9a-f]+/keepalive|PUT /v1/kv(64)?/[^?]+\\?lease=[0-9a-f]+");
 
     private static final int MAX_HEADERS = 32;
     private static final List<String> METHODS = List.of("GET", "PUT", "DELETE", "POST");
@@ -70,9 +73,9 @@ record SimpleRequest(String method, String target, List<String> headers, int hea
         if (!text.startsWith(VERSION, targetEnd) || path.contains("//") || path.contains("/.")) {
             return null;
         }
-        boolean forLoop = text.startsWith("POST")
-                ? RENEWAL.matcher(text).region(0, targetEnd).matches()
-                : targetEnd == pathEnd && (path.startsWith("/v1/kv/") || path.startsWith("/v1/kv64/"));
+        boolean forLoop = text.startsWith("POST") || targetEnd > pathEnd
+                ? OF_LEASE.matcher(text).region(0, targetEnd).matches()
+                : path.startsWith("/v1/kv/") || path.startsWith("/v1/kv64/");
         if (!forLoop && !WAITING.matcher(text).region(0, targetEnd).matches()) {
             return null;
         }
@@ -88,7 +91,7 @@ record SimpleRequest(String method, String target, List<String> headers, int hea
             headers.add(text.substring(skipSpaces(text, colon + 1), end).trim());
             at = end + 2;
         }
-        String target = forLoop ? path : text.substring(methodEnd + 1, targetEnd);
+        String target = targetEnd == pathEnd ? path : text.substring(methodEnd + 1, targetEnd);
         SimpleRequest request = checkHeaders(METHODS.get(method), target, headers, at + 2, !forLoop, hosts);
         int limit = forLoop ? MAX_BYTES : MAX_WAITING_BYTES;
         // Extra bytes belong to a pipelined request.

@@ -149,9 +149,15 @@ class FastPathTest {
             403 | false | POST /v1/leases/7/keepalive     | Sec-Fetch-Site: cross-site     | ''
             405 | false | PUT /v1/leases/7/keepalive      | X-Request-Id: mine             | ''
             405 | false | POST /v1/kv/a                   | X-Request-Id: mine             | ''
+            201 | true  | PUT /v1/kv/report?lease=7       | If-None-Match: *               | v
+            412 | true  | PUT /v1/kv64/Yw?lease=7         | If-Match: "3"                  | v
+            404 | true  | PUT /v1/kv/orphan?lease=8       | X-Request-Id: mine             | v
+            400 | true  | PUT /v1/kv/a?lease=12345678901234567 | X-Request-Id: mine        | v
+            400 | false | PUT /v1/kv/both?lease=7&ttl=1s  | X-Request-Id: mine             | v
+            400 | false | DELETE /v1/kv/report?lease=7    | X-Request-Id: mine             | ''
             """)
-    void aRenewalGetsTheSameBytesOnBothPaths(int status, boolean simple, String line, String header, String body)
-            throws IOException {
+    void aRequestWithALeaseGetsTheSameBytesOnBothPaths(
+            int status, boolean simple, String line, String header, String body) throws IOException {
         grant(fast, 7);
         grant(tomcat, 7);
         String sent = request(line, body).replace("Host:", header + "\r\nHost:");
