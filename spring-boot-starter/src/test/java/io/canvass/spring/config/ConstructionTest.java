@@ -1,7 +1,7 @@
 package io.canvass.spring.config;
 
+import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 
@@ -74,7 +74,7 @@ class ConstructionTest {
     static class Captures extends Keeps {
         Captures(Settings settings) {
             super(settings);
-            Optional.of(1).ifPresent(one -> sent.set(one / settings.threads));
+            List.of(1).forEach(one -> sent.set(one / settings.threads));
         }
     }
 

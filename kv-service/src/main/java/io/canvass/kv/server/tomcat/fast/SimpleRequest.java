@@ -73,7 +73,7 @@ record SimpleRequest(String method, String target, List<String> headers, int hea
         if (!text.startsWith(VERSION, targetEnd) || path.contains("//") || path.contains("/.")) {
             return null;
         }
-        boolean forLoop = text.startsWith("POST") || targetEnd > pathEnd
+        boolean forLoop = (text.startsWith("POST") || targetEnd > pathEnd)
                 ? OF_LEASE.matcher(text).region(0, targetEnd).matches()
                 : path.startsWith("/v1/kv/") || path.startsWith("/v1/kv64/");
         if (!forLoop && !WAITING.matcher(text).region(0, targetEnd).matches()) {
