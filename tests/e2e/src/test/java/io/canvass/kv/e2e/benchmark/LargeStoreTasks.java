@@ -9,13 +9,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
 
-/** The small form of {@code bin/bench large}, without a memory limit. The folders differ in size. */
+/**
+ * The small form of {@code bin/bench large}, without a memory limit. The folders differ in size. Its writes have a
+ * fixed rate, which a node that has just started cannot serve beside other clusters.
+ */
 @Timeout(1200)
 @EnabledIf(
         value = "io.canvass.kv.e2e.harness.Namespaces#mayDelayLinks",
         disabledReason = "needs cc, network namespaces and TUN devices")
 @Tag("full")
-class LargeStoreIT {
+@Tag("alone")
+class LargeStoreTasks {
     @Test
     void aStoreRestartsCountsGrowsAndIsRestoredWithTheSameKeys() throws IOException, InterruptedException {
         List<String> flags =
