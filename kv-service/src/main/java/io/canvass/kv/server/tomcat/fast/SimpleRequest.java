@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The rule for which requests take the fast path: a well-formed HTTP/1.1 request without anything that Tomcat would decode,
- * act on or refuse. It is a GET, PUT or DELETE of one key without a query, a PUT with only a lease, a renewal, or it may
- * wait.
+ * act on or refuse. It is a GET, PUT or DELETE of one key without a query, a PUT with only a lease, a renewal, or
+ * it may wait.
  *
  * @param target the path and the query
  * @param headers names and values, alternating
