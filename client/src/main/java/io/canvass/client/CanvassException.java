@@ -61,7 +61,8 @@ public class CanvassException extends RuntimeException {
         if (outcome == Outcome.UNKNOWN) {
             return this;
         }
-        String message = getMessage() + " An earlier attempt may have been applied.";
+        // A refusal often says that nothing was done, which holds only for its own attempt.
+        String message = "An earlier attempt may have been applied. The last attempt failed: " + getMessage();
         return new UnavailableException(type, message, Outcome.UNKNOWN, this);
     }
 

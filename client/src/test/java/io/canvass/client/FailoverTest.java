@@ -113,6 +113,17 @@ class FailoverTest {
         assertThat(outcome(client)).isEqualTo(CanvassException.Outcome.UNKNOWN);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"403 forbidden", "507 quota-exceeded"})
+    void aRefusalAfterALostAttemptSpeaksOnlyForTheLastAttempt(String refusal) {
+        String problem = "{\"type\":\"/problems/%s\",\"detail\":\"Nothing was done.\",\"outcome\":\"not-applied\"}"
+                .formatted(refusal.substring(4));
+        int status = Integer.parseInt(refusal.substring(0, 3));
+        CanvassClient client = pair(LONG, FakeNode.disconnects(), FakeNode.answers(status, problem));
+        assertThatThrownBy(() -> client.put("a", "1"))
+                .hasMessage("An earlier attempt may have been applied. The last attempt failed: Nothing was done.");
+    }
+
     @Test
     void theNextNodeWaitsForALockOnlyForTheRestOfTheTime() {
         List<String> queries = new CopyOnWriteArrayList<>();
