@@ -32,7 +32,9 @@ class SecuredClusterIT {
 
     @Test
     void theArchiveRunsASecuredClusterOnLoopback() throws IOException {
-        followOnLoopback(Files.readString(HOSTS.resolve("loopback.md")));
+        String teams = Files.readString(Repository.root().resolve("docs/operate/teams.md"));
+        assertThat(ConsoleSession.parse(teams).steps()).isNotEmpty();
+        followOnLoopback(Files.readString(HOSTS.resolve("loopback.md")) + teams);
     }
 
     @Test
