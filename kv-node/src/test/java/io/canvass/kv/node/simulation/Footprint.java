@@ -23,6 +23,9 @@ record Footprint(Map<String, Long> sizes) {
     /** These have a fixed limit, which the few requests of a simulated year reach late or never. */
     private static final Pattern CAPPED =
             Pattern.compile("DeletedKeys.oldestFirst|Known.deletions|EmptySpans.(empty|unconfirmed)");
+    /** The simulator's own objects remember the whole run. */
+    private static final Pattern PRODUCTION =
+            Pattern.compile("io\\.canvass\\.(kv|raft)(?!.*\\.simulation\\.|\\.runtime\\.Virtual)\\..*");
 
     static Footprint of(NodeProcess process) {
         Map<String, Long> sizes = new TreeMap<>();
@@ -49,7 +52,7 @@ record Footprint(Map<String, Long> sizes) {
         };
         sizes.merge(field, (long) elements.size(), Long::sum);
         new ArrayList<>(elements).forEach(element -> walk(element, field, sizes, seen));
-        if (object.getClass().getName().matches("io\\.canvass\\.(kv|raft)\\.(?!simulation|runtime\\.Virtual).*")) {
+        if (PRODUCTION.matcher(object.getClass().getName()).matches()) {
             ReflectionUtils.doWithFields(object.getClass(), member -> {
                 member.setAccessible(true);
                 walk(member.get(object), member.getDeclaringClass().getSimpleName() + "." + member.getName(), sizes, seen);
