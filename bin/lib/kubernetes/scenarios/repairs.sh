@@ -35,6 +35,7 @@ scenario_heal() {
     refused "The cluster is not complete" test_release
     runbook "Heal a damaged state" 2 | tee "$WORK/healed"
     quote "was moved to" "$WORK/healed"
+    runbook "Maintenance mode on Kubernetes" 3
     await_voters 3
     same "restarted pods" kv-canvass-1 "$(restarted_since "$before")"
     say "Maintenance has ended with three voters. No other pod was restarted."
