@@ -24,6 +24,9 @@ public final class ServiceRuns implements Function<List<String>, List<String>> {
         long first = arguments.size() > 1 ? Long.parseLong(arguments.get(1)) : 1;
         long applied = 0;
         for (long seed = first; seed < first + seeds; seed++) {
+            if (Thread.currentThread().isInterrupted()) {
+                return List.of("missed", "not in " + (seed - first) + " seeds");
+            }
             try {
                 Path directory = Files.createTempDirectory("canvass-service-runs");
                 try {

@@ -54,7 +54,7 @@ public final class Variant {
      * Calls a function inside the variant, on a new thread with the variant's context class loader.
      *
      * @param className a public {@code Function<List<String>, List<String>>} with a public no-argument constructor
-     * @throws TimeoutException if the call exceeds the limit; its daemon thread is abandoned
+     * @throws TimeoutException if the call exceeds the limit; its daemon thread is interrupted and abandoned
      */
     public List<String> ask(String className, List<String> arguments, Duration atMost) throws TimeoutException {
         CompletableFuture<List<String>> answer = new CompletableFuture<>();

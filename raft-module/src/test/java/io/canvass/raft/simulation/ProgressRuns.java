@@ -11,6 +11,9 @@ public final class ProgressRuns implements Function<List<String>, List<String>> 
     public List<String> apply(List<String> arguments) {
         long seeds = Long.parseLong(arguments.getFirst());
         for (long seed = 1; seed <= seeds; seed++) {
+            if (Thread.currentThread().isInterrupted()) {
+                return Finding.missed("not in " + (seed - 1) + " seeds").lines();
+            }
             try {
                 ProgressRun.run(seed);
             } catch (AssertionError e) {

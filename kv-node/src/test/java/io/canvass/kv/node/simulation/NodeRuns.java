@@ -71,6 +71,9 @@ public final class NodeRuns implements Function<List<String>, List<String>> {
         int days = isNumber ? Integer.parseInt(option) : 0;
         Pattern wanted = Pattern.compile(isNumber ? "" : option);
         for (long seed = 1; seed <= seeds; seed++) {
+            if (Thread.currentThread().isInterrupted()) {
+                return List.of("missed", "not in " + (seed - 1) + " seeds");
+            }
             if (!wanted.matcher(Plan.of(seed).toString()).find()) {
                 continue;
             }

@@ -98,6 +98,17 @@ class NodeRunsTest {
         assertThat(first).hasSizeGreaterThan(1000).isEqualTo(NodeRun.of(seed, true).trace());
     }
 
+    /** Otherwise a search that ran into its time limit takes a core from the faults after it. */
+    @Test
+    void anInterruptedSearchStartsNoFurtherSeed() {
+        Thread.currentThread().interrupt();
+        try {
+            assertThat(new NodeRuns().apply(List.of("1"))).containsExactly("missed", "not in 0 seeds");
+        } finally {
+            Thread.interrupted();
+        }
+    }
+
     @Tag("long")
     @Test
     void theyHoldForAYearAndNothingGrows() {
