@@ -1,5 +1,17 @@
 package io.canvass.spring;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.canvass.client.CanvassClient;
+import io.canvass.client.Entry;
+import io.canvass.client.WriteOption;
+import io.canvass.spring.config.LiveProperties;
+import io.canvass.spring.internal.BackgroundTasks;
+import io.canvass.spring.internal.ConfigStatus;
+import io.canvass.test.CanvassServer;
+import io.canvass.test.CanvassTest;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.File;
@@ -20,15 +32,6 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-
-import io.canvass.client.CanvassClient;
-import io.canvass.client.Entry;
-import io.canvass.client.WriteOption;
-import io.canvass.spring.config.LiveProperties;
-import io.canvass.spring.internal.BackgroundTasks;
-import io.canvass.spring.internal.ConfigStatus;
-import io.canvass.test.CanvassServer;
-import io.canvass.test.CanvassTest;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -52,6 +55,7 @@ import org.springframework.cloud.context.config.annotation.RefreshScope;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.Resource;
@@ -61,10 +65,6 @@ import org.springframework.security.crypto.encrypt.Encryptors;
 import org.springframework.util.Assert;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
-
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 /** What an instance reports, and how it answers a proposal. */
 @CanvassTest
@@ -203,29 +203,31 @@ class ConfigAskIT {
         }
     }
 
-    record Keeper(Mail mail) {}
-
-    record Sender(Mail mail) {
-        Sender {
-            Assert.isTrue(mail.threads > 0, "No threads");
-        }
-    }
-
-    record Outbox(Keeper keeper) {
-        Outbox {
-            Assert.isTrue(keeper.mail().threads > 0, "No threads");
-        }
-    }
+    record Sender(Mail mail) {}
 
     @EnableConfigurationProperties(Mail.class)
-    @Import(Keeper.class)
-    static class Keeps {}
+    static class Holds {}
 
-    @Import({Keeps.class, Sender.class})
-    static class Sends {}
+    @Import({Holds.class, Sender.class})
+    static class Injects {}
 
-    @Import({Keeps.class, Outbox.class})
-    static class PassesOn {}
+    @Import(Holds.class)
+    static class HasCondition {
+        @Bean
+        @ConditionalOnProperty(name = "mail.threads", havingValue = "0")
+        Object direct() {
+            return "";
+        }
+    }
+
+    @Import(Holds.class)
+    static class HasLazyValue {
+        @Bean
+        @Lazy
+        Object late(@Value("${mail.threads}") int threads) {
+            return threads;
+        }
+    }
 
     /** Waits for its own first report. */
     static class Slow {
@@ -308,9 +310,8 @@ class ConfigAskIT {
             assertThat(refusal("shop.limit: ${local.secret}")).isEqualTo("shop.limit does not fit its type");
             assertThat(refusal("shop.limit: 1001")).isEqualTo("shop.limit is rejected by the application");
             assertThat(refusal("banner.width: 80")).isEqualTo("banner.width is rejected by the application");
-            assertThat(refusal(GOOD + "size: ${local.secret}")).isEqualTo("size does not fit its type");
+            assertThat(refusal(GOOD + "size: ${local.secret}")).endsWith("sizes does not fit its type");
             assertThat(refusal("logging.level.a: ${local.secret}")).isEqualTo("logging.level.a does not fit its type");
-            assertThat(refusal("spring.task.execution.pool.core-size: 7o")).endsWith("core-size does not fit its type");
             assertThat(refusal(DAMAGED + "another: '{cipher}0'")).endsWith("cannot be decrypted: password");
             assertThat(refusal("spring.config.import: ${local.secret}.yml")).endsWith("imports a file that is missing");
             assertThat(refusal("spring.config.import: file:${local.secret}")).contains("invalid import");
@@ -320,7 +321,7 @@ class ConfigAskIT {
             assertThat(refusal("a: 1\n---\nlogging.level.asked: trace\n---\nshop.limit: 1000")).isEmpty();
 
             String importer = "spring.config.import: db.yml\n";
-            assertThat(ask("shop.yml", importer, "db.yml", "size: 7o").path("refusal").asString()).contains("size ");
+            assertThat(ask("shop.yml", importer, "db.yml", "size: 7o").path("refusal").asString()).contains("sizes");
             JsonNode answer = ask("shop.yml", importer, "db.yml", "size: 7", "billing.yml", "shop.limit: 7o");
             assertThat(answer.path("refusal").asString()).isEmpty();
             assertThat(answer.path("files").toString()).contains("shop.yml", "db.yml").doesNotContain("billing");
@@ -348,18 +349,13 @@ class ConfigAskIT {
     }
 
     @Test
-    void aMistakeThatWouldStopTheNextStartIsRefusedByName() throws IOException {
+    void aMistakeInAPropertiesClassIsRefusedByNameAndOneThatOnlyAStartFindsIsNotChecked() throws IOException {
         try (var app = start(Usual.class, USUAL)) {
             LOADED.clear();
-            assertThat(refusal(USUAL.replace("20", "2o"))).isEqualTo("web.page-size does not fit its type");
-            assertThat(refusal(USUAL.replace("greeting", "greting"))).startsWith("web.greeting is missing");
-            assertThat(refusal(USUAL.replace("hello", "'${UNSET}'"))).startsWith("web.greeting is missing, or has a");
-            assertThat(refusal(USUAL.replace("0 0 3", "0 3"))).isEqualTo("web.cron is not a valid cron expression");
+            assertThat(names(ask("shop.yml", "web: {page-size: 2o, cron: never}\npool.timeout: 30s"), "unchecked"))
+                    .containsExactly("pool.timeout", "web.cron", "web.greeting", "web.page-size");
             String partner = "trade.partners: [{name: a, folder: /a, url: 'https://a/'}]\n";
             for (var mistake : Map.of(
-                    "pool.timeout: 30s", "pool.timeout does not fit its type",
-                    "web.home: htps://a/", "web.home does not fit its type",
-                    partner.replace("https", "htps"), "trade.partners[0].url does not fit its type",
                     "trade.token: ${UNSET}", "trade.token has a placeholder without a value",
                     "trade.rat: 1", "trade.rat is not a property that the application knows",
                     "trade.group.size: 2o", "trade.group.size does not fit its type",
@@ -375,7 +371,6 @@ class ConfigAskIT {
             // A running instance refuses nothing that only a start reads.
             folder.change(app, "shop.yml", "web: {page-size: 2o, cron: never}\npool.timeout: 30s");
             assertThat(StoredFolder.health(app)).startsWith("UP");
-            assertThat(refusal(USUAL.replace("20", "3o"))).isEqualTo("web.page-size does not fit its type");
             assertThat(refusal(USUAL)).isEmpty();
         }
     }
@@ -405,31 +400,42 @@ class ConfigAskIT {
                     web.greeting: ${UNSET}
                     trade.group.size: 2o
                     """);
-            assertThat(names(answer, "checked")).as(answer.toString()).containsExactly(
-                    "base", "logging.level.a", "trade.rate", "trade.token", "web.cron", "web.home", "web.page-size");
-            assertThat(names(answer, "unchecked")).containsExactly("cache.size", "client.url", "later", "pool.timeout",
-                    "spring.task.execution.pool.max-size", "web.banner", "web.greeting", "web.shared");
-            assertThat(names(answer, "unread"))
-                    .containsExactly("gone", "idle", "outranked", "trade.group.size", "web.page-sise");
+            assertThat(names(answer, "checked")).as(answer.toString())
+                    .containsExactly("base", "logging.level.a", "trade.rate", "trade.token");
+            assertThat(names(answer, "unchecked")).containsExactly("cache.size", "client.url", "idle", "later",
+                    "pool.timeout", "spring.task.execution.pool.max-size", "web.banner", "web.cron", "web.greeting",
+                    "web.home", "web.page-sise", "web.page-size", "web.shared");
+            assertThat(names(answer, "unread")).containsExactly("gone", "outranked", "trade.group.size");
             assertThat(names(answer, "restart")).containsExactly("cache.size", "client.url", "pool.timeout",
                     "spring.task.execution.pool.max-size", "web.banner", "web.cron", "web.greeting", "web.home",
                     "web.page-size", "web.shared");
 
             JsonNode many = ask("shop.yml", USUAL + IntStream.range(0, 150)
                     .mapToObj(i -> "\"a\\n" + i + "x".repeat(300) + "\": 1\n").collect(Collectors.joining()));
-            assertThat(many.path("unreadCount").asInt()).isEqualTo(152);
-            assertThat(names(many, "unread")).hasSize(100).allMatch(name -> name.matches("[ -~]{200}"));
+            assertThat(many.path("uncheckedCount").asInt()).isEqualTo(151);
+            assertThat(names(many, "unchecked")).hasSize(100).allMatch(name -> name.matches("[ -~]{200}"));
         }
     }
 
     @ParameterizedTest
-    @ValueSource(classes = {Keeps.class, Sends.class, PassesOn.class})
-    void aNumberIsCheckedOnlyIfNoConstructorUsesIt(Class<?> configuration) throws IOException {
+    @ValueSource(classes = {Holds.class, Injects.class, HasCondition.class, HasLazyValue.class})
+    void aPropertyIsCheckedOnlyIfNoOtherCodeGetsIt(Class<?> configuration) throws IOException {
         try (var app = start(configuration, "mail.threads: 4")) {
             JsonNode answer = ask("shop.yml", "mail.threads: 0");
-            assertThat(names(answer, configuration == Keeps.class ? "checked" : "unchecked"))
+            assertThat(names(answer, configuration == Holds.class ? "checked" : "unchecked"))
                     .as(answer.toString()).containsExactly("mail.threads");
             assertThat(app.getBean(Mail.class).threads).isEqualTo(4);
+        }
+    }
+
+    @Test
+    void aValueOfALazyBeanNeedsARestartOnceTheBeanExists() {
+        try (var app = start(HasLazyValue.class, "mail.threads: 4")) {
+            folder.change(app, "shop.yml", "mail.threads: 5");
+            assertThat(StoredFolder.health(app)).doesNotContain("restart");
+            assertThat(app.getBean("late")).isEqualTo(5);
+            folder.change(app, "shop.yml", "mail.threads: 6");
+            assertThat(StoredFolder.health(app)).contains("restart=[mail.threads]");
         }
     }
 
@@ -486,9 +492,9 @@ class ConfigAskIT {
             assertThat(names(answer, "unchecked")).containsExactly(
                     "banner.text", "global.color", "kind", "shop.file", "shop.pages[0]", "shop.pages[1]", "shop.type");
             assertThat(refusal(named.replace("%s", "7o"))).isEqualTo("shop.limit does not fit its type");
-            // The constructor may have rejected a stand-in.
+            // The constructor may have missed a withheld value.
             assertThat(names(ask("shop.yml", named.replace("%s", "1001")), "unchecked")).contains("shop.limit");
-            assertThat(LOADED).containsOnly(Path.of(""));
+            assertThat(LOADED).isEmpty();
             assertThat(Global.color).isEmpty();
             assertThat(System.getProperty("asked")).isNull();
 

@@ -5,7 +5,6 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.security.CodeSource;
-import java.time.temporal.TemporalAmount;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -17,7 +16,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.DisposableBean;
@@ -39,12 +37,10 @@ import org.springframework.context.Lifecycle;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.MethodParameter;
-import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringUtils;
-import org.springframework.util.unit.DataSize;
 
 /** Finds the beans that a change concerns. Spring's own expect none, unless a refresh uses them. */
 final class Beans {
@@ -97,10 +93,21 @@ final class Beans {
         return Stream.of(factory.getBeanDefinitionNames()).filter(this::isInRefreshScope).filter(this::isOwn).toList();
     }
 
-    /** The beans that Spring does not define. */
-    List<String> ofApplication() {
-        return Stream.of(factory.getBeanDefinitionNames())
-                .filter(bean -> target(bean).equals(bean) && isOwn(bean)).toList();
+    /** The names in the placeholders of the application's {@code @Value}s. A lazy bean reads them after the start. */
+    Set<String> injectedNames(Predicate<String> chosen) {
+        Injections injections = new Injections(factory, Imports.of(factory));
+        Set<String> names = new HashSet<>();
+        for (String bean : factory.getBeanDefinitionNames()) {
+            try {
+                if (chosen.test(bean) && isOwn(bean)) {
+                    injections.values(bean).forEach(point -> Difference.PLACEHOLDER.matcher(point.expression())
+                            .results().forEach(match -> names.add(match.group())));
+                }
+            } catch (IllegalStateException | LinkageError e) {
+                // The class refers to a missing one. The reads of the start still show its names.
+            }
+        }
+        return names;
     }
 
     private boolean isOwn(String bean) {
@@ -192,12 +199,6 @@ final class Beans {
         return prefixes;
     }
 
-    /** Whether this is an existing bean of one of Spring Boot's properties classes. */
-    boolean isBoots(String bean) {
-        return factory.containsSingleton(bean) && isSprings(type(bean)) && !isSpringClouds(bean)
-                && AnnotatedElementUtils.hasAnnotation(type(bean), ConfigurationProperties.class);
-    }
-
     /** Such a setter would give a proposed value to the application. */
     boolean setsStaticField(String bean) {
         return fields(bean).anyMatch(field -> Modifier.isStatic(field.getModifiers())
@@ -211,20 +212,9 @@ final class Beans {
         return fields.stream();
     }
 
-    /**
-     * Whether no code uses this bean's value at startup. A bean that injects it uses it later, so then the type must
-     * say what is valid. Text can be anything, such as a JDBC URL.
-     */
-    boolean onlyHolds(String bean, ResolvableType value) {
-        Class<?> type = ClassUtils.resolvePrimitiveIfNecessary(value.toClass());
-        boolean strict = Stream.of(Number.class, Boolean.class, Enum.class, TemporalAmount.class, DataSize.class)
-                .anyMatch(kind -> kind.isAssignableFrom(type));
-        return !actsAtStartup(bean) && (strict || users(bean).findAny().isEmpty()) && isOnlyKept(bean, new HashSet<>());
-    }
-
-    /** A user's method may pass the value on, so the users of users count too. */
-    private boolean isOnlyKept(String bean, Set<String> seen) {
-        return !seen.add(bean) || users(bean).allMatch(user -> !consumes(user, bean) && isOnlyKept(user, seen));
+    /** Whether no code can use this bean's values at startup. */
+    boolean onlyHolds(String bean) {
+        return !actsAtStartup(bean) && users(bean).findAny().isEmpty();
     }
 
     private Stream<String> users(String bean) {
@@ -235,8 +225,7 @@ final class Beans {
 
     private boolean consumes(String user, String bean) {
         return actsAtStartup(user) || creator(user).isPresent()
-                || fields(user).noneMatch(field -> field.getType().isAssignableFrom(type(bean)))
-                || Construction.uses(type(user), type(bean));
+                || fields(user).noneMatch(field -> field.getType().isAssignableFrom(type(bean)));
     }
 
     /** Spring's interfaces include those of init methods, runners and configurers. */
@@ -264,7 +253,10 @@ final class Beans {
         Predicate<Name> inFixedBean = name -> !name.isStarters() && fixed.stream().filter(name::isUnder)
                 .anyMatch(prefix -> followed.stream().noneMatch(part -> part.startsWith(prefix) && name.isUnder(part)));
         Imports imports = Imports.of(factory);
-        return changed.stream().filter(imports.lookups().once().or(inFixedBean)
+        Set<String> once = Name.lettersOf(imports.reads().atStartup());
+        once.addAll(Name.lettersOf(injectedNames(factory::containsSingleton)));
+        // A binder asks only for those names below a prefix that exist.
+        return changed.stream().filter(inFixedBean.or(name -> !name.isStarters() && name.isUnder(once))
                 .or(name -> imports.activation().wasNeededEarly(name.text()))).map(Name::text).toList();
     }
 

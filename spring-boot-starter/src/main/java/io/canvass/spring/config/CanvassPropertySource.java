@@ -84,7 +84,7 @@ final class CanvassPropertySource extends EnumerablePropertySource<Location> imp
         imports.reads().property(property);
         Object value = document.value(property);
         if ((first || value != null) && !imports.isChecking()) {
-            imports.lookups().add(property, imports.reads().isRecording());
+            imports.reads().lookedUp(property);
         }
         return value;
     }

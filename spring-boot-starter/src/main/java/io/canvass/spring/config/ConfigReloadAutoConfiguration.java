@@ -41,7 +41,10 @@ public final class ConfigReloadAutoConfiguration {
     static BeanFactoryPostProcessor canvassLateImport(ConfigurableEnvironment environment) {
         return beans -> {
             // For a context without a SpringApplication, such as a test with ConfigDataApplicationContextInitializer.
-            ImportListener.read(environment).ifPresent(imports -> beans.registerSingleton(Imports.BEAN, imports));
+            ImportListener.read(environment).ifPresent(imports -> {
+                imports.reads().startBegins();
+                beans.registerSingleton(Imports.BEAN, imports);
+            });
             Imports imports = Imports.of(beans);
             if (!imports.entries().isEmpty() && ClassUtils.isPresent(REFRESH_SCOPE, beans.getBeanClassLoader())) {
                 RecordingScope.install(beans, imports.reads());
@@ -55,8 +58,9 @@ public final class ConfigReloadAutoConfiguration {
     }
 
     @Bean
-    static ConfigurationPropertiesBindHandlerAdvisor canvassProposalGuard() {
-        return parent -> Lookups.hide(Trial.guard(parent));
+    static ConfigurationPropertiesBindHandlerAdvisor canvassProposalGuard(ConfigurableApplicationContext context) {
+        Reads reads = imports(context).reads();
+        return parent -> reads.watch(Trial.guard(parent));
     }
 
     @Bean

@@ -22,7 +22,7 @@ import org.springframework.util.function.SingletonSupplier;
  * property counts as changed. Used by one thread.
  */
 final class Difference {
-    private static final Pattern PLACEHOLDER = Pattern.compile("(?<=\\$\\{)[^:${}]+");
+    static final Pattern PLACEHOLDER = Pattern.compile("(?<=\\$\\{)[^:${}]+");
 
     private final ConfigurableEnvironment environment;
     private final Imports imports;

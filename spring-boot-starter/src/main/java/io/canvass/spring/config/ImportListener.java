@@ -4,12 +4,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.event.ApplicationContextInitializedEvent;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
+import org.springframework.boot.context.event.ApplicationStartedEvent;
 import org.springframework.boot.context.event.SpringApplicationEvent;
 import org.springframework.boot.context.logging.LoggingApplicationListener;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -82,11 +82,14 @@ final class ImportListener implements ApplicationListener<SpringApplicationEvent
                 imports = read(prepared.getEnvironment());
             }
             readEarly = false;
+            imports.ifPresent(found -> found.reads().startBegins());
             if (event.getSpringApplication().getListeners().stream().anyMatch(LogLevelsListener.class::isInstance)) {
                 imports.ifPresent(found -> found.logLevels().defer());
             }
         } else if (event instanceof ApplicationContextInitializedEvent initialized) {
             imports.ifPresent(found -> initialized.getApplicationContext().getBeanFactory().registerSingleton(Imports.BEAN, found));
+        } else if (event instanceof ApplicationStartedEvent) {
+            imports.ifPresent(found -> found.reads().startEnds());
         }
     }
 

@@ -24,7 +24,6 @@ final class Imports {
     private final Secrets secrets;
     private final LogLevels logLevels = new LogLevels();
     private final Reads reads = new Reads();
-    private final Lookups lookups = new Lookups();
     // Each application has its own, and a value stays only for the length of a call.
     @SuppressWarnings("ThreadLocalUsage")
     private final ThreadLocal<Map<Location, Content>> candidate = new ThreadLocal<>();
@@ -127,10 +126,6 @@ final class Imports {
 
     Reads reads() {
         return reads;
-    }
-
-    Lookups lookups() {
-        return lookups;
     }
 
     /** @throws InvalidConfigException if a file cannot be read, or a required import is missing or has been emptied */

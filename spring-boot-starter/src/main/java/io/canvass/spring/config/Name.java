@@ -2,6 +2,7 @@ package io.canvass.spring.config;
 
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -30,7 +31,7 @@ record Name(String text, String letters, BitSet ends) {
     }
 
     static Set<String> lettersOf(Collection<String> names) {
-        return names.stream().map(name -> of(name).letters()).collect(Collectors.toSet());
+        return names.stream().map(name -> of(name).letters()).collect(Collectors.toCollection(HashSet::new));
     }
 
     /** Whether these letters are those of this name or of a parent. */

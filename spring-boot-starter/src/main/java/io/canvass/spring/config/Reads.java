@@ -3,12 +3,22 @@ package io.canvass.spring.config;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.AbstractBindHandler;
+import org.springframework.boot.context.properties.bind.BindContext;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 
-/** Records what a thread reads while it creates a refresh-scoped bean. Thread-safe. */
+/** Records the names that the start and each refresh-scoped bean read, whether they exist or not. Thread-safe. */
 final class Reads {
     // Each application has its own, and a value stays only for the length of a call.
     @SuppressWarnings("ThreadLocalUsage")
     private final ThreadLocal<Inputs> current = new ThreadLocal<>();
+    private final Set<Thread> binding = ConcurrentHashMap.newKeySet();
+    private final Set<String> atStartup = ConcurrentHashMap.newKeySet();
+    private final Set<String> inScope = ConcurrentHashMap.newKeySet();
+    private volatile boolean starting;
 
     /** @param properties includes those that were asked for and did not exist */
     record Inputs(Set<String> properties, Set<String> beans) {
@@ -40,6 +50,64 @@ final class Reads {
         if (inputs != null) {
             inputs.properties().add(name);
         }
+    }
+
+    /** Call this after the environment's post-processors, because a decryptor goes through all values. */
+    void startBegins() {
+        starting = true;
+    }
+
+    /** From now on, code that looks up a name is expected to do so again. */
+    void startEnds() {
+        starting = false;
+    }
+
+    void lookedUp(String name) {
+        if ((starting || isRecording()) && !name.isEmpty() && !binding.contains(Thread.currentThread())) {
+            (isRecording() ? inScope : atStartup).add(name);
+        }
+    }
+
+    /** Leaves out the lookups for a properties bean or for the refresh scope. */
+    Set<String> atStartup() {
+        return atStartup;
+    }
+
+    /** Leaves out the lookups for a properties bean. */
+    Set<String> inScope() {
+        return inScope;
+    }
+
+    /** Marks the lookups for a properties bean. */
+    BindHandler watch(BindHandler parent) {
+        return new AbstractBindHandler(parent) {
+            @Override
+            public <T> @Nullable Bindable<T> onStart(
+                    ConfigurationPropertyName name, Bindable<T> target, BindContext context) {
+                binding.add(Thread.currentThread());
+                return super.onStart(name, target, context);
+            }
+
+            @Override
+            public void onFinish(ConfigurationPropertyName name, Bindable<?> target, BindContext context,
+                    @Nullable Object result) throws Exception {
+                leave(context);
+                super.onFinish(name, target, context, result);
+            }
+
+            @Override
+            public @Nullable Object onFailure(ConfigurationPropertyName name, Bindable<?> target, BindContext context,
+                    Exception error) throws Exception {
+                leave(context);
+                return super.onFailure(name, target, context, error);
+            }
+
+            private void leave(BindContext context) {
+                if (context.getDepth() == 0) {
+                    binding.remove(Thread.currentThread());
+                }
+            }
+        };
     }
 
     void bean(String name) {

@@ -145,7 +145,7 @@ final class Reloader implements ConfigStatus {
     }
 
     void run() {
-        imports.lookups().started();
+        imports.reads().startEnds();
         try {
             while (true) {
                 Set<Location> watched = neighbours;

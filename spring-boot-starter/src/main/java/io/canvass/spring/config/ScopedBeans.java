@@ -43,8 +43,8 @@ final class ScopedBeans {
     void check(Map<Location, Content> applied, Map<Location, Content> next) {
         for (String bean : beans.inRefreshScope()) {
             for (Injections.Point point : injections.values(bean)) {
-                Optional<RuntimeException> failure = injections.test(point, next).failure();
-                if (failure.isPresent() && injections.test(point, applied).failure().isEmpty()) {
+                Optional<RuntimeException> failure = injections.failure(point, next);
+                if (failure.isPresent() && injections.failure(point, applied).isEmpty()) {
                     throw new BeanCreationException(bean, "Invalid value for " + point.expression(), failure.get());
                 }
             }
@@ -54,7 +54,7 @@ final class ScopedBeans {
     /** The number of {@code @Value}s that fail with these values. */
     long refusals(Map<Location, Content> contents) {
         return beans.inRefreshScope().stream().flatMap(bean -> injections.values(bean).stream())
-                .filter(point -> injections.test(point, contents).failure().isPresent()).count();
+                .filter(point -> injections.failure(point, contents).isPresent()).count();
     }
 
     /** The beans that were made from a changed property or properties bean, also indirectly. Each comes after those that it uses. */

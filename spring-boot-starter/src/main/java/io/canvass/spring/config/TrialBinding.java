@@ -2,7 +2,6 @@ package io.canvass.spring.config;
 
 import java.io.File;
 import java.net.InetAddress;
-import java.net.MalformedURLException;
 import java.net.URL;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -12,9 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.TypeMismatchException;
 import org.springframework.boot.context.properties.bind.AbstractBindHandler;
 import org.springframework.boot.context.properties.bind.BindContext;
 import org.springframework.boot.context.properties.bind.BindHandler;
@@ -22,21 +19,17 @@ import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.io.InputStreamSource;
-import org.springframework.util.ResourceUtils;
 
 /**
  * Binds one properties bean to a proposal, and tells the {@link Coverage}. A changed value that names something to
- * load is only parsed, and the bean gets a stand-in or nothing for it.
+ * load is withheld from the bean.
  */
 final class TrialBinding extends AbstractBindHandler {
     private static final List<Class<?>> LOADED = List.of(Class.class, InputStreamSource.class, File.class, Path.class,
             URL.class, InetAddress.class, AutoCloseable.class);
 
     private final Coverage coverage;
-    /** The bean gets no value at all, so none of its code runs. */
-    private final boolean typesOnly;
     private final Set<String> withheld = new HashSet<>();
-    private ResolvableType withheldType = ResolvableType.NONE;
     private String withheldName = "";
 
     /** A failure that a withheld value may have caused. */
@@ -44,10 +37,9 @@ final class TrialBinding extends AbstractBindHandler {
         private static final long serialVersionUID = 1L;
     }
 
-    TrialBinding(BindHandler parent, Coverage coverage, boolean typesOnly) {
+    TrialBinding(BindHandler parent, Coverage coverage) {
         super(parent);
         this.coverage = coverage;
-        this.typesOnly = typesOnly;
     }
 
     /** The type, or its element, if the conversion to it or a class that validates the result may load something. */
@@ -59,74 +51,40 @@ final class TrialBinding extends AbstractBindHandler {
                         .flatMap(element -> loaded(element).stream()).findFirst();
     }
 
-    /**
-     * Returns a stand-in if the value could be parsed. Spring searches the class path for a URL without a host part.
-     *
-     * @throws TypeMismatchException if it is malformed
-     */
-    static Optional<Object> parse(Class<?> type, String text) {
-        try {
-            if (type == URL.class && text.matches("(?s)(?!classpath:)[a-zA-Z][\\w+.-]*://.*")) {
-                var unused = ResourceUtils.toURL(text);
-                return Optional.of(ResourceUtils.toURL("file:/"));
-            }
-            if (type == Path.class || type == File.class) {
-                var unused = Path.of(text.replaceFirst("^\\w+:", ""));
-                return Optional.of(type == Path.class ? Path.of("") : new File(""));
-            }
-            return Optional.empty();
-        } catch (MalformedURLException | IllegalArgumentException e) {
-            throw new TypeMismatchException(text, type, e);
-        }
-    }
-
     @Override
     @SuppressWarnings("unchecked")
     public <T> @Nullable Bindable<T> onStart(ConfigurationPropertyName name, Bindable<T> target, BindContext context) {
         Bindable<T> result = super.onStart(name, target, context);
-        if (result == null || context.getDepth() == 0) {
+        if (result == null || context.getDepth() == 0 || !coverage.changes(name.toString())) {
             return result;
         }
+        coverage.bound(name.toString());
         ResolvableType type = target.getType();
-        if (!coverage.changes(name.toString())) {
-            return typesOnly ? null : result;
+        if (loaded(type).isEmpty()) {
+            return result;
         }
-        coverage.bound(name.toString(), type);
-        if (loaded(type).isPresent()) {
-            withheldType = type;
-            withheldName = name.toString();
-            withheld.add(Name.of(withheldName).letters());
-            coverage.leaveOut(withheldName);
-            return (Bindable<T>) (type.isArray() || Collection.class.isAssignableFrom(type.toClass())
-                    ? Bindable.listOf(String.class) : Map.class.isAssignableFrom(type.toClass())
-                    ? Bindable.mapOf(String.class, Object.class) : Bindable.of(Object.class));
-        }
-        return typesOnly ? Bindable.<T>of(type).withAnnotations(target.getAnnotations()) : result;
+        withheldName = name.toString();
+        withheld.add(Name.of(withheldName).letters());
+        coverage.leaveOut(withheldName);
+        // The value is bound as text, because a strict class would refuse a property that was skipped.
+        return (Bindable<T>) (type.isArray() || Collection.class.isAssignableFrom(type.toClass())
+                ? Bindable.listOf(String.class) : Map.class.isAssignableFrom(type.toClass())
+                ? Bindable.mapOf(String.class, Object.class) : Bindable.of(Object.class));
     }
 
     @Override
     public @Nullable Object onSuccess(
             ConfigurationPropertyName name, Bindable<?> target, BindContext context, Object result) {
-        Object value = typesOnly ? null : super.onSuccess(name, target, context, result);
-        if (!name.toString().equals(withheldName)) {
-            return value;
-        }
-        Class<?> type = loaded(withheldType).orElseThrow();
-        Collection<?> texts = result instanceof Collection<?> list ? list
-                : result instanceof Map<?, ?> map && withheldType.asMap().resolveGeneric(1) == type ? map.values()
-                : List.of(result);
-        List<Object> standIns = texts.stream().flatMap(text -> parse(type, text.toString()).stream()).toList();
-        return typesOnly || type != withheldType.toClass() || standIns.isEmpty() ? null : standIns.get(0);
+        Object value = super.onSuccess(name, target, context, result);
+        return name.toString().equals(withheldName) ? null : value;
     }
 
     @Override
     public void onFinish(ConfigurationPropertyName name, Bindable<?> target, BindContext context,
             @Nullable Object result) throws Exception {
-        if (!typesOnly) {
-            super.onFinish(name, target, context, result);
-            if (context.getDepth() == 0) {
-                coverage.completed(name.toString(), target.getType().toClass());
-            }
+        super.onFinish(name, target, context, result);
+        if (context.getDepth() == 0) {
+            coverage.completed(name.toString(), target.getType().toClass());
         }
     }
 
@@ -134,7 +92,7 @@ final class TrialBinding extends AbstractBindHandler {
     @Override
     public @Nullable Object onFailure(ConfigurationPropertyName name, Bindable<?> target, BindContext context,
             Exception error) throws Exception {
-        boolean certain = Failures.isOfType(error) || (!typesOnly && withheld.isEmpty()) || Failures.fields(error)
+        boolean certain = Failures.isOfType(error) || withheld.isEmpty() || Failures.fields(error)
                 .anyMatch(field -> coverage.changes(field) && withheld.stream().noneMatch(Name.of(field)::isUnder));
         if (certain) {
             return super.onFailure(name, target, context, error);

@@ -100,7 +100,7 @@ final class Updater {
                 Coverage coverage = new Coverage(factory, difference);
                 trial.cover(coverage);
                 var unused = check(difference, next);
-                return coverage.finish(properties, applied, next);
+                return coverage.finish();
             });
         } finally {
             try {
@@ -176,7 +176,7 @@ final class Updater {
         ciphers.requireDecrypted(next);
         Map<String, LogLevel> levels = imports.with(next, () -> imports.logLevels().bind(environment));
         LiveProperties.Change change = properties.check(difference, applied, next);
-        scoped.filter(beans -> Trial.current().isEmpty()).ifPresent(beans -> beans.check(applied, next));
+        scoped.ifPresent(beans -> beans.check(applied, next));
         List<String> components = cloud.isPresent() ? allBeans.ofSpringCloudAffectedBy(difference) : List.of();
         components.forEach(bean -> properties.checkBinding(bean, applied, next));
         return new Checked(levels, change, components);
