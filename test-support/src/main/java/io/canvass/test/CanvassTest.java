@@ -16,4 +16,11 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Retention(RetentionPolicy.RUNTIME)
 @Inherited
 @ExtendWith(CanvassExtension.class)
-public @interface CanvassTest {}
+public @interface CanvassTest {
+    /**
+     * Folders to store before the class and its application start, each as {@code FOLDER=PREFIX}, such as {@code
+     * src/test/config=app/config/}. The folder is relative to the working directory. Its files replace all keys under
+     * the prefix, and names that begin with a dot are skipped.
+     */
+    String[] push() default {};
+}

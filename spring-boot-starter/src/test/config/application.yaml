@@ -1,0 +1,2 @@
+# src/test/config/application.yaml
+shop.color: green
