@@ -1,16 +1,16 @@
 package io.canvass.spring.config;
 
-import java.util.List;
-import java.util.Optional;
-
 import io.canvass.client.CanvassClient;
 import io.canvass.spring.CanvassAutoConfiguration;
 import io.canvass.spring.CanvassConnectionDetails;
 import io.canvass.spring.CanvassProperties;
 import io.canvass.spring.internal.BackgroundTasks;
 import io.canvass.spring.internal.ConditionalOnCanvassEnabled;
+import io.canvass.spring.internal.TrialStart;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import java.util.List;
+import java.util.Optional;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
@@ -100,7 +100,9 @@ public final class ConfigReloadAutoConfiguration {
         Binder binder = Binder.get(context.getEnvironment());
         List<String> connected = connections.stream().flatMap(details -> details.nodes().stream()).toList();
         List<String> nodes = connected.isEmpty() ? binder.bindOrCreate("canvass", CanvassProperties.class).nodes() : connected;
-        ClusterCheck.verify(imports, client, nodes);
+        if (TrialStart.current().isEmpty()) {
+            ClusterCheck.verify(imports, client, nodes);
+        }
         Updater updater = new Updater(context, properties, randomValues, cloud);
         return new Reloader(client, imports, updater, new Fallback(binder, imports.activation(), nodes), context);
     }

@@ -1,14 +1,5 @@
 package io.canvass.spring.config;
 
-import java.util.HashMap;
-import java.util.Iterator;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.CompletionException;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
-
 import io.canvass.client.CanvassClient;
 import io.canvass.client.CanvassException;
 import io.canvass.client.Entry;
@@ -18,11 +9,22 @@ import io.canvass.client.RevisionCompactedException;
 import io.canvass.client.UnavailableException;
 import io.canvass.spring.CanvassProperties;
 import io.canvass.spring.config.Imports.Provenance;
+import io.canvass.spring.internal.TrialStart;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.apache.commons.logging.Log;
 import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.properties.bind.Binder;
 
-/** Reads the imports at startup, from the store, from its history or from the fallback copy. */
+/** Reads the imports at startup: from the store, its history, the fallback copy or a trial's folders. */
 final class ImportReader {
     private static final String FROM_HISTORY = "canvass.config.start-from-history";
     private static final int MAX_ATTEMPTS = 10;
@@ -53,6 +55,9 @@ final class ImportReader {
 
     Imports read(List<ConfigDataLocation> entries) {
         List<Import> imports = entries.stream().map(entry -> Import.of(entry, binder, activation.profiles())).toList();
+        if (TrialStart.current().isPresent()) {
+            return fromFolders(TrialStart.current().orElseThrow(), imports);
+        }
         if (settings.nodes().isEmpty() && entries.stream().allMatch(ConfigDataLocation::isOptional)) {
             log.info("canvass.nodes is not set. The configuration " + imports + " is loaded when the client has started");
             return create(imports, Provenance.Kind.NOTHING, new Snapshot(Optional.empty(), Map.of()));
@@ -67,6 +72,17 @@ final class ImportReader {
             }
             return withoutStore(imports, e);
         }
+    }
+
+    /** A trial must judge the proposed files, so it has no history and no fallback copy. */
+    private Imports fromFolders(TrialStart trial, List<Import> imports) {
+        trial.hide(secrets::isIn);
+        Function<Location, Map<String, String>> reader = location -> location.withoutState(
+                trial.read(location.key(), location::contains).entrySet().stream()
+                        .collect(Collectors.toMap(Map.Entry::getKey, file -> location.decode(file.getValue()))));
+        Snapshot own = new Snapshot(Optional.empty(),
+                Imports.locations(imports).stream().collect(Collectors.toMap(location -> location, reader)));
+        return create(imports, Provenance.Kind.STORE, neighbours.complete(imports, own, reader));
     }
 
     private Imports withStore(CanvassClient client, List<Import> imports) {

@@ -165,7 +165,7 @@ final class Secrets {
     }
 
     /** A converter may quote only a part of a value, or drop its spaces, or change its case. */
-    private synchronized boolean isIn(@Nullable Object message) {
+    synchronized boolean isIn(@Nullable Object message) {
         String text = squeeze(Objects.toString(message, ""));
         return plain.values().stream()
                 .flatMap(secret -> Stream.concat(

@@ -1,5 +1,11 @@
 package io.canvass.spring.discovery;
 
+import io.canvass.client.CanvassClient;
+import io.canvass.client.CanvassException;
+import io.canvass.client.Change;
+import io.canvass.client.KeyRange;
+import io.canvass.client.PrefixCache;
+import io.canvass.spring.internal.TrialStart;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,12 +16,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
-
-import io.canvass.client.CanvassClient;
-import io.canvass.client.CanvassException;
-import io.canvass.client.Change;
-import io.canvass.client.KeyRange;
-import io.canvass.client.PrefixCache;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +56,9 @@ final class CanvassDiscoveryClient implements DiscoveryClient, AutoCloseable {
 
     /** Concurrent first lookups each load the instances, so that none waits for another one's timeout. */
     private Instances load(String prefix) {
+        if (TrialStart.current().isPresent()) {
+            return new Instances(properties.prefix());
+        }
         return find(prefix).orElseGet(() -> {
             String wanted = parts.size() < MAX_SERVICES ? prefix : properties.prefix();
             boolean replaces = wanted.equals(properties.prefix()) && !parts.isEmpty();

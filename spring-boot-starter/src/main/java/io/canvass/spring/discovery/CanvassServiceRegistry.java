@@ -1,5 +1,10 @@
 package io.canvass.spring.discovery;
 
+import io.canvass.client.CanvassClient;
+import io.canvass.client.CanvassException;
+import io.canvass.client.RegisteredKey;
+import io.canvass.client.UnavailableException;
+import io.canvass.spring.internal.TrialStart;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -7,11 +12,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-
-import io.canvass.client.CanvassClient;
-import io.canvass.client.CanvassException;
-import io.canvass.client.RegisteredKey;
-import io.canvass.client.UnavailableException;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +47,9 @@ public final class CanvassServiceRegistry implements ServiceRegistry<Registratio
     void register(Registration instance, String status) {
         String name = InstanceRecord.key(properties.prefix(), instance);
         byte[] value = InstanceRecord.value(instance, status);
+        if (TrialStart.current().isPresent()) {
+            return;
+        }
         RegisteredKey key = registered
                 .compute(name, (same, known) ->
                         new Registered(known == null ? client.async().register(name, value, properties.ttl()) : known.key(), instance, status))

@@ -8,6 +8,7 @@ import org.springframework.context.SmartLifecycle;
 
 /**
  * Runs each task on its own thread, restarts it if it throws, and interrupts it when the application context stops.
+ * A {@link TrialStart} runs none, because the tasks follow the store, report to it or run for election.
  */
 public final class BackgroundTasks implements SmartLifecycle {
     private static final long STOP_MILLIS = 15_000;
@@ -25,6 +26,9 @@ public final class BackgroundTasks implements SmartLifecycle {
 
     @Override
     public void start() {
+        if (TrialStart.current().isPresent()) {
+            return;
+        }
         threads = tasks.stream().map(task -> new Thread(() -> keepRunning(task), name)).toList();
         for (Thread thread : threads) {
             thread.setDaemon(true);

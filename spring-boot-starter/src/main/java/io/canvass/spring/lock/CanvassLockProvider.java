@@ -1,5 +1,12 @@
 package io.canvass.spring.lock;
 
+import io.canvass.client.CanvassClient;
+import io.canvass.client.CanvassException;
+import io.canvass.client.Entry;
+import io.canvass.client.HeldLock;
+import io.canvass.client.PreconditionFailedException;
+import io.canvass.client.WriteOption;
+import io.canvass.spring.internal.TrialStart;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Collections;
@@ -7,13 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletionException;
-
-import io.canvass.client.CanvassClient;
-import io.canvass.client.CanvassException;
-import io.canvass.client.Entry;
-import io.canvass.client.HeldLock;
-import io.canvass.client.PreconditionFailedException;
-import io.canvass.client.WriteOption;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
@@ -44,6 +44,9 @@ public final class CanvassLockProvider implements ExtensibleLockProvider {
 
     @Override
     public Optional<SimpleLock> lock(LockConfiguration job) {
+        if (TrialStart.current().isPresent()) {
+            return Optional.empty();
+        }
         Thread thread = Thread.currentThread();
         Runnable ended = () -> running.compute(thread, (key, count) -> count == null || count == 1 ? null : count - 1);
         running.merge(thread, 1, Integer::sum);
