@@ -649,7 +649,7 @@ paths:
       requestBody:
         required: true
         content:
-          application/json: {schema: {type: object, required: [rights], additionalProperties: false, properties: {rights: {type: array, maxItems: 64, items: {type: object, required: [right], additionalProperties: false, properties: {right: {type: string, enum: [read, write, lock, monitor, backup, admin]}, prefix: {type: string}, prefix64: {type: string}, key: {type: string}, key64: {type: string}, start: {type: string}, start64: {type: string}, end: {type: string}, end64: {type: string}}}}}}}
+          application/json: {schema: {type: object, required: [rights], additionalProperties: false, properties: {rights: {type: array, maxItems: 64, items: {type: object, required: [right], additionalProperties: false, properties: {right: {type: string, enum: [read, write, lock, report, propose, monitor, backup, admin]}, prefix: {type: string}, prefix64: {type: string}, key: {type: string}, key64: {type: string}, start: {type: string}, start64: {type: string}, end: {type: string}, end64: {type: string}}}}}}}
       responses:
         "200":
           description: Changed; 201 if it is new

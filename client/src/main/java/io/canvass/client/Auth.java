@@ -14,7 +14,8 @@ public final class Auth {
     /**
      * A right that a role grants.
      *
-     * @param name {@code read}, {@code write}, {@code lock}, {@code monitor}, {@code backup} or {@code admin}
+     * @param name {@code read}, {@code write}, {@code lock}, {@code report}, {@code propose}, {@code monitor},
+     *     {@code backup} or {@code admin}
      * @param prefix the keys or names that it covers; absent for a right on the cluster, on one key or on a range
      */
     public record Right(String name, Optional<String> prefix) {
@@ -28,6 +29,14 @@ public final class Auth {
 
         public static Right lock(String prefix) {
             return new Right("lock", Optional.of(prefix));
+        }
+
+        public static Right report(String prefix) {
+            return new Right("report", Optional.of(prefix));
+        }
+
+        public static Right propose(String prefix) {
+            return new Right("propose", Optional.of(prefix));
         }
 
         public static Right monitor() {
@@ -89,10 +98,13 @@ public final class Auth {
      * The client as the cluster sees it.
      *
      * @param authentication whether the node checks rights
+     * @param id differs between principals, even if their JWTs give them one name; empty for the admin token file, and
+     *     without authentication
      */
-    public record Caller(String principal, boolean authentication, List<Right> rights, Optional<Instant> expiresAt) {
+    public record Caller(
+            String principal, boolean authentication, List<Right> rights, Optional<Instant> expiresAt, Optional<String> id) {
         static Caller of(JsonObject json) {
-            return new Caller(json.text("principal"), json.isTrue("authentication"), Right.allOf(json), expiry(json));
+            return new Caller(json.text("principal"), json.isTrue("authentication"), Right.allOf(json), expiry(json), json.string("id"));
         }
     }
 

@@ -1,19 +1,19 @@
 package io.canvass.spring;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.canvass.client.CanvassClient;
 import io.canvass.client.Entry;
+import io.canvass.client.Transaction;
 import io.canvass.client.WriteOption;
 import io.canvass.spring.config.LiveProperties;
 import io.canvass.spring.internal.BackgroundTasks;
 import io.canvass.spring.internal.ConfigStatus;
 import io.canvass.test.CanvassServer;
 import io.canvass.test.CanvassTest;
-import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -88,7 +88,7 @@ class ConfigAskIT {
     ConfigAskIT(CanvassServer server) {
         this.server = server;
         folder = new StoredFolder(server);
-        beside = folder.prefix.replace("/", ".canvass/");
+        beside = ".canvass-folders/" + folder.prefix;
     }
 
     @ConfigurationProperties("shop")
@@ -277,15 +277,14 @@ class ConfigAskIT {
 
     /** @param namesAndTexts a file without text is deleted */
     private long propose(String... namesAndTexts) throws IOException {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        DataOutputStream out = new DataOutputStream(bytes);
-        out.writeUTF("canvass-proposal-1");
+        Transaction proposal = folder.client.transaction()
+                .put(beside + "proposal", "canvass-proposal-2".getBytes(UTF_8), LIMIT);
         for (int i = 0; i < namesAndTexts.length; i += 2) {
-            out.writeUTF(namesAndTexts[i]);
-            out.writeInt(namesAndTexts[i + 1].isEmpty() ? -1 : namesAndTexts[i + 1].length());
-            out.writeBytes(namesAndTexts[i + 1]);
+            String text = namesAndTexts[i + 1];
+            proposal.put(beside + "proposed/" + namesAndTexts[i], (text.isEmpty() ? "-" : "+" + text).getBytes(UTF_8),
+                    LIMIT);
         }
-        return folder.client.put(beside + "proposal", bytes.toByteArray(), WriteOption.ttl(LIMIT)).revision();
+        return proposal.commit().revision();
     }
 
     private JsonNode ask(String... namesAndTexts) throws IOException {
@@ -556,7 +555,7 @@ class ConfigAskIT {
         String parent = "canvass:" + folder.prefix;
         try (var app = Applications.start(App.class, "spring.application.name=shop", "canvass.config.report=true",
                 "spring.config.import=" + parent + "," + parent + "config/*")) {
-            String reports = folder.prefix + "config.canvass/instances/";
+            String reports = beside.replaceFirst("/$", "%2Fconfig/instances/");
             long revision = folder.client.put(folder.prefix + "config/shop.yml", "shop.limit: 6").revision();
             await().atMost(LIMIT).until(() -> app.getBean(ConfigStatus.class).revision() >= revision
                     && folder.client.list(reports).findAny().isPresent());
@@ -601,7 +600,7 @@ class ConfigAskIT {
             assertThat(app.getBean(LiveProperties.class).get(Shop.class).limit()).isEqualTo(7);
             assertThat(kvctl(0, "instances", folder.prefix)).containsPattern("shop@\\S+ +prod +\\d+ +current");
 
-            assertThat(push(7, "shop.limit: 7o", "--strict")).contains("Pushed as", "Refused by shop@", "shop.limit");
+            assertThat(push(7, "shop.limit: 7o", "--diff=none")).contains("Pushed as", "Refused by shop@", "shop.limit");
             assertThat(kvctl(0, "instances", folder.prefix)).containsPattern("refused +Revision \\d+ .*shop.limit");
             assertThat(push(0, "shop.limit: 8", "--ask")).contains("Applied by 1 instance.");
         }

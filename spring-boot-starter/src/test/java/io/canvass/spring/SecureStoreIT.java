@@ -139,12 +139,13 @@ class SecureStoreIT {
                 "kv.security.admin-token-file=" + Files.writeString(folder.resolve("token"), token));
                 CanvassClient operator = CanvassClient.builder().nodes(server.url()).token(token).build()) {
             operator.put("app/color", "red");
-            operator.admin().putRole("app", List.of(Auth.Right.read("app/"), Auth.Right.write("app/")));
+            operator.admin().putRole("app", List.of(Auth.Right.read("app/")));
             try (var app = Applications.start(App.class, "spring.config.import=canvass:app/",
                     "canvass.config.report=true", "canvass.nodes=" + server.url(), "canvass.token="
                             + operator.admin().createToken("app", List.of("app"), Optional.empty()).secret())) {
-                StoredFolder.awaitStale(app, "Cannot report to app.canvass/instances/");
-                assertFollowsTheStore(app, "green");
+                StoredFolder.awaitStale(app, "Cannot report on app/");
+                operator.put("app/color", "green");
+                await().forever().until(() -> "green".equals(app.getEnvironment().getProperty("color")));
             }
         }
     }

@@ -1,11 +1,7 @@
 package io.canvass.kv.store;
 
-import java.nio.ByteBuffer;
-import java.util.Arrays;
-import java.util.List;
-import java.util.Optional;
-
 import io.canvass.kv.store.model.AuthState;
+import io.canvass.kv.store.model.FolderKeys;
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.LockName;
 import io.canvass.kv.store.model.Principal;
@@ -13,6 +9,10 @@ import io.canvass.kv.store.model.RequiredPermission;
 import io.canvass.kv.store.model.Right;
 import io.canvass.kv.store.model.Role;
 import io.canvass.raft.core.Bytes;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * Checks that a principal may delete everything that is attached to a lease. One seek skips all attachments under one
@@ -24,8 +24,13 @@ final class AttachmentRights {
 
     private final ApplyBatch batch;
     private final List<Role.Grant> grants;
+    private final String principal;
+    private final boolean followsFolders;
 
-    AttachmentRights(ApplyBatch batch, AuthState auth, Principal principal) {
+    /** @param followsFolders whether {@link FolderKeys} decides about its keys */
+    AttachmentRights(ApplyBatch batch, AuthState auth, Principal principal, boolean followsFolders) {
+        this.principal = principal.name();
+        this.followsFolders = followsFolders;
         this.batch = batch;
         this.grants = auth.grantsOf(principal);
     }
@@ -61,6 +66,10 @@ final class AttachmentRights {
 
     private Optional<KeySpan> granted(Right right, byte[] name) {
         RequiredPermission need = RequiredPermission.on(right, Bytes.wrap(name));
+        if (followsFolders && right == Right.WRITE && FolderKeys.contains(Bytes.wrap(name))) {
+            RequiredPermission ofFolder = FolderKeys.inPlaceOf(need, principal);
+            return grants.stream().filter(grant -> grant.covers(ofFolder)).findFirst().map(_ -> need.span());
+        }
         return grants.stream().filter(grant -> grant.covers(need)).findFirst().map(Role.Grant::span);
     }
 }

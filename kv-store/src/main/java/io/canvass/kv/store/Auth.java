@@ -1,19 +1,11 @@
 package io.canvass.kv.store;
 
-import java.nio.charset.StandardCharsets;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
-
 import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.kv.store.model.AuthState;
 import io.canvass.kv.store.model.Branches;
 import io.canvass.kv.store.model.CommandNeeds;
 import io.canvass.kv.store.model.CommandRefusals;
+import io.canvass.kv.store.model.FolderKeys;
 import io.canvass.kv.store.model.Principal;
 import io.canvass.kv.store.model.Principal.Credential;
 import io.canvass.kv.store.model.RequiredPermission;
@@ -29,6 +21,14 @@ import io.canvass.proto.kv.v1.Result;
 import io.canvass.proto.kv.v1.RolePut;
 import io.canvass.proto.kv.v1.TokenRotate;
 import io.canvass.raft.core.Bytes;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -63,7 +63,9 @@ final class Auth {
             return Optional.of(loginEnded("The principal '" + name + "' was deleted or replaced."));
         }
         boolean joins = command.getAuthority().getJoinsGrants();
-        for (RequiredPermission need : CommandNeeds.of(command)) {
+        for (RequiredPermission asked : CommandNeeds.of(command)) {
+            RequiredPermission need = command.getAuthority().getFollowsFolders()
+                    ? FolderKeys.inPlaceOf(asked, author.get().name()) : asked;
             if (!(joins ? state.grantsTogether(author.get(), need) : state.grants(author.get(), need))) {
                 return Optional.of(forbidden(
                         "The principal '" + author.get().name() + "' lacks " + need.describe() + "."));
@@ -81,7 +83,8 @@ final class Auth {
     /** A lease that the principal cannot use is reported as missing, so its attachments do not matter. */
     private boolean mayRevoke(Command command, Principal author) {
         long id = command.getLeaseRevoke().getLease();
-        return leasesOf(command).find(id).isEmpty() || new AttachmentRights(batch, state, author).coverAll(id);
+        return leasesOf(command).find(id).isEmpty()
+                || new AttachmentRights(batch, state, author, command.getAuthority().getFollowsFolders()).coverAll(id);
     }
 
     private static boolean isUpkeep(Command command) {
@@ -122,7 +125,7 @@ final class Auth {
             return true;
         }
         return state.grants(author, RequiredPermission.LEASES)
-                && (author.owns(lease.owner()) || (lease.attached() > 0 && new AttachmentRights(batch, state, author).coverAll(id)));
+                && (author.owns(lease.owner()) || (lease.attached() > 0 && new AttachmentRights(batch, state, author, false).coverAll(id)));
     }
 
     private static Refused loginEnded(String detail) {

@@ -1,17 +1,19 @@
 package io.canvass.kv.store;
 
-import java.util.stream.Stream;
-
 import io.canvass.kv.store.model.AuthValidity;
 import io.canvass.kv.store.model.ClockRaise;
 import io.canvass.kv.store.model.Commands;
+import io.canvass.kv.store.model.FolderKeys;
+import io.canvass.kv.store.model.Right;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Compare;
 import io.canvass.proto.kv.v1.Grant;
 import io.canvass.proto.kv.v1.Idempotency;
 import io.canvass.proto.kv.v1.Operation;
 import io.canvass.proto.kv.v1.Put;
+import io.canvass.proto.kv.v1.RolePut;
 import io.canvass.proto.kv.v1.Txn;
+import java.util.stream.Stream;
 
 /**
  * What each format of the state store and each protocol version means.
@@ -62,21 +64,24 @@ public final class Formats {
     /** Protocol 15: the declaration that manages a role or principal, an empty start, and the lease reserve. */
     static final long DECLARATIONS = 12;
 
-    static final long NEWEST = DECLARATIONS;
+    /** Protocol 16: the rights {@code report} and {@code propose}, and the rules of {@link FolderKeys}. */
+    static final long FOLDERS = 13;
 
-    /** The protocol version that raises the revision on the short scale of {@link ClockRaise}. */
-    private static final int SHORT_SCALE_VERSION = 16;
+    static final long NEWEST = FOLDERS;
+
+    /** It also raises the revision on the short scale of {@link ClockRaise}. */
+    private static final int FOLDERS_VERSION = 16;
 
     private Formats() {}
 
     /** The lowest protocol version, from the floor on, that can apply this command. An older node would halt on it. */
     public static int protocolOf(Command command) {
-        return command.getRaiseRevision().getShortScale() ? SHORT_SCALE_VERSION : protocolOf(neededBy(command));
+        return command.getRaiseRevision().getShortScale() ? FOLDERS_VERSION : protocolOf(neededBy(command));
     }
 
     /** The lowest protocol version, from the floor on, that can open a store in this format. */
     static int protocolOf(long format) {
-        return Commands.FLOOR;
+        return format >= FOLDERS ? FOLDERS_VERSION : Commands.FLOOR;
     }
 
     /** @throws IllegalArgumentException if the command has no kind */
@@ -84,6 +89,10 @@ public final class Formats {
         // A raise by the clock needs only the system rows. So nodes with a capped protocol can be restored.
         if (command.getRaiseRevision().hasSinceMillis()) {
             return SYSTEM;
+        }
+        if (command.getAuthority().getFollowsFolders() || grantsOnFolders(command.getRolePut())
+                || grantsOnFolders(command.getAuthEdit().getAddRole())) {
+            return FOLDERS;
         }
         if (command.hasEmptyStart() || command.getUsesLeaseReserve() || namesDeclaration(command)) {
             return DECLARATIONS;
@@ -136,6 +145,11 @@ public final class Formats {
             return SECURITY;
         }
         return command.hasIdempotency() ? SYSTEM : FIRST;
+    }
+
+    private static boolean grantsOnFolders(RolePut role) {
+        return role.getGrantCount() > 0 && role.getGrantList().stream()
+                .anyMatch(grant -> Right.of(grant.getRight()).filter(Right::isOnFolders).isPresent());
     }
 
     private static boolean namesDeclaration(Command command) {

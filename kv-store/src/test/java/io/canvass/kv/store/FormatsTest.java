@@ -1,8 +1,7 @@
 package io.canvass.kv.store;
 
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
@@ -10,6 +9,8 @@ import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.canvass.kv.store.model.Commands;
 import io.canvass.kv.store.model.EmptyStartState;
+import io.canvass.kv.store.model.Right;
+import io.canvass.kv.store.model.Role;
 import io.canvass.proto.kv.v1.Add;
 import io.canvass.proto.kv.v1.AuthEdit;
 import io.canvass.proto.kv.v1.Authority;
@@ -44,10 +45,11 @@ import io.canvass.proto.kv.v1.SeriesPart;
 import io.canvass.proto.kv.v1.TokenRotate;
 import io.canvass.proto.kv.v1.Txn;
 import io.canvass.proto.kv.v1.WriteTag;
+import io.canvass.raft.core.Bytes;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 class FormatsTest {
     @Test
@@ -63,10 +65,17 @@ class FormatsTest {
     }
 
     @Test
-    void noFormatNeedsMoreThanTheFloor() {
+    void onlyTheRulesForFoldersNeedMoreThanTheFloor() {
         for (long format = Formats.FIRST; format <= Formats.NEWEST; format++) {
-            assertThat(Formats.protocolOf(format)).isEqualTo(Commands.FLOOR);
+            assertThat(Formats.protocolOf(format)).isEqualTo(format < Formats.FOLDERS ? Commands.FLOOR : 16);
         }
+        for (Right right : Right.values()) {
+            Command role = Command.newBuilder()
+                    .setRolePut(new Role("r", List.of(new Role.Grant(right, Bytes.EMPTY))).wire()).build();
+            assertThat(Formats.protocolOf(role)).isEqualTo(right.isOnFolders() ? 16 : Commands.FLOOR);
+        }
+        Authority.Builder follows = Authority.newBuilder().setFollowsFolders(true);
+        assertThat(Formats.protocolOf(TestLog.put("a", "").toBuilder().setAuthority(follows).build())).isEqualTo(16);
     }
 
     @Test

@@ -1,13 +1,6 @@
 package io.canvass.kv.tools;
 
-import java.io.PrintWriter;
-import java.nio.file.InvalidPathException;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
-import java.util.function.Supplier;
+import static java.util.Map.entry;
 
 import io.canvass.kv.tools.auth.IdentityCommand;
 import io.canvass.kv.tools.auth.LoginCommand;
@@ -34,6 +27,7 @@ import io.canvass.kv.tools.keys.WatchCommand;
 import io.canvass.kv.tools.keys.folder.InstancesCommand;
 import io.canvass.kv.tools.keys.folder.PullCommand;
 import io.canvass.kv.tools.keys.folder.PushCommand;
+import io.canvass.kv.tools.keys.folder.PushesCommand;
 import io.canvass.kv.tools.keys.transfer.ExportCommand;
 import io.canvass.kv.tools.keys.transfer.ImportCommand;
 import io.canvass.kv.tools.keys.undo.UndoCommand;
@@ -42,6 +36,14 @@ import io.canvass.kv.tools.rollout.PeerSecretCommand;
 import io.canvass.kv.tools.rollout.PreflightCommand;
 import io.canvass.kv.tools.setup.check.CheckSettingsCommand;
 import io.canvass.kv.tools.setup.init.InitCommand;
+import java.io.PrintWriter;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingSystem;
@@ -49,8 +51,6 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.TypeConversionException;
-
-import static java.util.Map.entry;
 
 /** The root command. Register new subcommands here. */
 @Command(
@@ -102,6 +102,7 @@ public final class Kvctl {
             entry("preflight", () -> PreflightCommand.class),
             entry("pull", () -> PullCommand.class),
             entry("push", () -> PushCommand.class),
+            entry("pushes", () -> PushesCommand.class),
             entry("put", () -> PutCommand.class),
             entry("recover", () -> RecoverCommand.class),
             entry("restore", () -> RestoreCommand.class),
@@ -118,7 +119,7 @@ public final class Kvctl {
     private static final Set<String> WITHOUT_LOGGING = Set.of(
             "alarms", "context", "del", "export", "get", "history", "import", "leader", "lease", "list", "lock", "put", "role", "safe-to-stop",
             "pull", "status", "token", "watch", "whoami", "identity", "login", "logout", "encrypt", "usage",
-            "instances", "compact", "locks");
+            "instances", "pushes", "compact", "locks");
 
     private Kvctl() {}
 

@@ -30,14 +30,13 @@ import org.apache.commons.logging.LogFactory;
 import org.springframework.boot.context.properties.bind.Binder;
 
 /**
- * Keeps this instance's report beside one imported folder, until its thread is interrupted. The report also has the
+ * Keeps this instance's report about one imported folder, until its thread is interrupted. The report also has the
  * answer to the folder's proposal. There is only one key for proposals, so a flood of them takes no memory.
  */
 final class Reporter implements Runnable {
-    static final String REPORTS = ".canvass/instances/";
     static final Duration TTL = Duration.ofSeconds(10);
     private static final String SETTING = "canvass.config.report";
-    private static final String PROPOSAL = ".canvass/proposal";
+    private static final String RESERVED = ".canvass-folders/";
     private static final String STOPPING = ",\"stopping\":true";
     private static final Log LOG = LogFactory.getLog(Reporter.class);
     private static final int MAX_NAME_CHARS = 200;
@@ -54,8 +53,6 @@ final class Reporter implements Runnable {
     private final StartReport start;
     private final String application;
     private final String folder;
-    /** The folder without its slash. */
-    private final String stem;
     private final Semaphore wakeUps = new Semaphore(0);
     private final AtomicInteger events = new AtomicInteger();
     private volatile Optional<Entry> proposal = Optional.empty();
@@ -77,7 +74,6 @@ final class Reporter implements Runnable {
         this.start = start;
         this.application = application;
         this.folder = folder;
-        this.stem = folder.substring(0, folder.length() - 1);
         reloader.observe(wakeUps::release);
     }
 
@@ -91,9 +87,19 @@ final class Reporter implements Runnable {
                 .filter(path -> !path.isEmpty()).distinct().toList();
     }
 
-    /** Whether this key is a report, a proposal or a push's copy. The import of a parent folder must not read it. */
+    /** Where the store has the folder's reports and proposal. */
+    static String reserved(String folder) {
+        return RESERVED + escape(folder.substring(0, folder.length() - 1)) + "/";
+    }
+
+    static String escape(String name) {
+        return name.replace("%", "%25").replace("/", "%2F");
+    }
+
+    /** Whether this key is a report, a proposal or a push's copy. 238c4bf9 stored them beside the folder. */
     static boolean owns(String key) {
-        return key.contains(REPORTS) || key.contains(PROPOSAL) || key.contains(".canvass-undo/");
+        return key.startsWith(RESERVED) || key.contains(".canvass/instances/") || key.contains(".canvass/proposal")
+                || key.contains(".canvass-undo/");
     }
 
     @Override
@@ -102,9 +108,9 @@ final class Reporter implements Runnable {
             while (true) {
                 try {
                     byte[] first = report("");
-                    follow(client.register(start.key(folder, application), first, TTL), first);
+                    follow(client.register(start.key(folder, application, client.admin().whoAmI()), first, TTL), first);
                 } catch (CanvassException e) {
-                    Thread.sleep(warn("report to " + stem + REPORTS, e));
+                    Thread.sleep(warn("report on " + folder, e));
                 }
             }
         } catch (InterruptedException e) {
@@ -121,7 +127,7 @@ final class Reporter implements Runnable {
             LOG.warn(text);
         }
         warned = failure.type();
-        if (failure instanceof UnavailableException) {
+        if (failure instanceof UnavailableException && !failure.type().equals("not-implemented")) {
             return PAUSE_MILLIS;
         }
         // A push would not ask this instance.
@@ -139,7 +145,8 @@ final class Reporter implements Runnable {
                 if (watching && key.isRegistered()) {
                     reloader.reportProblems().remove(folder);
                 } else if (update.handle((done, failure) -> failure).getNow(null) instanceof DeniedException denied) {
-                    var unused = warn("report to " + stem + REPORTS, denied);
+                    // The token may now be another principal's, whose reports have other keys.
+                    throw denied;
                 }
                 answerProposal();
                 byte[] report = report("");
@@ -177,10 +184,11 @@ final class Reporter implements Runnable {
             stopWatching();
             watching = true;
             try {
-                watch = Optional.of(client.watch(WatchTarget.key(stem + PROPOSAL).withInitial(), new Listener()));
+                watch = Optional.of(client.watch(
+                        WatchTarget.key(reserved(folder) + "proposal").withInitial(), new Listener()));
             } catch (CanvassException e) {
                 watching = false;
-                pauseMillis = warn("watch " + stem + PROPOSAL, e);
+                pauseMillis = warn("watch the proposals for " + folder, e);
             }
         }
         nextWatchNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pauseMillis);

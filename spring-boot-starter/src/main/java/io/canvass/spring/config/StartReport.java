@@ -1,5 +1,9 @@
 package io.canvass.spring.config;
 
+import io.canvass.client.Auth;
+import io.canvass.client.CanvassClient;
+import io.canvass.client.WriteOption;
+import io.canvass.spring.CanvassProperties;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
@@ -9,10 +13,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-
-import io.canvass.client.CanvassClient;
-import io.canvass.client.WriteOption;
-import io.canvass.spring.CanvassProperties;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.event.ApplicationContextInitializedEvent;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
@@ -51,8 +51,10 @@ final class StartReport implements ApplicationListener<SpringApplicationEvent> {
         }
     }
 
-    String key(String folder, String application) {
-        return folder.substring(0, folder.length() - 1) + Reporter.REPORTS + application + "@" + instance.get();
+    /** A node lets each principal write only below its own ID. */
+    String key(String folder, String application, Auth.Caller caller) {
+        return Reporter.reserved(folder) + "instances/" + Reporter.escape(caller.id().orElse("-")) + "/" + application
+                + "@" + instance.get();
     }
 
     @Override
@@ -83,10 +85,11 @@ final class StartReport implements ApplicationListener<SpringApplicationEvent> {
         CanvassClient own = binder.bindOrCreate("canvass", CanvassProperties.class).clientBuilder(binder).build();
         folders.addAll(wanted);
         client = Optional.of(own);
-        var unused = own.async().lease(Reporter.TTL).thenAccept(lease -> folders.forEach(folder -> {
-            var unusedWrite = own.async().put(key(folder, application),
-                    Reporter.starting(imports, application, folder, ""), WriteOption.lease(lease));
-        }));
+        var unused = own.async().lease(Reporter.TTL).thenAcceptBoth(own.async().admin().whoAmI(),
+                (lease, caller) -> folders.forEach(folder -> {
+                    var unusedWrite = own.async().put(key(folder, application, caller),
+                            Reporter.starting(imports, application, folder, ""), WriteOption.lease(lease));
+                }));
     }
 
     /** After the last folder, this revokes the lease, and so deletes the keys that have not been replaced. */

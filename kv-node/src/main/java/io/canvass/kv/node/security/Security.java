@@ -1,5 +1,18 @@
 package io.canvass.kv.node.security;
 
+import io.canvass.kv.node.config.KvProperties;
+import io.canvass.kv.node.security.DeniedException.Why;
+import io.canvass.kv.store.model.AuthState;
+import io.canvass.kv.store.model.AuthValidity;
+import io.canvass.kv.store.model.CommandNeeds;
+import io.canvass.kv.store.model.FolderKeys;
+import io.canvass.kv.store.model.Principal;
+import io.canvass.kv.store.model.RequiredPermission;
+import io.canvass.kv.store.model.Right;
+import io.canvass.proto.kv.v1.Authority;
+import io.canvass.proto.kv.v1.Authorship;
+import io.canvass.proto.kv.v1.Command;
+import io.canvass.raft.core.Bytes;
 import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -10,19 +23,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-
-import io.canvass.kv.node.config.KvProperties;
-import io.canvass.kv.node.security.DeniedException.Why;
-import io.canvass.kv.store.model.AuthState;
-import io.canvass.kv.store.model.AuthValidity;
-import io.canvass.kv.store.model.CommandNeeds;
-import io.canvass.kv.store.model.Principal;
-import io.canvass.kv.store.model.RequiredPermission;
-import io.canvass.kv.store.model.Right;
-import io.canvass.proto.kv.v1.Authority;
-import io.canvass.proto.kv.v1.Authorship;
-import io.canvass.proto.kv.v1.Command;
-import io.canvass.raft.core.Bytes;
 
 /**
  * Authenticates and authorizes all requests, using the roles and principals that this node has applied. A decision is
@@ -296,10 +296,11 @@ public final class Security {
             case Caller.FileAdmin _ -> file.isPresent();
             case Caller.Known known -> {
                 AuthState state = auth.get();
+                RequiredPermission real = FolderKeys.inPlaceOf(need, known.principal());
                 yield principal(state, known)
                         .filter(principal -> known.sharesLeases()
-                                ? state.grantsTogether(principal, need)
-                                : state.grants(principal, need))
+                                ? state.grantsTogether(principal, real)
+                                : state.grants(principal, real))
                         .isPresent();
             }
         };
@@ -391,7 +392,8 @@ public final class Security {
             case Caller.Anybody _ -> denied(call, Why.UNAUTHENTICATED, "Authentication is now required.");
             case Caller.Known known ->
                 denied(call, Why.FORBIDDEN, "The principal '" + author(known) + "' lacks "
-                        + need.map(RequiredPermission::describe).orElse("any right") + ".");
+                        + need.map(asked -> FolderKeys.inPlaceOf(asked, known.principal()).describe())
+                                .orElse("any right") + ".");
         };
     }
 
@@ -439,8 +441,23 @@ public final class Security {
                                 .setJoinsGrants(joinsGrants(known, command)))
                         .build()
                 : trusted(command);
-        CommandNeeds.of(signed).forEach(need -> require(call, need));
-        return signed;
+        boolean follows = false;
+        for (RequiredPermission need : CommandNeeds.of(signed)) {
+            require(call, need);
+            follows |= comesFromFolder(call.caller(), need);
+        }
+        return follows ? followingFolders(signed) : signed;
+    }
+
+    /** Whether a granted permission has no grant of its own. Only then does a command need the newer protocol. */
+    public boolean comesFromFolder(Caller caller, RequiredPermission need) {
+        AuthState state = auth.get();
+        return caller instanceof Caller.Known known && FolderKeys.contains(need.span().start())
+                && principal(state, known).filter(principal -> !state.grants(principal, need)).isPresent();
+    }
+
+    public static Command followingFolders(Command command) {
+        return command.toBuilder().setAuthority(command.getAuthority().toBuilder().setFollowsFolders(true)).build();
     }
 
     private Authority.Builder authority(Call call, Caller.Known known) {
@@ -477,7 +494,8 @@ public final class Security {
     private boolean joinsGrants(Caller.Known known, Command command) {
         AuthState state = auth.get();
         return known.sharesLeases() && principal(state, known)
-                .filter(principal -> !CommandNeeds.of(command).stream().allMatch(need -> state.grants(principal, need)))
+                .filter(principal -> !CommandNeeds.of(command).stream()
+                        .allMatch(need -> state.grants(principal, FolderKeys.inPlaceOf(need, known.principal()))))
                 .isPresent();
     }
 

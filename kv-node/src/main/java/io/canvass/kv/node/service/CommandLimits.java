@@ -38,7 +38,10 @@ public final class CommandLimits {
     void check(Command command) {
         switch (command.getKindCase()) {
             case PUT -> put(command.getPut());
-            case ADD -> writtenKey(command.getAdd().getKey());
+            case ADD -> {
+                writtenKey(command.getAdd().getKey());
+                FolderLimits.checkCounter(command.getAdd().getKey());
+            }
             case TXN -> txn(command.getTxn());
             case MIGRATION -> migration(command.getMigration());
             default -> {}
@@ -92,6 +95,7 @@ public final class CommandLimits {
 
     private long put(Put put) {
         writtenKey(put.getKey());
+        FolderLimits.check(put);
         if (put.getValue().size() > maxValueBytes) {
             throw valueTooLarge("The value", maxValueBytes, put.getValue().size());
         }

@@ -1,12 +1,9 @@
 package io.canvass.kv.node.service;
 
-import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
-
 import com.google.protobuf.ByteString;
 import io.canvass.kv.node.config.KvProperties;
 import io.canvass.kv.store.model.Comparisons;
+import io.canvass.kv.store.model.FolderKeys;
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.Validity;
 import io.canvass.proto.kv.v1.Command;
@@ -14,6 +11,9 @@ import io.canvass.proto.kv.v1.KeyRange;
 import io.canvass.proto.kv.v1.Operation;
 import io.canvass.proto.kv.v1.Txn;
 import io.canvass.raft.core.Bytes;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Refuses unconditional writes to the prefixes that the operator has protected. Thread-safe. */
 final class ProtectedPrefixes {
@@ -75,7 +75,7 @@ final class ProtectedPrefixes {
 
     private Optional<Refusal> ofKey(ByteString name) {
         Bytes key = Bytes.wrap(name.toByteArray());
-        return prefixes.stream().anyMatch(prefix -> prefix.contains(key))
+        return prefixes.stream().anyMatch(prefix -> prefix.contains(key)) && FolderKeys.kindOf(key).isEmpty()
                 ? Optional.of(refusal(Refusal.Kind.PROTECTED_KEY, "The key has"))
                 : Optional.empty();
     }

@@ -1,10 +1,5 @@
 package io.canvass.kv.node.service;
 
-import java.time.Duration;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
-
 import com.google.protobuf.ByteString;
 import io.canvass.kv.node.config.KvProperties;
 import io.canvass.kv.node.replication.Replication;
@@ -30,6 +25,11 @@ import io.canvass.proto.kv.v1.LockRelease;
 import io.canvass.proto.kv.v1.Refused;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.proto.kv.v1.Txn;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The only way for an API to change the store. Every command passes the limits, the protected prefixes, the caller's rights
@@ -157,10 +157,8 @@ public final class Writes {
         if (command.hasCompact()) {
             requireStillOpen();
         }
-        Command authorized = leases.withReserve(authorized(command));
-        if (command.hasLeaseRevoke()) {
-            requireMayEnd(command.getLeaseRevoke().getLease());
-        }
+        Command signed = leases.withReserve(authorized(command));
+        Command authorized = command.hasLeaseRevoke() ? mayEnd(signed) : signed;
         long resultBytes = sizes.of(command);
         Optional<Admitted> request = Admitted.current();
         Pending<Result> write = pending(repeat, leases.admit(authorized, () -> {
@@ -279,16 +277,22 @@ public final class Writes {
     }
 
     /** Revoking deletes the attached keys and locks. The state machine checks the rights again. */
-    private void requireMayEnd(long lease) {
+    private Command mayEnd(Command revoke) {
         if (security.isAdmin()) {
-            return;
+            return revoke;
         }
+        long lease = revoke.getLeaseRevoke().getLease();
         reads.awaitFreshness(Consistency.LINEARIZABLE);
         Caller caller = security.current().caller();
-        if (queries.lease(lease).isPresent() && !queries.mayEnd(lease, need -> security.may(caller, need))) {
+        AtomicBoolean follows = new AtomicBoolean();
+        if (queries.lease(lease).isPresent() && !queries.mayEnd(lease, need -> {
+            follows.compareAndSet(false, security.comesFromFolder(caller, need));
+            return security.may(caller, need);
+        })) {
             throw denied(Why.FORBIDDEN,
                     "Revoking the lease would delete keys or locks that the principal may not change.");
         }
+        return follows.get() ? Security.followingFolders(revoke) : revoke;
     }
 
     private Pending<Result> replicate(Command command, Repeat repeat) {

@@ -138,7 +138,7 @@ final class AuthJson {
                 case "right" -> {
                     String word = json.text();
                     right.add(Right.ofWord(word).orElseThrow(() ->
-                            json.invalid("must be read, write, lock, monitor, backup or admin")));
+                            json.invalid("must be read, write, lock, report, propose, monitor, backup or admin")));
                 }
                 case "prefix", "prefix64" -> prefix.add(bytes(json, member));
                 case "key", "key64" -> key.add(bytes(json, member));

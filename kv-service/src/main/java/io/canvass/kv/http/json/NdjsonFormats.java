@@ -1,5 +1,6 @@
 package io.canvass.kv.http.json;
 
+import io.canvass.kv.store.model.FolderKeys;
 import io.canvass.kv.store.model.RangeQuery;
 import io.canvass.kv.store.model.StoredValue;
 import io.canvass.raft.core.Bytes;
@@ -14,6 +15,10 @@ public final class NdjsonFormats {
     /** One response format. The first and last line include their newline, and may be empty. */
     public interface Lines {
         byte[] first(long revision);
+
+        default boolean includes(StoredValue entry) {
+            return true;
+        }
 
         /** Writes the members of an entry's line. */
         void item(JsonGenerator json, StoredValue entry);
@@ -42,7 +47,7 @@ public final class NdjsonFormats {
         }
     }
 
-    /** The format of {@code GET /v1/export}, which imports accept. */
+    /** The format of {@code GET /v1/export}, which imports accept. It leaves out a push's copies of old secrets. */
     public record Export(Bytes prefix) implements Lines {
         static final int FORMAT = 1;
 
@@ -53,6 +58,11 @@ public final class NdjsonFormats {
                 json.writeNumberProperty("revision", revision);
                 KvJson.textOrBytes(json, "prefix", prefix);
             });
+        }
+
+        @Override
+        public boolean includes(StoredValue entry) {
+            return FolderKeys.kindOf(entry.key()).isEmpty();
         }
 
         @Override

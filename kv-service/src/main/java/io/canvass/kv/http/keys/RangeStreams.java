@@ -1,10 +1,5 @@
 package io.canvass.kv.http.keys;
 
-import java.io.IOException;
-import java.io.OutputStream;
-import java.util.Optional;
-import java.util.function.LongConsumer;
-
 import io.canvass.kv.http.error.ProblemReplies;
 import io.canvass.kv.http.error.ProblemResolver;
 import io.canvass.kv.http.json.KvJson;
@@ -20,6 +15,11 @@ import io.canvass.kv.store.model.StoredValue;
 import io.canvass.raft.core.Bytes;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.stereotype.Component;
@@ -116,12 +116,13 @@ final class RangeStreams {
 
     private static Sent sendPage(KvQueries.RangePage page, long before, NdjsonFormats.Lines lines, OutputStream out)
             throws IOException {
-        for (StoredValue item : page.items()) {
+        List<StoredValue> items = page.items().stream().filter(lines::includes).toList();
+        for (StoredValue item : items) {
             KvJson.write(out, json -> lines.item(json, item));
         }
         // Flushing detects a disconnected client, even if the page was small.
         out.flush();
-        return new Sent(page.revision(), before + page.items().size(), page.more() ? page.last() : Optional.empty());
+        return new Sent(page.revision(), before + items.size(), page.more() ? page.last() : Optional.empty());
     }
 
     private void breakOff(RuntimeException failure, HttpServletRequest request, OutputStream out) throws IOException {

@@ -98,7 +98,7 @@ public final class AuthState {
             return true;
         }
         List<KeySpan> spans = grantsOf(principal).stream()
-                .filter(grant -> need.anyOf().contains(grant.right()))
+                .filter(grant -> grant.hasRightOf(need))
                 .map(Role.Grant::span)
                 .sorted(Comparator.comparing(span -> span.start().array(), Arrays::compareUnsigned))
                 .toList();

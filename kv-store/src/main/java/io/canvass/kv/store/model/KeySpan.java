@@ -77,6 +77,10 @@ public record KeySpan(Bytes start, Optional<Bytes> end, int prefixBytes) {
                         && Arrays.compareUnsigned(other.end.get().array(), end.get().array()) <= 0);
     }
 
+    public boolean overlaps(KeySpan other) {
+        return endsAfter(other.start.array()) && other.endsAfter(start.array()) && !isEmpty() && !other.isEmpty();
+    }
+
     /** Whether the span can contain no key. */
     public boolean isEmpty() {
         return end.isPresent() && Arrays.compareUnsigned(start.array(), end.get().array()) >= 0;

@@ -10,7 +10,7 @@ import io.canvass.raft.core.Bytes;
  *
  * @param anyOf the rights, of which one is enough
  * @param span the keys or lock names
- * @param isSomewhere whether a grant on any prefix is enough, for operations that have no key
+ * @param isSomewhere whether a grant on any part of the span is enough
  */
 public record RequiredPermission(List<Right> anyOf, KeySpan span, boolean isSomewhere) {
     /** Required for lease operations. Ownership is checked separately, when the lease is looked up. */
@@ -40,11 +40,17 @@ public record RequiredPermission(List<Right> anyOf, KeySpan span, boolean isSome
         return new RequiredPermission(List.of(anyOf), KeySpan.ALL, true);
     }
 
+    /** Whether a grant on any prefix is enough, as for operations that have no key. */
+    boolean isAnywhere() {
+        return isSomewhere && span.start().size() == 0 && span.end().isEmpty();
+    }
+
     /** Describes the requirement for an error message, without revealing which keys exist. */
     public String describe() {
         String rights = anyOf.stream().map(right -> "'" + right.word() + "'").collect(Collectors.joining(" or "));
         boolean onNames = anyOf.stream().anyMatch(Right::isOnNames);
-        return "the right " + rights + (!onNames ? "" : isSomewhere ? " on any prefix" : " on " + where());
+        return "the right " + rights + (!onNames ? "" : isAnywhere() ? " on any prefix"
+                : " on " + (isSomewhere ? "one of " : "") + where());
     }
 
     private String where() {
@@ -53,7 +59,7 @@ public record RequiredPermission(List<Right> anyOf, KeySpan span, boolean isSome
             return "the " + noun + " " + quoted(span.start());
         }
         if (span.end().equals(KeySpan.prefix(span.start()).end())) {
-            return "all " + noun + "s" + (span.start().size() == 0 ? "" : " with the prefix " + quoted(span.start()));
+            return (isSomewhere ? "the " : "all ") + noun + "s" + (span.start().size() == 0 ? "" : " with the prefix " + quoted(span.start()));
         }
         return "all " + noun + "s from " + quoted(span.start())
                 + span.end().map(end -> " to " + quoted(end)).orElse(" on");

@@ -12,6 +12,10 @@ public enum Right {
     WRITE(io.canvass.proto.kv.v1.Right.RIGHT_WRITE, true),
     /** Acquire, release and watch locks and elections. */
     LOCK(io.canvass.proto.kv.v1.Right.RIGHT_LOCK, true),
+    /** Read keys, and keep the principal's own reports about their folders. */
+    REPORT(io.canvass.proto.kv.v1.Right.RIGHT_REPORT, true),
+    /** Read keys, and ask the instances that read them about changed files. */
+    PROPOSE(io.canvass.proto.kv.v1.Right.RIGHT_PROPOSE, true),
     /** Read the cluster's status, health and metrics. */
     MONITOR(io.canvass.proto.kv.v1.Right.RIGHT_MONITOR, false),
     /** Take snapshots, which contain all data. */
@@ -35,6 +39,11 @@ public enum Right {
     /** Whether this right can also apply to one key or a range of keys. */
     public boolean isOnKeys() {
         return this == READ || this == WRITE;
+    }
+
+    /** Whether this right adds keys of {@link FolderKeys} to {@link #READ}. */
+    public boolean isOnFolders() {
+        return this == REPORT || this == PROPOSE;
     }
 
     /** The name used in the API. */

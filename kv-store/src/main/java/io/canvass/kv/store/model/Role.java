@@ -86,9 +86,15 @@ public record Role(String name, List<Grant> grants, String declaredBy) {
 
         /** Whether this grant alone satisfies {@code need}. */
         public boolean covers(RequiredPermission need) {
-            return right == Right.ADMIN
-                    || (need.anyOf().contains(right)
-                            && (need.isSomewhere() || span.covers(need.span())));
+            return right == Right.ADMIN || (hasRightOf(need) && (need.isAnywhere()
+                    || (need.isSomewhere() ? span.overlaps(need.span()) : span.covers(need.span()))));
+        }
+
+        /** Whoever keeps reports or proposals writes some keys, and has leases for them. */
+        boolean hasRightOf(RequiredPermission need) {
+            List<Right> wanted = need.anyOf();
+            return wanted.contains(right) || (right.isOnFolders()
+                    && (wanted.contains(Right.READ) || (need.isAnywhere() && wanted.contains(Right.WRITE))));
         }
     }
 }

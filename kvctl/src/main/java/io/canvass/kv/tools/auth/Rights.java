@@ -29,6 +29,14 @@ final class Rights {
     @Option(names = "--lock", paramLabel = "PREFIX", description = "Use these locks and elections.")
     private List<String> lock = new ArrayList<>();
 
+    @Option(names = "--report", paramLabel = "PREFIX",
+            description = "Import these files into a Spring application: read them, report, and answer 'push --ask'.")
+    private List<String> report = new ArrayList<>();
+
+    @Option(names = "--propose", paramLabel = "PREFIX",
+            description = "Review changes of these files: read them, and run 'push --ask --dry-run'.")
+    private List<String> propose = new ArrayList<>();
+
     @Option(names = "--monitor", description = "Read the cluster's status and metrics.")
     private boolean monitor;
 
@@ -45,9 +53,11 @@ final class Rights {
     /** The rights as the API takes them. */
     Set<JsonNode> json() {
         Set<JsonNode> rights = new LinkedHashSet<>();
-        add(rights, "read", read);
-        add(rights, "write", write);
-        add(rights, "lock", lock);
+        add(rights, "read", Stream.concat(all.stream(), read.stream()));
+        add(rights, "write", Stream.concat(all.stream(), write.stream()));
+        add(rights, "lock", Stream.concat(all.stream(), lock.stream()));
+        add(rights, "report", report.stream());
+        add(rights, "propose", propose.stream());
         if (monitor) {
             rights.add(right("monitor"));
         }
@@ -60,8 +70,8 @@ final class Rights {
         return rights;
     }
 
-    private void add(Set<JsonNode> rights, String name, List<String> prefixes) {
-        Stream.concat(all.stream(), prefixes.stream()).forEach(prefix -> rights.add(ApiJson.put(right(name), "prefix", Arguments.bytes(prefix))));
+    private static void add(Set<JsonNode> rights, String name, Stream<String> prefixes) {
+        prefixes.forEach(prefix -> rights.add(ApiJson.put(right(name), "prefix", Arguments.bytes(prefix))));
     }
 
     private static ObjectNode right(String name) {

@@ -1,8 +1,5 @@
 package io.canvass.kv.tools.auth;
 
-import java.util.List;
-import java.util.Map;
-
 import io.canvass.kv.tools.cli.ApiJson;
 import io.canvass.kv.tools.cli.ClusterClient;
 import io.canvass.kv.tools.cli.ClusterOptions;
@@ -11,6 +8,10 @@ import io.canvass.kv.tools.cli.Listing;
 import io.canvass.kv.tools.cli.Output;
 import io.canvass.kv.tools.cli.Session;
 import io.canvass.kv.tools.cli.ToolException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -49,8 +50,16 @@ public final class RoleCommand {
             throw new ToolException(ExitStatus.USAGE, "Give the role at least one right, such as --read app/.");
         }
         try (ClusterClient client = cluster.client()) {
-            ClusterClient.Answer answer = client.change("PUT", AuthApi.path(AuthApi.ROLES, name), Map.of("rights", rights.json()));
+            String path = AuthApi.path(AuthApi.ROLES, name);
+            Set<String> wanted = rights.json().stream().map(right -> Rights.text(List.of(right))).collect(Collectors.toSet());
+            List<JsonNode> removed = client.getAnyStatus(path).json().path("rights").valueStream()
+                    .filter(right -> !wanted.contains(Rights.text(List.of(right)))).toList();
+            ClusterClient.Answer answer = client.change("PUT", path, Map.of("rights", rights.json()));
             AuthApi.report(spec, cluster, answer, (answer.status() == 201 ? "Created" : "Replaced") + " the role " + name + ": " + Rights.text(rights.json()));
+            if (!removed.isEmpty()) {
+                (cluster.json() ? spec.commandLine().getErr() : Output.of(spec))
+                        .println("Removed from every token with this role: " + Rights.text(removed));
+            }
         }
     }
 

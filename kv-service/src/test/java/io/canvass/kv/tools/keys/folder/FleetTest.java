@@ -23,8 +23,9 @@ import static org.awaitility.Awaitility.await;
 @Timeout(120)
 class FleetTest extends FolderCommands {
     private static final String COUNTS = "'uncheckedCount':0,'unreadCount':0";
-    private static final String REPORTS = "app.canvass/instances/";
-    private static final String PROPOSAL = "app.canvass/proposal";
+    private static final String REPORTS = RESERVED + "instances/-/";
+    private static final String PROPOSAL = RESERVED + "proposal";
+    private static final String PROPOSED = RESERVED + "proposed/shop.yml";
     private static final String PATIENT = "--max-wait=100s";
     private static final String IMPATIENT = "--max-wait=1ms";
 
@@ -64,7 +65,7 @@ class FleetTest extends FolderCommands {
         write("application.yml", "b: 1");
         Stream.of("shop1", "billing").forEach(name -> report(name, "'revision':1"));
         var push = start(0, "--ask", "--dry-run", option);
-        long proposal = awaitValue(PROPOSAL, "a: 2");
+        long proposal = awaitValue(PROPOSED, "a: 2");
         answerWith("shop1", proposal, ofShop);
         answerWith("billing", proposal, ofBilling);
         return push.join();
@@ -90,19 +91,29 @@ class FleetTest extends FolderCommands {
     }
 
     @Test
+    void theSilenceOfAnOlderStarterIsNoYes() {
+        client.put("app.canvass/instances/shop@old", "{}", WriteOption.ttl(Duration.ofMinutes(10)));
+        assertThat(push(1, "--ask", "--expect=shop")).contains("the starter of this release");
+        report("shop1", "'revision':1");
+        var push = start(0, "--ask", "--dry-run", PATIENT);
+        answer("shop1", awaitValue(PROPOSED, "a: 2"), "");
+        assertThat(push.join()).contains("but not everything was checked", "an older starter: shop@old");
+    }
+
+    @Test
     void aPushIsStoredOnlyIfAllWhoReadItAccept() {
         Stream.of("shop1", "shop2", "billing").forEach(name -> report(name, "'revision':1"));
         var refused = start(1, "--ask", PATIENT);
-        long first = awaitValue(PROPOSAL, "a: 2");
+        long first = awaitValue(PROPOSED, "a: 2");
         answer("shop1", first, "");
         answer("shop2", first, "a\\u001b[2J\\nPushed");
         assertThat(refused.join()).contains("Refused by shop2: a", "Nothing was pushed").doesNotContain("\nPushed");
         assertThat(client.get(PROPOSAL)).isEmpty();
 
-        for (String option : List.of("--dry-run", "--strict")) {
+        for (String option : List.of("--dry-run", "--prune")) {
             assertThat(stored()).isEqualTo("a: 1");
             var accepted = start(0, "--ask", PATIENT, option);
-            long next = awaitValue(PROPOSAL, "a: 2");
+            long next = awaitValue(PROPOSED, "a: 2");
             Stream.of("shop1", "shop2").forEach(name -> answer(name, next, ""));
             assertThat(accepted.join()).contains("Accepted by 2 instances.");
         }
@@ -180,14 +191,14 @@ class FleetTest extends FolderCommands {
         report("shop2", "'starting':true");
         assertThat(kvctl(0, Stream.of("instances", "app"))).containsPattern("shop2 +prod +0 +starting");
         var refused = start(1, "--ask", PATIENT);
-        long first = awaitValue(PROPOSAL, "a: 2");
+        long first = awaitValue(PROPOSED, "a: 2");
         answer("shop1", first, "");
         answer("shop2", first, "No");
         assertThat(refused.join()).contains("Refused by shop2: No");
 
         report("shop2", "'starting':true");
         var repair = start(0, "--ask", "--expect=shop", "--max-wait=1h");
-        answer("shop1", awaitValue(PROPOSAL, "a: 2"), "");
+        answer("shop1", awaitValue(PROPOSED, "a: 2"), "");
         report("shop3", "'starting':true");
         client.delete(REPORTS + "shop2");
         assertThat(repair.join()).contains("by 1 instance, but not everything", "failed to start: shop2, shop3");
@@ -200,7 +211,7 @@ class FleetTest extends FolderCommands {
     void anInstanceWhoseRunnerFailsBlocksNoRepair() {
         report("shop1", "'revision':1");
         var repair = start(0, "--ask", PATIENT, "--unread=*");
-        awaitValue(PROPOSAL, "a: 2");
+        awaitValue(PROPOSED, "a: 2");
         report("shop1", "'starting':true,'stopping':true");
         client.delete(REPORTS + "shop1");
         assertThat(repair.join()).contains("failed to start: shop1");
@@ -226,13 +237,13 @@ class FleetTest extends FolderCommands {
         write("application.yml", "b: 1");
         Stream.of("shop1", "shop2").forEach(name -> report(name, "'revision':1"));
         var accepted = start(0, "--ask", "--dry-run", PATIENT);
-        answer("shop1", awaitValue(PROPOSAL, "a: 2"), "");
+        answer("shop1", awaitValue(PROPOSED, "a: 2"), "");
         stop("shop2");
         assertThat(accepted.join()).contains("Accepted by 1 instance.");
 
         report("billing", "'revision':1");
         var refused = start(1, "--ask", PATIENT);
-        answer("shop1", awaitValue(PROPOSAL, "a: 2"), "");
+        answer("shop1", awaitValue(PROPOSED, "a: 2"), "");
         stop("billing");
         assertThat(refused.join()).contains("Every instance of billing (prod) has stopped");
     }
@@ -242,7 +253,7 @@ class FleetTest extends FolderCommands {
     void anInstanceWhoseReportExpiresFailsThisPushButNotTheNext() {
         Stream.of("shop1", "shop2").forEach(name -> report(name, "'revision':1"));
         var asking = start(1, "--ask", PATIENT);
-        answer("shop1", awaitValue(PROPOSAL, "a: 2"), "");
+        answer("shop1", awaitValue(PROPOSED, "a: 2"), "");
         client.delete(REPORTS + "shop2");
         assertThat(asking.join()).contains("Lost contact with shop2 before");
         assertThat(stored()).isEqualTo("a: 1");
@@ -259,7 +270,7 @@ class FleetTest extends FolderCommands {
     void anInstanceThatReturnsAfterItsReportExpiredIsHeard() {
         Stream.of("shop1", "shop2").forEach(name -> report(name, "'revision':1"));
         var push = start(1, "--ask", PATIENT);
-        long proposal = awaitValue(PROPOSAL, "a: 2");
+        long proposal = awaitValue(PROPOSED, "a: 2");
         client.delete(REPORTS + "shop2");
         answer("shop2", proposal, "No");
         client.delete(REPORTS + "shop2");
@@ -271,7 +282,7 @@ class FleetTest extends FolderCommands {
     void onlyTheFilesThatWereCheckedAreStored() {
         report("shop", "'revision':1");
         var push = start(5, "--ask", PATIENT);
-        long proposal = awaitValue(PROPOSAL, "a: 2");
+        long proposal = awaitValue(PROPOSED, "a: 2");
         put("b: 1", "app/application.yml");
         answer("shop", proposal, "");
         assertThat(push.join()).contains("Changed by others");
@@ -282,11 +293,11 @@ class FleetTest extends FolderCommands {
     void aProposalWaitsForItsTurnAndHasAtMostOneMebibyte() throws IOException {
         client.put(PROPOSAL, "of another push", WriteOption.ttl(Duration.ofMinutes(10)));
         assertThat(push(5, "--ask", IMPATIENT)).contains("Another push is asking");
-        client.put(PROPOSAL, "without a lease");
+        client.delete(PROPOSAL);
         write("shop.yml", "a: 1");
-        write("big", new byte[(1 << 20) - 29]);
+        write("big", new byte[(1 << 20) - 7]);
         assertThat(push(0, "--ask", PATIENT, "--dry-run", "--unread=big")).contains("No instance has accepted");
-        write("big", new byte[(1 << 20) - 28]);
+        write("big", new byte[(1 << 20) - 6]);
         assertThat(push(1, "--ask", "--unread=big")).contains("--ask allows 1048576");
         push(2, "--wait", "--dry-run");
         push(2, "--ask", "--max-wait=61m");

@@ -1,5 +1,14 @@
 package io.canvass.kv.tools.keys.folder;
 
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.canvass.kv.CanvassApplication;
+import io.canvass.kv.api.LocalStore;
+import io.canvass.kv.api.TestServer;
+import io.canvass.kv.store.model.FolderKeys;
+import io.canvass.kv.tools.Kvctl;
+import io.canvass.raft.core.Bytes;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -10,23 +19,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-
-import io.canvass.kv.CanvassApplication;
-import io.canvass.kv.api.LocalStore;
-import io.canvass.kv.api.TestServer;
-import io.canvass.kv.tools.Kvctl;
-import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
-import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
-import static org.assertj.core.api.Assertions.assertThat;
-
 /** Runs kvctl against the real API, with the default limits and a prefix that needs conditions. */
 abstract class FolderCommands {
-    static final String KEPT = "app.canvass-undo/";
+    static final String RESERVED = FolderKeys.of("app/");
     static TestServer server;
 
     /** Holds {@link #folder}, and what lies outside it. */
@@ -83,10 +83,10 @@ abstract class FolderCommands {
         return files;
     }
 
-    /** The store's keys, except the files that push has kept. */
+    /** The store's keys, except the records of pushes. */
     final Map<String, String> withoutKept() {
         Map<String, String> contents = new TreeMap<>(store.contents());
-        contents.keySet().removeIf(key -> key.startsWith(KEPT));
+        contents.keySet().removeIf(key -> key.startsWith(RESERVED));
         return contents;
     }
 

@@ -41,7 +41,7 @@ class IgnoredFilesTest extends FolderCommands {
         assertThat(push(REFUSED, "--ignored=build/a")).contains("build/eu/b: Git").doesNotContain("build/a:", ".env:");
         assertThat(push(REFUSED, "--ignored=build/*", "--hidden=.private")).contains(".private/key: Git");
         assertThat(push(DONE, "--ignored=build/*", "--hidden=.env")).doesNotContain("Git");
-        assertThat(store.contents()).containsOnlyKeys("app/build/a", "app/build/eu/b", "app/.env");
+        assertThat(withoutKept()).containsOnlyKeys("app/build/a", "app/build/eu/b", "app/.env");
     }
 
     @Test

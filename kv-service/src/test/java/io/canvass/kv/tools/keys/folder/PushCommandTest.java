@@ -43,7 +43,7 @@ class PushCommandTest extends FolderCommands {
                 "1 to create, 1 to update, 1 to delete, 1 unchanged").doesNotContain("same.yaml", ".git");
         assertThat(push(PushCommand.DIFFERS, "--check", "--json", "--diff=none").lines()).contains(
                 "{\"action\":\"update\",\"key\":\"app/shop.yaml\",\"diff\":[]}",
-                "{\"revision\":4,\"pushed\":false,\"create\":1,\"update\":1,\"delete\":0,\"unchanged\":1}");
+                "{\"revision\":4,\"pushed\":false,\"undo\":\"\",\"create\":1,\"update\":1,\"delete\":0,\"unchanged\":1}");
         assertThat(store.commands()).isEmpty();
 
         push(DONE, "--prune");
@@ -51,7 +51,7 @@ class PushCommandTest extends FolderCommands {
                 "app/eu/gr\u00fcn +%41.txt", "\033[2J", "apple", "color: red\n"));
         push(DONE, "--check", "--prune");
         push(DONE, "--prune");
-        assertThat(store.contents()).containsKey(KEPT + (before + 1));
+        assertThat(store.contents().keySet()).anyMatch(key -> key.startsWith(RESERVED + "pushes/"));
         assertThat(store.revision()).isEqualTo(before + 2);
     }
 
@@ -85,7 +85,7 @@ class PushCommandTest extends FolderCommands {
         }
         write("a.yaml", "color: hunter2");
         write("new", "hunter3");
-        assertThat(push(DONE, "--dry-run", "--json", "--diff=masked")).contains("\"replacedAuthor\":\"bob\"")
+        assertThat(push(DONE, "--dry-run", "--json", "--diff=none")).contains("\"replacedAuthor\":\"bob\"")
                 .doesNotContain("hunter");
         assertThat(push(DONE, "--prune")).doesNotContain("hunter")
                 .contains("app/a.yaml  (was revision 1 by bob at ", "app/old  (was revision 2 by bob at ");
@@ -97,7 +97,7 @@ class PushCommandTest extends FolderCommands {
     void aFileThatParsesButCannotBeUsedIsRefusedWithDefaultOptions(String file) throws IOException {
         String name = file.split("=", 2)[0];
         write(name, file.split("=", 2)[1]);
-        assertThat(push(REFUSED)).contains(name + ": line ", "--unchecked").isEqualTo(push(REFUSED, "--strict"));
+        assertThat(push(REFUSED)).contains(name + ": line ", "--unchecked");
         assertThat(store.commands()).isEmpty();
 
         push(DONE, "--unchecked=" + name);
@@ -111,7 +111,7 @@ class PushCommandTest extends FolderCommands {
         write(".env", "A=1");
         write("tasks.yml", "- name: a");
         push(DONE, "--hidden=.env", "--unchecked=tasks.yml");
-        assertThat(store.contents()).containsOnlyKeys("app/build/local", "app/.env", "app/tasks.yml");
+        assertThat(withoutKept()).containsOnlyKeys("app/build/local", "app/.env", "app/tasks.yml");
 
         put("1", "app/.git/config", "app/.kvctl/x");
         folder = top.resolve("copy");
@@ -207,7 +207,7 @@ class PushCommandTest extends FolderCommands {
         push(PushPlan.CONFLICT);
         put("1", "app/f0");
         afterPreview = () -> {};
-        assertThat(push(DONE)).contains("255 to update", "Pushed as revision 4");
+        assertThat(push(DONE)).contains("255 to update", "kvctl undo --push").doesNotContain("Warning");
     }
 
     @Test
@@ -249,7 +249,7 @@ class PushCommandTest extends FolderCommands {
             Files.delete(link);
         }
         push(DONE);
-        assertThat(store.contents()).isEqualTo(Map.of("app/a", "1"));
+        assertThat(withoutKept()).isEqualTo(Map.of("app/a", "1"));
     }
 
     @Test

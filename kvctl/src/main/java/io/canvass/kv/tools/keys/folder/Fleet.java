@@ -1,9 +1,22 @@
 package io.canvass.kv.tools.keys.folder;
 
-import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.canvass.client.CanvassClient;
+import io.canvass.client.Condition;
+import io.canvass.client.KeyRange;
+import io.canvass.client.Lease;
+import io.canvass.client.PrefixCache;
+import io.canvass.client.ReadOption;
+import io.canvass.client.Transaction;
+import io.canvass.client.TransactionResult;
+import io.canvass.kv.store.model.FolderKeys;
+import io.canvass.kv.tools.cli.ExitStatus;
+import io.canvass.kv.tools.cli.Printable;
+import io.canvass.kv.tools.cli.TimeSpan;
+import io.canvass.kv.tools.cli.ToolException;
+import io.canvass.kv.tools.keys.folder.PushPlan.Action;
+import io.canvass.kv.tools.keys.folder.PushPlan.Change;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,21 +29,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-
-import io.canvass.client.CanvassClient;
-import io.canvass.client.Entry;
-import io.canvass.client.KeyRange;
-import io.canvass.client.Lease;
-import io.canvass.client.PreconditionFailedException;
-import io.canvass.client.PrefixCache;
-import io.canvass.client.ReadOption;
-import io.canvass.client.WriteOption;
-import io.canvass.kv.tools.cli.ExitStatus;
-import io.canvass.kv.tools.cli.Printable;
-import io.canvass.kv.tools.cli.TimeSpan;
-import io.canvass.kv.tools.cli.ToolException;
-import io.canvass.kv.tools.keys.folder.PushPlan.Action;
-import io.canvass.kv.tools.keys.folder.PushPlan.Change;
 import org.springframework.util.PatternMatchUtils;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
@@ -40,7 +38,7 @@ final class Fleet implements AutoCloseable {
     /** The exit status if the push is stored, but not every instance has applied it. */
     static final int NOT_APPLIED = 7;
 
-    private static final String FORMAT = "canvass-proposal-1";
+    private static final String FORMAT = "canvass-proposal-2";
     private static final int MAX_PROPOSAL_BYTES = 1 << 20;
     private static final Duration PROPOSAL_TTL = Duration.ofSeconds(10);
     private static final int MAX_NAMES = 20;
@@ -115,11 +113,15 @@ final class Fleet implements AutoCloseable {
      * @throws ToolException unless all accept the changes
      */
     Verdict ask() {
-        byte[] proposal = proposal();
+        long bytes = changes.stream().mapToLong(change -> change.key().size() + change.after().size()).sum();
+        if (bytes > MAX_PROPOSAL_BYTES) {
+            throw new ToolException(ExitStatus.REFUSED, "The changed files take " + bytes + " bytes, but --ask"
+                    + " allows " + MAX_PROPOSAL_BYTES + ". Nothing was pushed. Push them in parts.");
+        }
         Lease lease = client.lease(PROPOSAL_TTL);
         try {
             // The revision names the proposal, so an answer to a replaced one does not count.
-            long id = propose(proposal, lease);
+            long id = propose(lease);
             return collect(ExitStatus.REFUSED, "Nothing was pushed.", report -> {
                 JsonNode answer = report.answer();
                 if (answer.path("proposal").asLong(0) != id || answer.path("base").asLong(0) < report.needed(stored)) {
@@ -134,41 +136,28 @@ final class Fleet implements AutoCloseable {
         }
     }
 
-    private byte[] proposal() {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (DataOutputStream out = new DataOutputStream(bytes)) {
-            out.writeUTF(FORMAT);
-            for (Change change : changes) {
-                out.writeUTF(name(change.key().toUtf8()));
-                out.writeInt(change.action() == Action.DELETE ? -1 : change.after().size());
-                out.write(change.after().array());
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        if (bytes.size() > MAX_PROPOSAL_BYTES) {
-            throw new ToolException(ExitStatus.REFUSED, "The changed files take " + bytes.size() + " bytes, but --ask"
-                    + " allows " + MAX_PROPOSAL_BYTES + ". Nothing was pushed. Push them in parts.");
-        }
-        return bytes.toByteArray();
-    }
-
     private String name(String key) {
         return key.substring(stored.prefix().length());
     }
 
-    /** A folder has one proposal at a time. */
-    private long propose(byte[] proposal, Lease lease) {
-        String key = Report.beside(stored.prefix(), "proposal");
+    /** A folder has one proposal at a time. Each file has its own key, which only the file's readers may read. */
+    private long propose(Lease lease) {
+        String area = FolderKeys.of(stored.prefix());
+        String key = area + FolderKeys.PROPOSAL;
         for (long began = System.nanoTime(); ; pause(200)) {
-            Optional<Entry> other = client.list(KeyRange.between(key, key + '\0'), ReadOption.keysOnly()).findFirst();
-            try {
-                if (other.flatMap(Entry::lease).isEmpty()) {
-                    return client.put(key, proposal, WriteOption.lease(lease),
-                            WriteOption.ifRevision(other.map(Entry::revision).orElse(0L))).revision();
+            if (client.get(key).isEmpty()) {
+                Transaction proposal = client.transaction().when(Condition.absent(key))
+                        .put(key, FORMAT.getBytes(StandardCharsets.UTF_8), lease);
+                for (Change change : changes) {
+                    proposal.put(area + FolderKeys.PROPOSED + name(change.key().toUtf8()),
+                            ByteBuffer.allocate(1 + change.after().size())
+                                    .put((byte) (change.action() == Action.DELETE ? '-' : '+'))
+                                    .put(change.after().array()).array(), lease);
                 }
-            } catch (PreconditionFailedException _) {
-                // Another push was quicker.
+                TransactionResult result = proposal.commit();
+                if (result.succeeded()) {
+                    return result.revision();
+                }
             }
             if (isOver(began)) {
                 throw new ToolException(PushPlan.CONFLICT, "Another push is asking the instances, and holds "
@@ -227,7 +216,16 @@ final class Fleet implements AutoCloseable {
             throw new ToolException(status,
                     problems.stream().map(Printable::text).collect(Collectors.joining("\n")) + "\n" + conclusion);
         }
-        return new Verdict(answers.values().stream().map(Answer::report).toList(), unread, starting);
+        return new Verdict(answers.values().stream().map(Answer::report).toList(), unread, starting,
+                olderStarters());
+    }
+
+    /** The starter of 238c4bf9 reports beside the folder. It is not asked, and its silence is no yes. */
+    private List<String> olderStarters() {
+        String prefix = stored.prefix().replaceFirst("/\\z", ".canvass/instances/");
+        return !StoredFiles.mayRead(client, prefix) ? List.of()
+                : client.list(KeyRange.prefix(prefix), ReadOption.keysOnly()).filter(entry -> entry.lease().isPresent())
+                        .map(entry -> entry.key().substring(prefix.length())).toList();
     }
 
     /** In a crash loop, each attempt has a key of its own. After one has failed, the others are not awaited. */
@@ -292,7 +290,7 @@ final class Fleet implements AutoCloseable {
                 && (running.isEmpty() || name.matches("(?si).*\\.(ya?ml|properties)|(.*/)?data"))).toList();
         if (!missing.isEmpty()) {
             problems.add("No running instance of " + list(missing) + " reports (--expect). It needs"
-                    + " canvass.config.report=true, and the right to write " + Report.prefix(stored.prefix()) + "."
+                    + " canvass.config.report=true, the starter of this release, and the right 'report'."
                     + WITHOUT_INSTANCES);
         } else if (!refused.isEmpty() && options.expected.isEmpty()) {
             problems.add("No running instance reports that it reads " + list(refused) + ". Set"

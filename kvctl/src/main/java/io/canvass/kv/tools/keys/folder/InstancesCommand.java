@@ -1,10 +1,5 @@
 package io.canvass.kv.tools.keys.folder;
 
-import java.io.PrintWriter;
-import java.util.List;
-import java.util.Locale;
-import java.util.concurrent.Callable;
-
 import io.canvass.client.CanvassClient;
 import io.canvass.client.CanvassException;
 import io.canvass.kv.tools.cli.ApiJson;
@@ -15,6 +10,12 @@ import io.canvass.kv.tools.cli.JsonOutput;
 import io.canvass.kv.tools.cli.Output;
 import io.canvass.kv.tools.cli.Printable;
 import io.canvass.kv.tools.cli.Table;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -26,7 +27,7 @@ import tools.jackson.databind.node.ObjectNode;
 @Command(
         name = "instances",
         description = "List the running Spring applications that import the folder PREFIX and have"
-                + " canvass.config.report=true, with the revision that each has applied or refused, and the"
+                + " canvass.config.report=true, with the revision and the Git commit that each runs, and the"
                 + " properties for which it needs a restart.")
 public final class InstancesCommand implements Callable<Integer> {
     private static final int MAX_NAMES = 20;
@@ -45,30 +46,40 @@ public final class InstancesCommand implements Callable<Integer> {
         String folder = StoredFiles.prefix(prefixArgument);
         try (CanvassClient client = cluster.keyClient()) {
             print(StoredFiles.read(client, folder, List.of()), client.list(Report.prefix(folder))
-                    .filter(entry -> entry.lease().isPresent()).map(entry -> Report.of(folder, entry)).toList());
+                    .filter(entry -> entry.lease().isPresent()).map(entry -> Report.of(folder, entry)).toList(),
+                    new Pushes(client, folder, _ -> {}).list());
             return ExitStatus.DONE;
         } catch (CanvassException e) {
             throw ClientFailures.explain(e);
         }
     }
 
-    private void print(StoredFiles stored, List<Report> reports) {
+    private void print(StoredFiles stored, List<Report> reports, List<Push> pushes) {
         PrintWriter out = Output.of(spec);
-        Table table = new Table("INSTANCE", "PROFILES", "REVISION", "STATE", "PROBLEM");
+        Table table = new Table("INSTANCE", "PROFILES", "REVISION", "COMMIT", "STATE", "PROBLEM");
         for (Report report : reports) {
             String state = state(report, stored);
+            // An instance hears only of the files that it reads, so a current one also has the later pushes.
+            long reached = state.equals("current") ? Long.MAX_VALUE : report.revision();
+            Optional<Push> push = pushes.reversed().stream().filter(one -> one.revision() <= reached).findFirst()
+                    .filter(one -> one.commit().isObject());
+            boolean edited = push.isPresent() && stored.managed().stream().anyMatch(file -> report.reads(file.key())
+                    && file.revision() > push.get().revision() && file.revision() <= reached);
             List<String> restart = Report.texts(report.json().path("restart"));
             if (cluster.json()) {
-                ObjectNode line = ApiJson.object().put("instance", report.name())
+                ObjectNode line = ApiJson.object().put("instance", report.instance())
+                        .put("principal", report.principal()).put("edited", edited)
                         .put("application", report.application()).put("profiles", report.profiles())
                         .put("revision", report.revision()).put("refusedRevision", report.refused())
                         .put("state", state).put("problem", report.problem());
                 restart.forEach(line.put("restartCount", report.json().path("restartCount").asLong(0))
                         .putArray("restart")::add);
+                push.ifPresent(one -> line.set("commit", one.commit()));
                 JsonOutput.print(out, line);
             }
             boolean pending = state.equals("current") && !restart.isEmpty();
             table.row(report.name(), report.profiles(), Long.toString(report.revision()),
+                    push.map(Push::shortCommit).orElse("") + (edited ? " (edited since)" : ""),
                     pending ? "needs a restart" : state,
                     ((pending ? Problems.list(restart, MAX_NAMES) : "") + "  " + report.problem()).strip());
         }

@@ -1,18 +1,9 @@
 package io.canvass.kv.tools.keys.folder;
 
-import java.io.PrintWriter;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.NavigableMap;
-import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.Callable;
-
 import io.canvass.client.AuthoredVersion;
 import io.canvass.client.CanvassClient;
 import io.canvass.client.CanvassException;
+import io.canvass.client.Entry;
 import io.canvass.client.ReadOption;
 import io.canvass.client.UnavailableException;
 import io.canvass.kv.node.support.syntax.FileText.Format;
@@ -29,8 +20,18 @@ import io.canvass.kv.tools.cli.TimeSpan;
 import io.canvass.kv.tools.cli.ToolException;
 import io.canvass.kv.tools.keys.folder.PushPlan.Action;
 import io.canvass.kv.tools.keys.folder.PushPlan.Change;
-import io.canvass.kv.tools.keys.undo.KeptFiles;
 import io.canvass.raft.core.Bytes;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.springframework.util.PatternMatchUtils;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -71,12 +72,8 @@ public final class PushCommand implements Callable<Integer> {
     private boolean prune;
 
     @Option(names = "--diff", paramLabel = "DETAIL",
-            description = "'full' shows the changed lines, which may have secrets. 'none' and 'masked' show only the"
-                    + " keys. Default: none.")
+            description = "'full' shows the changed lines, which may have secrets. Default: none.")
     private String detail = "none";
-
-    @Option(names = "--strict", description = "Has no effect. The check of the syntax is always strict.")
-    boolean strict;
 
     @Option(names = "--unchecked", paramLabel = "PATTERN",
             description = "Do not check the syntax of these files, such as 'templates/*'. Can be repeated.")
@@ -90,9 +87,8 @@ public final class PushCommand implements Callable<Integer> {
     private List<String> hidden = new ArrayList<>();
 
     @Option(names = "--keep", paramLabel = "DURATION", converter = TimeSpan.class,
-            description = "How long the replaced files stay beside the folder, for an undo after the history is"
-                    + " compacted. 0s keeps none. Default: 30d.")
-    private Duration keep = Duration.ofDays(30);
+            description = "How long the copies for an undo stay. 0s keeps none. Default: 30d.")
+    private Duration keep = Pushes.USUAL_KEEP;
 
     @Mixin
     private Fleet.Options instances = new Fleet.Options();
@@ -104,7 +100,7 @@ public final class PushCommand implements Callable<Integer> {
     public Integer call() {
         String prefix = StoredFiles.prefix(prefixArgument);
         Problems.requireUsage(!folder.toString().isEmpty(), "DIR is empty. Write '.' for the current folder.");
-        Problems.requireUsage(detail.matches("(?i)masked|full|none"), "--diff must be masked, full or none.");
+        Problems.requireUsage(detail.matches("(?i)full|none"), "--diff must be full or none.");
         Problems.requireUsage(!instances.await || (!dryRun && !check), "--wait cannot be used in a dry run.");
         Problems.requireUsage(instances.maxWait.isPositive() && instances.maxWait.compareTo(Duration.ofHours(1)) <= 0,
                 "--max-wait must be between 1ms and 1h.");
@@ -134,7 +130,8 @@ public final class PushCommand implements Callable<Integer> {
     }
 
     private int push(CanvassClient client, NavigableMap<String, Bytes> files, StoredFiles stored) {
-        PushPlan plan = new PushPlan(files, stored);
+        PushPlan plan = new PushPlan(files.entrySet().stream().collect(
+                Collectors.toMap(file -> Bytes.ofUtf8(stored.prefix() + file.getKey()), Map.Entry::getValue)), stored);
         if (prune) {
             CommittedFiles.requireNone(folder, plan.extraFiles());
             plan.prune();
@@ -162,20 +159,36 @@ public final class PushCommand implements Callable<Integer> {
             if (fleet != null && instances.ask && differs) {
                 fleet.ask().print(out, cluster.json());
             }
-            long revision = writes ? plan.commit(client) : stored.revision();
-            ObjectNode totals = ApiJson.object().put("revision", revision).put("pushed", writes);
-            List.of(Action.values()).forEach(action -> totals.put(action.word(), plan.count(action)));
-            cluster.print(out, totals.put("unchanged", unchanged),
-                    writes ? "Pushed as revision " + revision + "." : "Nothing was changed.");
-            if (writes && keep.isPositive() && !stored.managed().isEmpty()) {
-                KeptFiles.keep(client, stored.prefix(), revision, plan.replaced(), keep, this::note);
+            Pushes pushes = new Pushes(client, stored.prefix(), this::note);
+            if (!dryRun && !check) {
+                pushes.withOldCopies();
             }
+            long revision = stored.revision();
+            String undo = "";
+            if (writes) {
+                ObjectNode record = ApiJson.object();
+                GitCommit.of(folder, files.keySet(), hidden).ifPresent(commit -> record.set("commit", commit));
+                Pushes.Stored push = pushes.commit(plan, stored, record, keep);
+                revision = push.revision();
+                undo = undoCommand(stored.prefix(), push);
+            }
+            ObjectNode totals = ApiJson.object().put("revision", revision).put("pushed", writes).put("undo", undo);
+            List.of(Action.values()).forEach(action -> totals.put(action.word(), plan.count(action)));
+            cluster.print(out, totals.put("unchanged", unchanged), !writes ? "Nothing was changed."
+                    : "Pushed as revision " + revision + "." + (undo.isEmpty() ? "" : " To undo it: " + undo));
             if (fleet != null && instances.await) {
                 out.flush();
                 fleet.await(revision).print(out, cluster.json());
             }
         }
         return check && differs ? DIFFERS : ExitStatus.DONE;
+    }
+
+    /** Empty for the first revision of a store, if its files are not kept. */
+    private static String undoCommand(String prefix, Pushes.Stored push) {
+        String word = prefix.matches("[\\w./][\\w./-]*") ? prefix : "-- '" + prefix.replace("'", "'\\''") + "'";
+        return push.undoable() ? "kvctl undo --push " + push.revision() + " " + word
+                : push.revision() > 1 ? "kvctl undo --revision " + (push.revision() - 1) + " --prefix " + word : "";
     }
 
     /** A file that is stored already gets only a warning, so that a push after a pull succeeds. */

@@ -1,17 +1,5 @@
 package io.canvass.kv.tools.keys.folder;
 
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Comparator;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
-
 import io.canvass.client.CanvassClient;
 import io.canvass.client.CanvassException;
 import io.canvass.client.Condition;
@@ -20,12 +8,24 @@ import io.canvass.client.Entry;
 import io.canvass.client.KeyRange;
 import io.canvass.client.Transaction;
 import io.canvass.client.TransactionResult;
+import io.canvass.client.UnavailableException;
 import io.canvass.kv.tools.cli.Arguments;
 import io.canvass.kv.tools.cli.ClientFailures;
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.tools.cli.Printable;
 import io.canvass.kv.tools.cli.ToolException;
 import io.canvass.raft.core.Bytes;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * The differences between a folder and a prefix, and the transaction that removes them.
@@ -60,29 +60,35 @@ final class PushPlan {
     /** A value that does not exist is empty. The revision is that of the version that is replaced, or 0. */
     record Change(Action action, Bytes key, long revision, Bytes before, Bytes after) {}
 
-    /** @throws ToolException if a file would replace a key that is not managed */
-    PushPlan(NavigableMap<String, Bytes> files, StoredFiles stored) {
+    record Commit(long revision, boolean recorded) {}
+
+    /**
+     * @param files the contents by key
+     * @throws ToolException if a file would replace a key that is not managed
+     */
+    PushPlan(Map<Bytes, Bytes> files, StoredFiles stored) {
         this.stored = stored;
-        NavigableMap<String, Bytes> unmatched = new TreeMap<>(files);
+        Map<Bytes, Bytes> unmatched = new TreeMap<>(Comparator.comparing(Bytes::array, Arrays::compareUnsigned));
+        unmatched.putAll(files);
         Problems problems = new Problems();
         for (Entry entry : stored.spared()) {
-            name(entry).map(unmatched::remove)
-                    .filter(content -> !Arrays.equals(content.array(), entry.value()))
-                    .ifPresent(_ -> problems.add(entry.key(), "the key has a lease, or belongs to ShedLock"));
+            Bytes content = unmatched.remove(Bytes.wrap(entry.keyBytes()));
+            if (content != null && !Arrays.equals(content.array(), entry.value())) {
+                problems.add(entry.key(), "the key has a lease, or belongs to ShedLock");
+            }
         }
         problems.requireNone("Nothing was pushed. Remove these files, or delete their keys.");
         for (Entry entry : stored.managed()) {
+            Bytes key = Bytes.wrap(entry.keyBytes());
             Bytes before = Bytes.wrap(entry.value());
-            Optional<Bytes> content = name(entry).map(unmatched::remove);
-            if (content.isEmpty()) {
+            Bytes content = unmatched.remove(key);
+            if (content == null) {
                 extra.add(entry);
-            } else if (!content.get().equals(before)) {
-                changes.add(new Change(
-                        Action.UPDATE, Bytes.wrap(entry.keyBytes()), entry.revision(), before, content.get()));
+            } else if (!content.equals(before)) {
+                changes.add(new Change(Action.UPDATE, key, entry.revision(), before, content));
             }
         }
-        unmatched.forEach((name, content) ->
-                changes.add(new Change(Action.CREATE, Bytes.ofUtf8(stored.prefix() + name), 0, Bytes.EMPTY, content)));
+        unmatched.forEach((key, content) -> changes.add(new Change(Action.CREATE, key, 0, Bytes.EMPTY, content)));
     }
 
     private Optional<String> name(Entry entry) {
@@ -116,10 +122,12 @@ final class PushPlan {
         problems.requireNone("Nothing was pushed. Delete these keys, or add --prune.");
     }
 
-    /** The stored files that the push updates or deletes. */
-    List<Entry> replaced() {
-        Set<Bytes> keys = Set.copyOf(changes.stream().map(Change::key).toList());
-        return stored.managed().stream().filter(entry -> keys.contains(Bytes.wrap(entry.keyBytes()))).toList();
+    /** The folder after the push. */
+    Map<Bytes, Bytes> appliedTo(Map<Bytes, Bytes> before) {
+        Map<Bytes, Bytes> after = new HashMap<>(before);
+        changes.forEach(change -> after.compute(
+                change.key(), (_, _) -> change.action() == Action.DELETE ? null : change.after()));
+        return after;
     }
 
     long count(Action action) {
@@ -144,25 +152,30 @@ final class PushPlan {
     }
 
     /**
-     * Returns the new revision.
+     * Writes the files, and the record unless the node refuses only that.
      *
      * @throws ToolException if a managed key has changed since the read, or the push exceeds a limit
      */
-    long commit(CanvassClient client) {
+    Commit commit(CanvassClient client, String recordKey, String record) {
         Map<Bytes, Long> read = stored.revisions();
         List<Bytes> existing = List.copyOf(read.keySet());
         long revision = stored.revision();
+        boolean recorded = true;
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             try {
-                TransactionResult result = transaction(client, existing, Is.LESS_OR_EQUAL, revision).commit();
+                Transaction files = transaction(client, existing, Is.LESS_OR_EQUAL, revision);
+                TransactionResult result = (recorded ? files.put(recordKey, record) : files).commit();
                 if (result.succeeded()) {
-                    return result.revision();
+                    return new Commit(result.revision(), recorded);
                 }
             } catch (CanvassException e) {
-                if (!isTooLarge(e) || existing.size() == updated().size()) {
+                if (isTooLarge(e) && existing.size() > updated().size()) {
+                    existing = updated();
+                } else if (recorded && isRefusal(e)) {
+                    recorded = false;
+                } else {
                     throw explain(e);
                 }
-                existing = updated();
             }
             // The write may have been to a spared key, such as the registration of an instance.
             StoredFiles now = StoredFiles.read(client, stored.prefix(), stored.hidden());
@@ -220,6 +233,12 @@ final class PushPlan {
         }
         ranges.add(KeyRange.between(start, stored.prefix().replaceFirst("/\\z", "0")));
         return ranges;
+    }
+
+    /** Whether a smaller request could succeed. During an upgrade, the cluster refuses the newer rules for rights. */
+    private static boolean isRefusal(CanvassException failure) {
+        return failure.outcome() == CanvassException.Outcome.NOT_APPLIED
+                && (!(failure instanceof UnavailableException) || failure.type().equals("not-implemented"));
     }
 
     private static boolean isTooLarge(CanvassException failure) {

@@ -1,42 +1,48 @@
 package io.canvass.kv.tools.keys.folder;
 
-import java.util.List;
-
 import io.canvass.client.Entry;
+import io.canvass.kv.store.model.FolderKeys;
 import io.canvass.kv.tools.cli.ApiJson;
+import java.util.List;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * What a running instance has written beside a folder. The Spring Boot starter's {@code Reporter} is the other side.
+ * What a running instance has written about a folder. The Spring Boot starter's {@code Reporter} is the other side.
  *
+ * @param principal the node has checked it, unlike the rest. Empty without authentication
  * @param written the revision of the report's own key
  */
-record Report(String name, long written, JsonNode json) {
+record Report(String instance, String principal, long written, JsonNode json) {
     static String prefix(String folder) {
-        return beside(folder, "instances/");
-    }
-
-    static String beside(String folder, String name) {
-        return folder.substring(0, folder.length() - 1) + ".canvass/" + name;
+        return FolderKeys.of(folder) + FolderKeys.INSTANCES;
     }
 
     /** A report that cannot be read stands for an instance that reads every file and never answers. */
     static Report of(String folder, Entry entry) {
         String name = entry.key().substring(prefix(folder).length());
+        int slash = name.indexOf('/');
+        JsonNode json = ApiJson.object();
         try {
-            JsonNode json = JsonMapper.shared().readTree(entry.value());
-            if (json.path("format").asInt(0) == 1) {
-                return new Report(name, entry.revision(), json);
-            }
+            json = JsonMapper.shared().readTree(entry.value());
         } catch (JacksonException _) {
             // The same as an unknown format.
         }
-        ObjectNode unknown = ApiJson.object().put("problem", "This kvctl cannot read the report");
-        unknown.putArray("reads").add(folder);
-        return new Report(name, entry.revision(), unknown);
+        if (json.path("format").asInt(0) != 1) {
+            ObjectNode unknown = ApiJson.object().put("problem", "This kvctl cannot read the report");
+            unknown.putArray("reads").add(folder);
+            json = unknown;
+        }
+        String principal = name.substring(0, Math.max(0, slash));
+        return new Report(name.substring(slash + 1), principal.equals("-") ? "" : FolderKeys.unescape(principal),
+                entry.revision(), json);
+    }
+
+    /** Differs between principals, so that none can answer for another's instance. */
+    String name() {
+        return instance + (principal.isEmpty() ? "" : " of " + principal);
     }
 
     static List<String> texts(JsonNode array) {

@@ -1,5 +1,16 @@
 package io.canvass.kv.tools.keys.folder;
 
+import io.canvass.client.CanvassClient;
+import io.canvass.client.CanvassException;
+import io.canvass.client.Entry;
+import io.canvass.client.Page;
+import io.canvass.kv.store.model.FolderKeys;
+import io.canvass.kv.store.model.ShedLockKeys;
+import io.canvass.kv.tools.cli.Arguments;
+import io.canvass.kv.tools.cli.ExitStatus;
+import io.canvass.kv.tools.cli.Printable;
+import io.canvass.kv.tools.cli.ToolException;
+import io.canvass.raft.core.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -8,17 +19,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
-
-import io.canvass.client.CanvassClient;
-import io.canvass.client.CanvassException;
-import io.canvass.client.Entry;
-import io.canvass.client.Page;
-import io.canvass.kv.store.model.ShedLockKeys;
-import io.canvass.kv.tools.cli.Arguments;
-import io.canvass.kv.tools.cli.ExitStatus;
-import io.canvass.kv.tools.cli.Printable;
-import io.canvass.kv.tools.cli.ToolException;
-import io.canvass.raft.core.Bytes;
 
 /**
  * The keys under a prefix at one revision.
@@ -37,6 +37,7 @@ record StoredFiles(String prefix, List<String> hidden, long revision, List<Entry
     static String prefix(String argument) {
         // An unset shell variable must not select the whole store.
         Problems.requireUsage(!argument.isEmpty(), "PREFIX is empty.");
+        Problems.requireUsage(!(argument + "/").startsWith(FolderKeys.PREFIX), FolderKeys.PREFIX + " is reserved.");
         return Arguments.text("PREFIX", argument) + (argument.endsWith("/") ? "" : "/");
     }
 
@@ -58,6 +59,12 @@ record StoredFiles(String prefix, List<String> hidden, long revision, List<Entry
                 return new StoredFiles(prefix, hidden, page.revision(), managed, spared);
             }
         }
+    }
+
+    /** Asks for the rights, because a refused read would be audited. */
+    static boolean mayRead(CanvassClient client, String prefix) {
+        return client.admin().whoAmI().rights().stream().anyMatch(right -> right.name().equals("admin")
+                || (right.name().matches("read|report|propose") && right.prefix().filter(prefix::startsWith).isPresent()));
     }
 
     private static Page page(CanvassClient client, String prefix, Optional<String> cursor) {
@@ -87,6 +94,12 @@ record StoredFiles(String prefix, List<String> hidden, long revision, List<Entry
     /** Equal for two reads if no managed key was written or deleted between them. */
     Map<Bytes, Long> revisions() {
         return managed.stream().collect(Collectors.toMap(entry -> Bytes.wrap(entry.keyBytes()), Entry::revision));
+    }
+
+    /** The values of the managed keys. */
+    Map<Bytes, Bytes> contents() {
+        return managed.stream()
+                .collect(Collectors.toMap(entry -> Bytes.wrap(entry.keyBytes()), entry -> Bytes.wrap(entry.value())));
     }
 
     /** @throws ToolException if a managed key cannot be a file */

@@ -29,11 +29,13 @@ final class Verdict {
     private final List<Report> agreed;
     private final List<String> unreadFiles;
     private final List<String> starting;
+    private final List<String> olderStarters;
     private final ObjectNode json = ApiJson.object();
     private final List<String> lines = new ArrayList<>();
 
     /** @param starting the instances that read a changed file, but have not started in time to answer */
-    Verdict(List<Report> agreed, List<String> unreadFiles, List<String> starting) {
+    Verdict(List<Report> agreed, List<String> unreadFiles, List<String> starting, List<String> olderStarters) {
+        this.olderStarters = olderStarters;
         this.agreed = agreed;
         this.unreadFiles = unreadFiles;
         this.starting = starting;
@@ -46,7 +48,7 @@ final class Verdict {
         gaps |= add("unread", "Read by no running instance", readByNobody());
         gaps |= addCut(Report::answer, "unchecked", "unread");
         gaps |= addFiles();
-        gaps |= addStarting();
+        gaps |= addSilent();
         add("restart", "Needs a restart", names(Report::answer, "restart"));
         return end("Accepted", gaps, "not everything was checked");
     }
@@ -57,7 +59,7 @@ final class Verdict {
         addFiles();
         boolean gaps = add("restart", "Needs a restart", names(Report::json, "restart"));
         gaps |= addCut(Report::json, "restart");
-        gaps |= addStarting();
+        gaps |= addSilent();
         return end("Applied", gaps, "some values may not be in use");
     }
 
@@ -70,8 +72,7 @@ final class Verdict {
     }
 
     private void begin(String field) {
-        // Scripts may read this array.
-        json.put(field, agreed.size()).putArray("olderStarter");
+        json.put(field, agreed.size());
         add("answered", "Answered", agreed.stream()
                 .collect(Collectors.groupingBy(Report::kind, TreeMap::new, Collectors.counting()))
                 .entrySet().stream().map(kind -> kind.getValue() + " of " + kind.getKey()).toList());
@@ -121,8 +122,9 @@ final class Verdict {
                 .map(Report::name).toList());
     }
 
-    private boolean addStarting() {
-        return add("starting", "Still starting, or failed to start", starting);
+    private boolean addSilent() {
+        boolean older = add("olderStarter", "Left out, because they have an older starter", olderStarters);
+        return add("starting", "Still starting, or failed to start", starting) || older;
     }
 
     /** Returns whether there are any names. */

@@ -1,12 +1,10 @@
 package io.canvass.kv.tools.keys.transfer;
 
-import java.io.IOException;
-import java.io.PrintWriter;
-import java.nio.file.Path;
-import java.util.List;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.canvass.kv.node.support.files.PrivateFiles;
 import io.canvass.kv.node.support.files.TextFile;
+import io.canvass.kv.store.model.FolderKeys;
 import io.canvass.kv.tools.cli.ApiJson;
 import io.canvass.kv.tools.cli.ClusterClient;
 import io.canvass.kv.tools.cli.ClusterOptions;
@@ -17,6 +15,11 @@ import io.canvass.kv.tools.cli.ProgressLine;
 import io.canvass.kv.tools.cli.RangeOptions;
 import io.canvass.kv.tools.cli.Session;
 import io.canvass.kv.tools.cli.ToolException;
+import io.canvass.raft.core.Bytes;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -24,8 +27,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
-
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * {@code kvctl export}. It writes the format of {@code GET /v1/export}. The first page fixes the revision, and an
@@ -117,16 +118,19 @@ public final class ExportCommand implements Runnable {
         boolean continues = last.length > 0 && last.length <= MAX_KEY_BYTES_IN_URL;
         long repeated = continues ? 0 : count;
         for (JsonNode page : session.pages(path + (continues ? after : "") + "&limit=" + Session.PAGE_ITEMS)) {
-            write(page, repeated, receiver);
-            repeated = Math.max(0, repeated - page.path("items").size());
+            repeated = Math.max(0, repeated - write(page, repeated, receiver));
         }
     }
 
-    private static void write(JsonNode page, long skipped, ExportStream.Receiver receiver) throws IOException {
-        List<String> lines = page.path("items").valueStream().skip(skipped).map(ExportCommand::line).toList();
+    /** Returns the number of the page's keys that belong in an export. */
+    private static int write(JsonNode page, long skipped, ExportStream.Receiver receiver) throws IOException {
+        List<JsonNode> items = page.path("items").valueStream()
+                .filter(item -> FolderKeys.kindOf(Bytes.wrap(ApiJson.bytes(item, "key"))).isEmpty()).toList();
+        List<String> lines = items.stream().skip(skipped).map(ExportCommand::line).toList();
         if (!lines.isEmpty()) {
             receiver.accept(String.join("", lines).getBytes(UTF_8), lines.size());
         }
+        return items.size();
     }
 
     private boolean printsToTerminal() {

@@ -1,5 +1,29 @@
 package io.canvass.kv.tools.keys.undo;
 
+import io.canvass.client.CanvassClient;
+import io.canvass.client.CanvassException;
+import io.canvass.kv.node.maintenance.backup.SnapshotCheck;
+import io.canvass.kv.node.maintenance.backup.SnapshotHeader;
+import io.canvass.kv.node.maintenance.backup.archive.OpenBackup;
+import io.canvass.kv.node.support.files.TextFile;
+import io.canvass.kv.store.CopyReader;
+import io.canvass.kv.store.model.ApplyLimits;
+import io.canvass.kv.store.model.FolderKeys;
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.StoredValue;
+import io.canvass.kv.tools.backup.BackupOptions;
+import io.canvass.kv.tools.cli.Arguments;
+import io.canvass.kv.tools.cli.ClientFailures;
+import io.canvass.kv.tools.cli.ClusterOptions;
+import io.canvass.kv.tools.cli.ExitStatus;
+import io.canvass.kv.tools.cli.Output;
+import io.canvass.kv.tools.cli.Printable;
+import io.canvass.kv.tools.cli.ProgressLine;
+import io.canvass.kv.tools.cli.Session;
+import io.canvass.kv.tools.cli.ToolException;
+import io.canvass.kv.tools.keys.folder.RecordedFolder;
+import io.canvass.kv.tools.keys.undo.Change.Action;
+import io.canvass.raft.core.Bytes;
 import java.io.Console;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -8,28 +32,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
-
-import io.canvass.kv.node.maintenance.backup.SnapshotCheck;
-import io.canvass.kv.node.maintenance.backup.SnapshotHeader;
-import io.canvass.kv.node.maintenance.backup.archive.OpenBackup;
-import io.canvass.kv.node.support.files.TextFile;
-import io.canvass.kv.store.CopyReader;
-import io.canvass.kv.store.model.ApplyLimits;
-import io.canvass.kv.store.model.KeySpan;
-import io.canvass.kv.store.model.StoredValue;
-import io.canvass.kv.tools.backup.BackupOptions;
-import io.canvass.kv.tools.cli.Arguments;
-import io.canvass.kv.tools.cli.ClusterOptions;
-import io.canvass.kv.tools.cli.ExitStatus;
-import io.canvass.kv.tools.cli.Output;
-import io.canvass.kv.tools.cli.Printable;
-import io.canvass.kv.tools.cli.ProgressLine;
-import io.canvass.kv.tools.cli.Session;
-import io.canvass.kv.tools.cli.ToolException;
-import io.canvass.kv.tools.keys.undo.Change.Action;
-import io.canvass.raft.core.Bytes;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -41,8 +48,8 @@ import picocli.CommandLine.Spec;
 /** {@code kvctl undo}. */
 @Command(
         name = "undo",
-        description = "Return a key or prefix to an earlier revision, or to its content in a backup. Shows the changes, and asks before"
-                + " it makes them. Keys that have or had a lease, and ShedLock's locks, are left alone. So are keys"
+        description = "Undo a push, or return a key or prefix to an earlier revision or to its content in a backup."
+                + " Shows the changes, and asks before it makes them. Keys that have or had a lease, and ShedLock's locks, are left alone. So are keys"
                 + " that others write meanwhile; the exit status is then 5.")
 public final class UndoCommand implements Callable<Integer> {
     static final int CONFLICTS = 5;
@@ -65,6 +72,13 @@ public final class UndoCommand implements Callable<Integer> {
 
     @Option(names = "--revision", paramLabel = "REVISION", description = "The revision to return to: the last one before the mistake.")
     private @Nullable Long revision;
+
+    @Option(names = "--last", description = "Return the folder KEY to its state before its last push.")
+    private boolean last;
+
+    @Option(names = "--push", paramLabel = "REVISION",
+            description = "Return the folder KEY to its state before this push, which 'kvctl pushes' lists.")
+    private @Nullable Long push;
 
     @Option(names = "--backup", paramLabel = "SOURCE", description = BackupOptions.SOURCE)
     private String backup = "";
@@ -99,7 +113,11 @@ public final class UndoCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         KeySpan span = span();
-        require((revision == null) != backup.isEmpty(), "Give either --revision or --backup.");
+        require(Stream.of(last, push != null, revision != null, !backup.isEmpty()).filter(given -> given).count() == 1,
+                "Give one of --last, --push, --revision and --backup.");
+        boolean ofPush = last || push != null;
+        require(!ofPush || !(all || base64 || onlyMissing || keepAfter != null),
+                "--last and --push restore a whole folder, so --all, --base64, --only-missing and --keep-after do not apply.");
         require((revision == null || revision > 0) && (keepAfter == null || keepAfter > 0), "A revision must be at least 1.");
         require(revision == null || keepAfter == null || keepAfter >= revision, "--keep-after must not be below --revision.");
         require(Files.isDirectory(workDir) && Files.isWritable(workDir), workDir + " is not a writable directory. Set --work-dir.");
@@ -107,6 +125,9 @@ public final class UndoCommand implements Callable<Integer> {
         UndoReport report = json ? new UndoReport.Json(out) : new UndoReport.Text(out, dryRun ? Long.MAX_VALUE : PREVIEW_LINES);
         try (Session session = cluster.session();
                 PlanFile plan = new PlanFile(workDir)) {
+            if (ofPush) {
+                return undoPush(plan, report);
+            }
             long compared = preview(session, span, plan, report);
             Output.require(out);
             if (plan.size() > 0 && !yes) {
@@ -117,6 +138,23 @@ public final class UndoCommand implements Callable<Integer> {
         } catch (IOException e) {
             String problem = (e instanceof FileSystemException file && file.getReason() == null ? file.getFile() + ": " : "") + TextFile.reason(e);
             throw new ToolException(ExitStatus.REFUSED, Printable.text(problem).replaceFirst("\\.?$", ". Nothing was changed."));
+        }
+    }
+
+    /** Unlike any other undo, this is a push itself: it changes all files or none. */
+    private int undoPush(PlanFile plan, UndoReport report) throws IOException {
+        try (CanvassClient client = cluster.keyClient()) {
+            RecordedFolder folder = RecordedFolder.before(client, key, Optional.ofNullable(push), this::note);
+            compare(new Entries(folder.earlier()), new Entries(folder.current()), Optional.empty(), plan, report);
+            report.planned(folder.revision());
+            Output.require(Output.of(spec));
+            if (plan.size() > 0 && !yes) {
+                confirm();
+            }
+            report.finished(folder.revision(), dryRun ? 0 : folder.restore());
+            return ExitStatus.DONE;
+        } catch (CanvassException e) {
+            throw ClientFailures.explain(e);
         }
     }
 
@@ -139,7 +177,7 @@ public final class UndoCommand implements Callable<Integer> {
         Optional<LaterChanges> kept = Optional.ofNullable(keepAfter).map(after -> new LaterChanges(session, span, after, current.revision()));
         CopyReader.Visitor<Iterator<StoredValue>> compare = earlier -> compare(new Entries(earlier), new Entries(current), kept, plan, report);
         if (revision != null) {
-            compare.visit(earlier(session, span, revision, current.revision()));
+            compare.visit(earlier(session, span, revision));
         } else {
             try (UnpackedBackup unpacked = new UnpackedBackup(workDir);
                     OpenBackup source = backups.open(backup)) {
@@ -157,17 +195,18 @@ public final class UndoCommand implements Callable<Integer> {
         return current.revision();
     }
 
-    private Iterator<StoredValue> earlier(Session session, KeySpan span, long wanted, long current) {
+    private Iterator<StoredValue> earlier(Session session, KeySpan span, long wanted) {
         try {
             return RangePages.orKeptAt(session, span, wanted);
         } catch (ToolException e) {
             if (e.exitStatus() != ExitStatus.REFUSED) {
                 throw e;
             }
-            Iterator<StoredValue> kept = KeptFiles.at(session, span, wanted, current).orElseThrow(() -> e);
-            note("Revision " + wanted + " is compacted, so this undo uses the files that push has kept."
-                    + " A key that was deleted in another way stays missing.");
-            return kept;
+            try (CanvassClient client = cluster.keyClient()) {
+                return RecordedFolder.at(client, span, wanted, this::note).orElseThrow(() -> e).earlier();
+            } catch (CanvassException failure) {
+                throw ClientFailures.explain(failure);
+            }
         }
     }
 
@@ -178,6 +217,9 @@ public final class UndoCommand implements Callable<Integer> {
         }
         for (Optional<Difference> next = Difference.next(earlier, current); next.isPresent(); next = Difference.next(earlier, current)) {
             Difference difference = next.get();
+            if (FolderKeys.kindOf(difference.key()).isPresent()) {
+                continue;
+            }
             boolean keep = difference.action().writes()
                     && ((onlyMissing && difference.current().isPresent()) || (kept.isPresent() && kept.get().include(difference)));
             Action action = keep ? Action.KEEP : difference.action();

@@ -55,13 +55,15 @@ class ReleasedNamesTest {
      * release, {@code -Dcanvass.reference.write=true} records the current ones.
      */
     @Test
-    void noCommandOrOptionOfKvctlIsGone() throws IOException {
+    void noCommandOrOptionOfKvctlIsGoneWithoutAStepInTheChangelog() throws IOException {
         Path file = Repository.root().resolve("tests/e2e/src/test/resources/released-kvctl.txt");
         List<String> released = Files.readAllLines(file);
+        String changelog = Files.readString(Repository.root().resolve("CHANGELOG.md"));
         List<String> current = arguments(Kvctl.commands().getCommandSpec()).sorted().toList();
 
         assertThat(released.stream().skip(1)).hasSizeGreaterThan(500)
-                .filteredOn(name -> !current.contains(name)).as("names that are gone").isEmpty();
+                .filteredOn(name -> !current.contains(name)).as("names that are gone")
+                .allSatisfy(name -> assertThat(changelog).contains("`" + name + "` is removed"));
         if (Boolean.getBoolean("canvass.reference.write") && !released.getFirst().equals(RELEASE)) {
             Files.write(file, Stream.concat(Stream.of(RELEASE), current.stream()).toList());
         }
