@@ -27,7 +27,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Runs the roles and the CI jobs of the manual as they are written, in a checkout and with an imitated instance. */
 @Tag("full")
 class CiJobTest extends SecuredNode {
-    private static final String REPORT = "app/config.canvass/instances/shop@1";
+    private static final String RESERVED = ".canvass-folders/app%2Fconfig/";
+    private static final String REPORT = RESERVED + "instances/shop-web/shop@1";
     private static final String SHOP = "app/config/shop.yml";
 
     private final String manual;
@@ -63,27 +64,30 @@ class CiJobTest extends SecuredNode {
     /** An instance with the manual's token, which accepts and applies everything until its client is closed. */
     private CanvassClient startShop() {
         ClusterOptions options = CommandLine.populateCommand(new ClusterOptions(),
-                "--context=" + folder, "--token-file=" + folder.resolve("shop.token"));
+                "--context=" + folder, "--token-file=" + folder.resolve("shop-web.token"));
         CanvassClient client = options.keyClient();
         Runnable report = () -> {
             synchronized (this) {
                 long revision = client.get(SHOP).orElseThrow().revision();
-                long proposal = client.get("app/config.canvass/proposal").map(Entry::revision).orElse(0L);
+                long proposal = client.get(RESERVED + "proposal").map(Entry::revision).orElse(0L);
                 client.put(REPORT, """
                         {"format":1,"application":"shop","revision":%s,"restartCount":0,"reads":["%s"],
                          "answer":{"proposal":%s,"base":%s,"uncheckedCount":0,"unreadCount":0}}
                         """.formatted(revision, SHOP, proposal, revision), WriteOption.ttl(Duration.ofMinutes(10)));
             }
         };
-        Stream.of(SHOP, "app/config.canvass/proposal").forEach(key -> client.watch(key, (_, _) -> report.run()));
+        Stream.of(SHOP, RESERVED + "proposal").forEach(key -> client.watch(key, (_, _) -> report.run()));
         report.run();
         return client;
     }
 
     @Test
     void theJobsWorkFromTheFirstPushToARepairAndAnUndo() throws Exception {
-        shell("export KVCTL_CONTEXT=$PWD\n" + manual.lines().filter(line -> line.matches(" +(kvctl|--).*"))
-                .collect(Collectors.joining("\n")));
+        Stream<String> ofTeams = Files.readAllLines(Path.of("../docs/operate/teams.md")).stream()
+                .filter(line -> line.matches(". kvctl (role set|token create) .*")).map(line -> line.substring(2));
+        assertThat(shell("export KVCTL_CONTEXT=$PWD\n" + Stream.concat(ofTeams,
+                manual.lines().filter(line -> line.matches(" +kvctl (role|token) .*"))).collect(Collectors.joining("\n"))))
+                .doesNotContain("Removed");
         // GitLab keeps outdated jobs from an environment. The image could not run git for that.
         assertThat(jobs.findValues("before_script")).isEmpty();
         for (String name : List.of("deploy", "repair")) {
@@ -93,7 +97,6 @@ class CiJobTest extends SecuredNode {
         commit("a: 1");
         assertThat(job("review")).contains("No instance has accepted").endsWith("status 0\n");
         assertThat(job("deploy")).contains("Pushed as").endsWith("status 0\n");
-        long first = server.store().revision();
 
         commit("a: 2");
         try (CanvassClient shop = startShop()) {
@@ -107,16 +110,12 @@ class CiJobTest extends SecuredNode {
         assertThat(job("deploy")).contains("push without --ask").endsWith("status 1\n");
         assertThat(job("repair")).contains("Pushed as").endsWith("status 0\n");
 
-        for (String token : List.of("shop.token", "review.token")) {
+        for (String token : List.of("shop-web.token", "review.token")) {
             exits(ExitStatus.REFUSED, "--token-file", folder.resolve(token), "put", SHOP, "a: 4");
-            exits(ExitStatus.REFUSED, "--token-file", folder.resolve(token), "list", "app/config.canvass-undo/");
+            exits(ExitStatus.REFUSED, "--token-file", folder.resolve(token), "del", "--prefix", RESERVED + "pushes/");
         }
         run("compact", "now");
-        run("--token-file", folder.resolve("deploy.token"), "undo", "--prefix", "app/config/",
-                "--revision", first, "--yes");
-        assertThat(run("get", SHOP)).isEqualTo("a: 1\n");
-
-        run("role", "set", "deploy", "--read", "app/config/", "--write", "app/config/");
-        assertThat(job("repair")).contains("Pushed as", "files are not kept").endsWith("status 0\n");
+        run("--token-file", folder.resolve("deploy.token"), "undo", "--last", "app/config/", "--yes");
+        assertThat(run("get", SHOP)).isEqualTo("a: 2\n");
     }
 }
