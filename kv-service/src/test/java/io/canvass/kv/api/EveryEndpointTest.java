@@ -278,7 +278,8 @@ class EveryEndpointTest {
         List<String> wrong = new ArrayList<>();
         for (Rule rule : RULES.stream().filter(rule -> !rule.isOpen()).toList()) {
             for (Right right : Right.values()) {
-                boolean has = right == Right.ADMIN || rule.rights().contains(right);
+                boolean has = right == Right.ADMIN || rule.rights().contains(right) || (right.isOnFolders()
+                        && (rule.rights().contains(Right.READ) || (!rule.onKey() && rule.rights().contains(Right.WRITE))));
                 check(rule, right, INSIDE, has, wrong);
                 check(rule, right, OUTSIDE, has && (right == Right.ADMIN || !rule.onKey()), wrong);
             }

@@ -190,7 +190,7 @@ class FormatsTest {
         Map<String, Integer> sizes = new TreeMap<>();
         messages.forEach((name, message) -> sizes.put(name, message.getFields().size()));
         enums.forEach((name, words) -> sizes.put(name, words.getValues().size()));
-        assertThat(sizes).hasToString("{Abandon=1, Add=5, AuthEdit=9, Authority=5, Authorship=2, Claim=3, Claims=2,"
+        assertThat(sizes).hasToString("{Abandon=1, Add=5, AuthEdit=9, Authority=6, Authorship=2, Claim=3, Claims=2,"
                 + " Command=30, Compact=3, Compare=11,"
                 + " Content=3, Copy=1, Declare=3, Delete=3,"
                 + " DeleteRange=3, DueLease=2, EmptyStart=1, Finish=3, FirstRevision=0, Follow=2, Get=1, Grant=3, Idempotency=6,"
@@ -199,7 +199,7 @@ class FormatsTest {
                 + " LockAcquire=8, LockRelease=4, LockSpace=3, Membership=2, MigratedKey=6, MigratedLease=2, MigrationStep=10, Operation=7,"
                 + " Order=5, Password=2, Permit=4,"
                 + " Precondition=4, PrincipalDelete=1, PrincipalPut=9, Put=8, RaiseRevision=3, Range=11, Relation=7,"
-                + " RequiredEntry=2, Revisions=1, Right=7, RoleDelete=1, RolePut=3, SeriesPart=3, SetLeases=1,"
+                + " RequiredEntry=2, Revisions=1, Right=9, RoleDelete=1, RolePut=3, SeriesPart=3, SetLeases=1,"
                 + " SetPassword=2, TokenRotate=4, Txn=5, User=5, WriteTag=3}");
     }
 
