@@ -1,14 +1,15 @@
 package io.canvass.kv.aot;
 
+import io.canvass.client.CanvassClient;
+import io.canvass.client.RegisteredKey;
+import io.canvass.client.Watch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-
-import io.canvass.client.CanvassClient;
-import io.canvass.client.RegisteredKey;
-import io.canvass.client.Watch;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import org.springframework.boot.ssl.SslBundle;
 
 /**
@@ -20,6 +21,8 @@ final class FleetLoad implements AutoCloseable {
     /** Short, so that few instances send many heartbeats. */
     private static final Duration BUSY_TTL = Duration.ofSeconds(1);
     private static final int INSTANCES = 16;
+    /** A cold node misses some of these TTLs, which would fill the terminal of an install with warnings. */
+    private static final Logger KEY_WARNINGS = Logger.getLogger(RegisteredKey.class.getName());
 
     private final String url;
     private final SslBundle trust;
@@ -31,6 +34,7 @@ final class FleetLoad implements AutoCloseable {
         this.url = url;
         this.trust = trust;
         this.token = token;
+        KEY_WARNINGS.setLevel(Level.SEVERE);
         for (int i = 0; i < INSTANCES; i++) {
             CanvassClient client = connect();
             instances.add(client);
