@@ -51,6 +51,11 @@ public final class Auth {
             return new Right("admin", Optional.empty());
         }
 
+        /** Whether this right lets its holder read the keys under its prefix. */
+        public boolean reads() {
+            return name.matches("read|report|propose");
+        }
+
         static List<Right> allOf(JsonObject json) {
             return json.objects("rights").stream()
                     .map(right -> new Right(right.text("right"), right.string("prefix").or(() -> right.string("prefix64")

@@ -1,5 +1,10 @@
 package io.canvass.spring;
 
+import io.canvass.client.Auth;
+import io.canvass.client.CanvassClient;
+import io.canvass.client.DeniedException;
+import io.canvass.spring.internal.ConfigStatus;
+import io.canvass.spring.internal.ElectionStatus;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,11 +16,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-
-import io.canvass.client.CanvassClient;
-import io.canvass.client.DeniedException;
-import io.canvass.spring.internal.ConfigStatus;
-import io.canvass.spring.internal.ElectionStatus;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.util.Assert;
@@ -106,7 +106,7 @@ final class HealthCheck {
                 throw e;
             }
             key = await(client.async().admin().whoAmI(), deadlineNanos).rights().stream()
-                    .filter(right -> right.name().equals("read")).flatMap(right -> right.prefix().stream())
+                    .filter(Auth.Right::reads).flatMap(right -> right.prefix().stream())
                     .findFirst().orElseThrow(() -> e) + DEFAULT_KEY;
             await(client.async().get(key), deadlineNanos);
         }

@@ -1,5 +1,13 @@
 package io.canvass.spring;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.canvass.client.Auth;
+import io.canvass.client.CanvassAdmin;
+import io.canvass.client.CanvassClient;
+import io.canvass.test.CanvassServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,11 +21,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-
-import io.canvass.client.Auth;
-import io.canvass.client.CanvassAdmin;
-import io.canvass.client.CanvassClient;
-import io.canvass.test.CanvassServer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -28,10 +31,6 @@ import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
-
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 /** A separate node, with HTTPS and authentication. */
 @Timeout(300)
@@ -146,6 +145,23 @@ class SecureStoreIT {
                 StoredFolder.awaitStale(app, "Cannot report on app/");
                 operator.put("app/color", "green");
                 await().forever().until(() -> "green".equals(app.getEnvironment().getProperty("color")));
+            }
+        }
+    }
+
+    @Test
+    void oneRightImportsReportsAndKeepsHealthUp(@TempDir Path folder) throws Exception {
+        String token = UUID.randomUUID().toString();
+        try (CanvassServer server = CanvassServer.start("kv.security.authentication=true",
+                "kv.security.admin-token-file=" + Files.writeString(folder.resolve("token"), token));
+                CanvassClient operator = CanvassClient.builder().nodes(server.url()).token(token).build()) {
+            operator.put("app/color", "red");
+            operator.admin().putRole("app", List.of(Auth.Right.report("app/")));
+            try (var app = Applications.start(App.class, "spring.config.import=canvass:app/",
+                    "canvass.config.report=true", "canvass.nodes=" + server.url(), "canvass.token="
+                            + operator.admin().createToken("web", List.of("app"), Optional.empty()).secret())) {
+                await().atMost(Duration.ofMinutes(1)).until(() -> StoredFolder.health(app).startsWith("UP")
+                        && operator.list(".canvass-folders/app/instances/web/").findAny().isPresent());
             }
         }
     }

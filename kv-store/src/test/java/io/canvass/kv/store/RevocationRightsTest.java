@@ -1,14 +1,5 @@
 package io.canvass.kv.store;
 
-import io.canvass.kv.store.model.Right;
-import io.canvass.proto.kv.v1.Command;
-import io.canvass.proto.kv.v1.Grant;
-import io.canvass.proto.kv.v1.Refused.Reason;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-
 import static io.canvass.kv.store.KeyedCommands.by;
 import static io.canvass.kv.store.KeyedCommands.checkingRights;
 import static io.canvass.kv.store.KeyedCommands.keyed;
@@ -18,6 +9,16 @@ import static io.canvass.kv.store.KeyedCommands.role;
 import static io.canvass.kv.store.TestLog.applyAll;
 import static io.canvass.kv.store.TestLog.putWithLease;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.canvass.kv.store.model.FolderKeys;
+import io.canvass.kv.store.model.Right;
+import io.canvass.proto.kv.v1.Command;
+import io.canvass.proto.kv.v1.Grant;
+import io.canvass.proto.kv.v1.Refused.Reason;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rights to a revoked lease's keys and locks are checked in log order. */
 class RevocationRightsTest extends StoreTest {
@@ -63,6 +64,22 @@ class RevocationRightsTest extends StoreTest {
         lock(name);
 
         assertThat(whyRefused(revoke)).isEqualTo(Reason.FORBIDDEN);
+    }
+
+    @Test
+    void theRightsToAFolderReachItsRecordsOnlyInAMarkedEntry() {
+        Command put = by("app", putWithLease(FolderKeys.of("b/") + FolderKeys.KEPT + "x", "v", lease));
+        assertThat(whyRefused(put)).isEqualTo(Reason.FORBIDDEN);
+        assertThat(apply(followingFolders(put)).hasRefused()).isFalse();
+        assertThat(whyRefused(revoke)).isEqualTo(Reason.FORBIDDEN);
+        assertThat(apply(followingFolders(revoke)).getLeaseEnded().getRemoved()).isEqualTo(5);
+
+        apply(role("app", GRANTS[1]));
+        assertThat(whyRefused(followingFolders(put))).isEqualTo(Reason.FORBIDDEN);
+    }
+
+    private static Command followingFolders(Command command) {
+        return command.toBuilder().setAuthority(command.getAuthority().toBuilder().setFollowsFolders(true)).build();
     }
 
     @Test

@@ -64,7 +64,7 @@ record StoredFiles(String prefix, List<String> hidden, long revision, List<Entry
     /** Asks for the rights, because a refused read would be audited. */
     static boolean mayRead(CanvassClient client, String prefix) {
         return client.admin().whoAmI().rights().stream().anyMatch(right -> right.name().equals("admin")
-                || (right.name().matches("read|report|propose") && right.prefix().filter(prefix::startsWith).isPresent()));
+                || (right.reads() && right.prefix().filter(prefix::startsWith).isPresent()));
     }
 
     private static Page page(CanvassClient client, String prefix, Optional<String> cursor) {
