@@ -3,33 +3,19 @@ import assert from 'node:assert/strict';
 import { test } from '../harness/index.js';
 import { assertFitsWidth, expectTexts, FIELD, goTo, importKeys, linkTo, MARKUP, press, put, save }
     from '../harness/keys.js';
+import { Checkout, kvctlJson, reporter, reservedOf } from '../harness/pushes.js';
 
 const STATES = '.instances .badge';
 
-/**
- * @param {import('../harness/cluster.js').Cluster} cluster
- * @param {string} folder without its slash
- * @returns {Promise<(name: string, fields: object) => Promise<unknown>>}
- */
-async function reporter(cluster, folder) {
-    const { id } = await cluster.call('POST', '/v1/leases', { json: { ttl: '10m' } });
-    const usual = {
-        format: 1, profiles: ['prod'], revision: 7, refusedRevision: 0, problem: '', reads: [], restartCount: 0,
-    };
-    return (name, fields) =>
-        put(cluster, `${folder}.canvass/instances/${name}`, JSON.stringify({ ...usual, ...fields }), `?lease=${id}`);
-}
-
 test('a folder shows its instances with the current ones last, and their reports as text',
     async ({ cluster, open, prefix }) => {
-    const report = await reporter(cluster, `${prefix}config`);
+    const report = await reporter(cluster, `${prefix}config/`);
     await report('a', {});
     await report('b', { refusedRevision: 9, problem: MARKUP, profiles: [MARKUP] });
     await report('c', { format: 2 });
     await report('d', { restart: [MARKUP, 'web.size'], restartCount: 102 });
     await report('e', { revision: 0, starting: true, reads: 5, restart: {}, problem: { toString: 1 } });
     await report('f', { problem: 'No contact' });
-    await put(cluster, `${prefix}config.canvass/instances/without-a-lease`, '{}');
     const page = await open(`#/keys/${prefix}config/`);
     await expectTexts(page.locator(STATES), ['refused 9', 'behind', 'stale', 'needs a restart', 'starting', 'current']);
     await expectTexts(page.locator('.instances .problem'), [MARKUP, 'The console cannot read this report', 'No contact',
@@ -44,7 +30,7 @@ test('a folder shows its instances with the current ones last, and their reports
 
 test('an instance is behind exactly when kvctl says so', async ({ cluster, open, prefix }) => {
     const folder = `${prefix}config/`;
-    const report = await reporter(cluster, `${prefix}config`);
+    const report = await reporter(cluster, `${prefix}config/`);
     await importKeys(cluster, Array.from({ length: 1001 }, (_, index) => `${folder}many/${index}`));
     const { revision } = await put(cluster, `${folder}same.yml`, 'a: 1');
     const cases = {
@@ -61,16 +47,15 @@ test('an instance is behind exactly when kvctl says so', async ({ cluster, open,
     await put(cluster, `${folder}spared/consul/`, '');
     await importKeys(cluster,
         ['spared/.hidden', 'spared/shedlock/job', 'shop.yml', 'shop/a.yml'].map((key) => folder + key));
-    const listed = (await cluster.kvctl('instances', folder, '--json'))
-        .trim().split('\n').map((line) => JSON.parse(line));
+    const listed = await kvctlJson(cluster, 'instances', folder);
     assert.deepEqual(listed.map(({ state }) => state), [...Array(3).fill('behind'), ...Array(3).fill('current')]);
-    await expectTexts(page.locator(`.instances .mono, ${STATES}`),
+    await expectTexts(page.locator(`.instances .instance, ${STATES}`),
         listed.flatMap(({ instance, state }) => [instance, state]));
 });
 
 test('a value shows that its instances refuse it, lack it or need a restart', async ({ cluster, open, prefix }) => {
     const key = `${prefix}config/shop/app.yml`;
-    const report = await reporter(cluster, `${prefix}config`);
+    const report = await reporter(cluster, `${prefix}config/`);
     const { revision } = await put(cluster, key, 'a: 1');
     await report('other', { refusedRevision: 9, reads: [`${prefix}config/other.yml`] });
     const both = (/** @type {object} */ fields) =>
@@ -94,8 +79,8 @@ test('a value shows that its instances refuse it, lack it or need a restart', as
 });
 
 test('reports that cannot be read are withdrawn, with the reason', async ({ cluster, open, prefix, errors }) => {
-    const reports = `${prefix}config.canvass/instances/`;
-    const report = await reporter(cluster, `${prefix}config`);
+    const reports = `${reservedOf(`${prefix}config/`)}instances/`;
+    const report = await reporter(cluster, `${prefix}config/`);
     await report('a', {});
     const page = await open(`#/keys/${prefix}config/`);
     await expectTexts(page.locator(STATES), ['current']);
@@ -110,21 +95,77 @@ test('reports that cannot be read are withdrawn, with the reason', async ({ clus
     await page.goBack();
     failing = false;
     await expectTexts(page.locator(STATES), ['current']);
+});
 
-    const reader = (/** @type {string} */ place) => cluster.token([{ right: 'read', prefix: place }]);
-    const withoutReports = await open(`#/keys/${prefix}config/`, { token: await reader(`${prefix}config/`) });
-    await withoutReports.locator('.hint', { hasText: 'you need the' }).getByText(reports).waitFor();
-    const withoutFiles = await open(`#/keys/${prefix}config/`, { token: await reader(reports) });
-    await expectTexts(withoutFiles.locator(STATES), ['unknown']);
+test('each instance has the principal and the commit that kvctl shows', async ({ cluster, open, prefix }) => {
+    const folder = `${prefix}config/`;
+    const report = await reporter(cluster, folder);
+    const checkout = new Checkout(cluster, folder);
+    const { revision: early } = await put(cluster, `${folder}a.yml`, 'a: 0');
+    const old = checkout.commit({ 'a.yml': 'a: 1', 'b.yml': 'b: 1', 'c.yml': 'c: 1' }, 'First');
+    const first = await checkout.push();
+    const latest = checkout.commit({ 'a.yml': 'a: 2' }, 'Second');
+    const second = await checkout.push();
+    const edit = await put(cluster, `${folder}c.yml`, 'c: 2');
+    const at = (/** @type {{revision: number}} */ { revision }, /** @type {string} */ file) =>
+        ({ revision, reads: [folder + file] });
+    await report('refuses', { ...at(first, 'a.yml'), refusedRevision: second.revision }, '-');
+    await report('before-any-push', at({ revision: early }, 'a.yml'));
+    await report('before-the-edit', at(second, 'c.yml'));
+    await report('without-a-count', { ...at(first, 'b.yml'), restartCount: undefined });
+    await report('same-name', at(first, 'b.yml'), 'company%2Fada%25');
+    await report('same-name', at(edit, 'c.yml'));
+    const expected = [
+        ['refuses', old, 'refused'],
+        ['before-any-push of shop', '', 'behind'],
+        ['before-the-edit of shop', latest, 'behind'],
+        ['without-a-count of shop', old, 'unknown'],
+        ['same-name of company/ada%', latest, 'current'],
+        ['same-name of shop', `${latest} (edited since)`, 'current'],
+    ];
+    const lines = await kvctlJson(cluster, 'instances', folder);
+    const listed = lines.map(({ instance, principal, commit, edited, state }) => [
+        instance + (principal && ` of ${principal}`),
+        (commit?.id.slice(0, 12) ?? '') + (edited ? ' (edited since)' : ''),
+        state,
+    ]);
+    assert.deepEqual(listed.sort(), [...expected].sort());
+
+    const page = await open(`#/keys/${folder}`);
+    await expectTexts(page.locator('.instances .commit'), expected.map(([, commit]) => commit));
+    const names = await page.locator('.instances td:first-child').allTextContents();
+    assert.deepEqual(names.map((name) => name.replace(/\s+/g, ' ').trim()), expected.map(([name]) => name));
+    const states = await page.locator(STATES).allTextContents();
+    assert.deepEqual(states.map((state) => state.split(' ')[0]), expected.map(([, , state]) => state));
+});
+
+test('a subfolder shows the instances that read it, or the right that is missing',
+    async ({ cluster, open, prefix }) => {
+    const folder = `${prefix}config/`;
+    const report = await reporter(cluster, folder);
+    const { revision } = await put(cluster, `${folder}shop/app.yml`, 'a: 1');
+    await report('file', { refusedRevision: revision, reads: [`${folder}shop/app.yml`] });
+    await report('other', { revision, reads: [`${folder}shop.yml`] });
+    await report('whole', { revision, reads: [folder] });
+    const page = await open(`#/keys/${folder}shop/`);
+    await expectTexts(page.locator('.instances .instance'), ['file', 'whole']);
+    await expectTexts(page.locator('.instances .imported'), Array(2).fill(`imports ${folder}`));
+
+    const token = await cluster.token([{ right: 'read', prefix: `${folder}shop/` }]);
+    const narrow = await open(`#/keys/${folder}shop/`, { token });
+    await expectTexts(narrow.locator('.unseen .mono'), [folder]);
+    await goTo(narrow, linkTo(`${folder}shop/app.yml`));
+    await narrow.locator('.value-text').waitFor();
+    await expectTexts(narrow.locator('.unseen .mono'), [folder]);
 });
 
 test('on a phone, instances stay during a pause, and names keep whole words', async ({ cluster, open, prefix }) => {
-    const report = await reporter(cluster, `${prefix}config`);
+    const report = await reporter(cluster, `${prefix}config/`);
     await report('billingservice@productionhost', { problem: 'A long text. '.repeat(9) });
     const page = await open(`#/keys/${prefix}config/`, { viewport: { width: 360, height: 640 } });
     await press(page, 'Pause');
     await page.getByText('Paused').waitFor();
-    const name = page.locator('.instances .mono .text');
+    const name = page.locator('.instances .instance .text');
     await name.waitFor();
     assert.equal(await name.evaluate((element) => element.getClientRects().length), 1);
     const badge = await page.locator(STATES).boundingBox();

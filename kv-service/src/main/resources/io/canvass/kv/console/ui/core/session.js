@@ -1,14 +1,16 @@
 // Who the user is, and whether this node answers. One request every two seconds finds out both.
 import { ApiError, requestJson, requests, token } from './api.js';
-import { fromArray } from './bytes.js';
+import { fromArray, fromText, toArray } from './bytes.js';
 import { explain, finishSignIn, renewIfDue } from './provider.js';
+import { isReserved, RESERVED } from './reserved.js';
 import { servers, TRIES } from './servers.js';
 import { State } from './state.js';
 
 const CHECK_EVERY_MS = 2000;
 const CHECK_TIMEOUT_MS = 4000;
+const INCLUDE_READ = ['report', 'propose'];
 
-/** @typedef {'read' | 'write' | 'lock' | 'monitor' | 'backup' | 'admin'} Right */
+/** @typedef {'read' | 'write' | 'lock' | 'report' | 'propose' | 'monitor' | 'backup' | 'admin'} Right */
 /** @typedef {{right: Right, prefix?: string, prefix64?: string} & Partial<Record<`${'key' | 'start' | 'end'}${'' | '64'}`, string>>} Grant */
 /** @typedef {{principal: string, authentication: boolean, rights: Grant[]}} Identity */
 
@@ -45,12 +47,31 @@ export function lastAnswerAt() {
  * @param {Uint8Array | string} [name] a key, lock name or prefix; without it, any prefix counts
  */
 export function may(right, name) {
-    const bytes = typeof name === 'string' ? new TextEncoder().encode(name) : name;
-    return grantedPrefixes(right).some((prefix) => !bytes || prefix.every((byte, index) => bytes[index] === byte))
-        || (bytes !== undefined && grantedRanges(right).some(({ start, end }) => {
-            const prefix = fromArray(bytes);
-            return start <= prefix && (end === undefined || (prefix < end && !end.startsWith(prefix)));
-        }));
+    if (name === undefined) {
+        return grantedPrefixes(right).length > 0;
+    }
+    const prefix = typeof name === 'string' ? fromText(name) : fromArray(name);
+    const meetsReserved = prefix !== '' && right !== 'lock' && (isReserved(prefix) || RESERVED.startsWith(prefix));
+    return meetsReserved ? coversAllKeys(right) : covers(right, prefix);
+}
+
+/**
+ * @param {Right} right
+ * @param {import('./bytes.js').Bytes} prefix
+ */
+function covers(right, prefix) {
+    return grantedPrefixes(right).some((granted) => prefix.startsWith(fromArray(granted)))
+        || grantedRanges(right).some(({ start, end }) =>
+            start <= prefix && (end === undefined || (prefix < end && !end.startsWith(prefix))));
+}
+
+/**
+ * The reserved prefix is browsed with this, because a right on that prefix itself has no effect.
+ *
+ * @param {Right} right
+ */
+function coversAllKeys(right) {
+    return covers(right, '') || grantedRanges(right).some(({ start, end }) => start <= '\0' && end === undefined);
 }
 
 /** @param {Right} right */
@@ -76,9 +97,11 @@ export function grantedKeys(right) {
  */
 export function grantedPrefixes(right) {
     return identity.value.rights
-        .filter((grant) => grant.right === right || grant.right === 'admin')
+        .filter((grant) => grant.right === right || grant.right === 'admin'
+            || (right === 'read' && INCLUDE_READ.includes(grant.right)))
         .filter((grant) => !['key', 'key64', 'start', 'start64'].some((member) => member in grant))
-        .map(({ prefix, prefix64 }) => Uint8Array.from(binary(prefix, prefix64) ?? '', (char) => char.charCodeAt(0)));
+        .map(({ prefix, prefix64 }) => binary(prefix, prefix64) ?? '')
+        .filter((prefix) => right === 'lock' || !isReserved(prefix)).map(toArray);
 }
 
 /**
@@ -89,7 +112,7 @@ export function grantedPrefixes(right) {
  */
 export function mayUseKey(right, bytes) {
     const key = fromArray(bytes);
-    return may(right, bytes) || grantedKeys(right).includes(key)
+    return isReserved(key) ? coversAllKeys(right) : covers(right, key) || grantedKeys(right).includes(key)
         || grantedRanges(right).some(({ start, end }) => start <= key && (end === undefined || key < end));
 }
 

@@ -3,6 +3,7 @@ import { toArray } from '../core/bytes.js';
 import { number } from '../core/format.js';
 import { html, keyed, nothing } from '../core/html.js';
 import { Remote, Slot } from '../core/remote.js';
+import { isReserved } from '../core/reserved.js';
 import { mayUseKey } from '../core/session.js';
 import { icon } from '../parts/icons.js';
 import { banner, empty, missingRight } from '../parts/states.js';
@@ -189,14 +190,15 @@ export class Detail {
     #missing(entry, here) {
         return empty('file', 'This key does not exist', html`
             ${this.#host.sign()}
-            <p ?hidden=${store.isLong(this.#key)}>If it was deleted recently, it can be restored from
-                <a href=${link({ ...here, view: 'history' })}>its earlier versions</a>.</p>
+            <p ?hidden=${store.isLong(this.#key) || isReserved(this.#key)}>If it was deleted recently,
+                it can be restored from <a href=${link({ ...here, view: 'history' })}>its earlier versions</a>.</p>
             ${this.#may('write') ? html`<button class="button edit" @click=${() => this.#edit(entry)}>${icon('plus')}Create it</button>` : nothing}`);
     }
 
     /** @param {'read' | 'write'} right */
     #may(right) {
-        return mayUseKey(right, toArray(this.#key)) && (right === 'read' || !store.isLong(this.#key));
+        return mayUseKey(right, toArray(this.#key))
+            && (right === 'read' || !(store.isLong(this.#key) || isReserved(this.#key)));
     }
 
     /** @param {store.Entry} entry */

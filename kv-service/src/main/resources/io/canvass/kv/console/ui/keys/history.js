@@ -6,9 +6,8 @@ import { banner, empty } from '../parts/states.js';
 import { Pages, whenRead } from '../parts/store.js';
 import { authorOf, timeOf } from './author.js';
 import { difference } from './diff.js';
+import { Recovery } from './recovery.js';
 import * as store from './store.js';
-
-const FROM_BACKUP = html`To restore an older version from a backup, run <code>kvctl undo KEY --backup FILE</code>.`;
 
 /**
  * @typedef {object} Actions
@@ -28,6 +27,8 @@ export class History {
     #pointedAt = false;
     /** @type {Slot<Remote<[store.Entry, store.Entry]>>} */
     #compared;
+    /** @type {Recovery | undefined} */
+    #recovery;
     #pages = new Pages(() => this.refresh());
     #page;
     #key;
@@ -69,7 +70,7 @@ export class History {
             const [newest, previous] = versions;
             if (!newest && this.#pages.start === undefined) {
                 return empty('clock', 'No history', html`
-                    The key has never existed, or its versions have been compacted. ${FROM_BACKUP}`);
+                    The key has never existed, or its versions have been compacted. ${this.#advice()}`);
             }
             const pair = this.#chosen ?? { from: (previous ?? newest)?.revision ?? 0, to: newest?.revision ?? 0 };
             if (!this.#chosen) {
@@ -91,8 +92,14 @@ export class History {
                 ${this.#pages.view(count(versions.length, 'retained version'), more ? String(versions.at(-1)?.revision) : undefined, ['Newer', 'Older'])}
                 ${this.#comparison(pair, onDifference)}
                 ${this.#changedNotice(latest.versions[0])}
-                <p class="pager hint reach">${reach(page)}</p>`;
+                <p class="pager hint reach">${reach(page, () => this.#advice())}</p>`;
         });
+    }
+
+    /** The pushes are read only if versions are missing. */
+    #advice() {
+        this.#recovery ??= new Recovery(this.#key, this.#scope);
+        return this.#recovery.view();
     }
 
     /** @param {store.Version | undefined} newest */
@@ -166,8 +173,9 @@ export class History {
  * Compaction keeps the version that was current at its revision, so a key's history can be older than that revision.
  *
  * @param {store.Versions} page
+ * @param {() => unknown} advice
  */
-function reach({ versions, more, compactRevision }) {
+function reach({ versions, more, compactRevision }, advice) {
     const oldest = more ? undefined : versions.at(-1);
     if (compactRevision === 0) {
         return 'History is complete: nothing has been compacted.';
@@ -177,5 +185,5 @@ function reach({ versions, more, compactRevision }) {
         return html`History reaches back to the creation of this key at revision ${number(oldest.revision)}${since}.`;
     }
     return html`History reaches back to revision ${number(oldest?.revision ?? compactRevision)}${since}.
-        Older versions were compacted, by hand or by the limits of <code>kv.history</code>. ${FROM_BACKUP}`;
+        Older versions were compacted, by hand or by the limits of <code>kv.history</code>. ${advice()}`;
 }

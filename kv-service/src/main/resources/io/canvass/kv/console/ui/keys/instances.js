@@ -2,21 +2,15 @@
 import { toArray } from '../core/bytes.js';
 import { count, number } from '../core/format.js';
 import { html, nothing, repeat } from '../core/html.js';
-import { poll } from '../core/poll.js';
-import { Remote } from '../core/remote.js';
-import { may } from '../core/session.js';
+import { mayUseKey } from '../core/session.js';
 import { banner, pollError } from '../parts/states.js';
 import { name } from '../parts/store.js';
 import { text } from '../parts/text.js';
-import { readInstances, reads, reportsPrefix } from './reports.js';
-import { isLong } from './store.js';
+import { foldersOf, follow } from './folder-keys.js';
+import { readInstances, reads, readsUnder } from './reports.js';
 
 const MAX_SHOWN = 50;
 const MAX_NAMES = 20;
-const MAX_DEPTH = 8;
-// The page's watch does not cover the reports, which are beside the folder.
-const READ_EVERY_MS = 1000;
-const READ_EMPTY_EVERY_MS = 5000;
 
 /** @typedef {import('../core/bytes.js').Bytes} Bytes */
 /** @typedef {import('./reports.js').Instance} Instance */
@@ -30,37 +24,37 @@ const ORDER = Object.keys(TONES);
 
 export class Instances {
     #remotes;
-    /** @type {Bytes | undefined} the reports of the open folder, if the token may not read them */
+    /** @type {Bytes | undefined} the nearest folder whose reports the token may not read */
     #denied;
+    #path;
 
     /**
-     * @param {Bytes} path a folder, or a key, which an application may import with any folder above it
-     * @param {'folder' | 'key'} kind
+     * @param {Bytes} path a folder or a key, which an application may import with any folder above it
      * @param {import('../core/remote.js').Scope} scope
      * @param {() => boolean} isPaused
      */
-    constructor(path, kind, scope, isPaused) {
-        const folders = [...path.matchAll(/\//g)].map(({ index }) => path.slice(0, index + 1))
-            .filter((folder) => (kind === 'key' || folder === path) && !isLong(reportsPrefix(folder)));
-        const readable = folders.filter((folder) => may('read', toArray(reportsPrefix(folder))));
-        if (readable.length < folders.length && may('read', toArray(path))) {
-            this.#denied = reportsPrefix(path);
-        }
-        this.#remotes = readable.slice(0, MAX_DEPTH).map((folder) => follow(folder, scope, isPaused));
+    constructor(path, scope, isPaused) {
+        const { readable, denied } = foldersOf(path);
+        this.#path = path;
+        this.#denied = mayUseKey('read', toArray(path)) ? denied.at(-1) : undefined;
+        this.#remotes = readable.map((folder) => follow(
+            () => readInstances(folder, scope.signal), ({ instances }) => instances.length === 0, scope, isPaused));
     }
 
     /** The table of a folder. */
     view() {
-        if (this.#denied) {
-            return html`<p class="card-body hint">To see the applications that use this folder, you need the
-                <code>read</code> right on <span class="mono">${name(this.#denied)}</span>.</p>`;
-        }
         const failure = this.#failure();
-        const instances = this.#instances();
-        if (failure || instances.length === 0) {
-            return !failure || failure === nothing ? nothing : html`<div class="card-body">${failure}</div>`;
+        const instances = this.#instances()
+            .filter((instance) => instance.folder === this.#path || readsUnder(instance, this.#path));
+        if (!failure && instances.length === 0) {
+            const hint = this.#hint();
+            return hint ? html`<div class="card-body">${hint}</div>` : nothing;
+        }
+        if (failure) {
+            return failure === nothing ? nothing : html`<div class="card-body">${failure}</div>`;
         }
         const first = this.#remotes.some(({ value }) => value?.more) ? 'The first ' : '';
+        const withCommits = instances.some(({ commit }) => commit);
         const others = ORDER.slice(0, -1).flatMap((state) => {
             const size = instances.filter((instance) => instance.state === state).length;
             return size === 0 ? [] : `${number(size)} ${size === 1 ? state : state.replace('needs', 'need')}`;
@@ -74,9 +68,11 @@ export class Instances {
             <div class="table-scroll live" tabindex="0" role="region" aria-label="Instances">
                 <table class="table instances">
                     <thead><tr>
-                        <th>Instance</th><th>Profiles</th><th class="numeric">Revision</th><th>State</th>
+                        <th>Instance</th><th>Profiles</th><th class="numeric">Revision</th>
+                        ${withCommits ? html`<th>Commit</th>` : nothing}<th>State</th>
                     </tr></thead>
-                    <tbody>${repeat(instances.slice(0, MAX_SHOWN), (instance) => instance.name, row)}</tbody>
+                    <tbody>${repeat(instances.slice(0, MAX_SHOWN), ({ key }) => key,
+                        (instance) => row(instance, this.#path, withCommits))}</tbody>
                 </table>
             </div>
             ${instances.length <= MAX_SHOWN ? nothing : html`
@@ -92,7 +88,7 @@ export class Instances {
         const readers = this.#instances().filter((instance) => reads(instance, key));
         const worst = readers.at(0);
         if (!worst || TONES[worst.state] === 'ok' || TONES[worst.state] === 'info') {
-            return this.#failure() ?? nothing;
+            return this.#failure() ?? (worst ? undefined : this.#hint()) ?? nothing;
         }
         const size = readers.filter(({ state }) => state === worst.state).length;
         const [is, needs] = size === 1 ? ['is', 'needs'] : ['are', 'need'];
@@ -101,6 +97,13 @@ export class Instances {
         const title = `${number(size)} of ${count(readers.length, 'instance')} with this key ${what}`;
         return this.#failure() ?? banner(TONES[worst.state], title, html`
             <span class="mono">${name(worst.name)}</span> ${text(detailOf(worst))}`);
+    }
+
+    /** It waits for the readable folders, because their instances would replace it. */
+    #hint() {
+        return !this.#denied || this.#remotes.some(({ value }) => !value) ? undefined : html`
+            <p class="hint unseen">To see the applications that import <span class="mono">${name(this.#denied)}</span>,
+                you need the <code>read</code> right on that whole folder.</p>`;
     }
 
     #instances() {
@@ -116,45 +119,33 @@ export class Instances {
 }
 
 /**
- * @param {Bytes} folder
- * @param {import('../core/remote.js').Scope} scope
- * @param {() => boolean} isPaused
+ * @param {Instance} instance
+ * @param {Bytes} path the open folder
+ * @param {boolean} withCommit
  */
-function follow(folder, scope, isPaused) {
-    const { signal } = scope;
-    let readAt = 0;
-    const remote = new Remote(() => {
-        readAt = performance.now();
-        return readInstances(folder, { withFiles: may('read', toArray(folder)), signal });
-    }, scope);
-    poll(async () => {
-        if (!isPaused() && (remote.value?.instances.length || performance.now() - readAt > READ_EMPTY_EVERY_MS)) {
-            remote.refresh();
-        }
-    }, { everyMs: READ_EVERY_MS, signal, onError: reportError });
-    return remote;
-}
-
-/** @param {Instance} instance */
-function row(instance) {
-    const { profiles, revision, refused, state } = instance;
+function row(instance, path, withCommit) {
+    const { principal, folder, profiles, revision, refused, commit, state } = instance;
     return html`
         <tr>
-            <td class="mono">${name(instance.name)}</td>
+            <td><span class="mono instance">${name(instance.name)}</span>
+                ${principal ? html`<div class="hint principal">of ${name(principal)}</div>` : nothing}
+                ${folder === path ? nothing : html`<div class="hint imported">imports ${name(folder)}</div>`}</td>
             <td>${text(profiles)}</td>
             <td class="numeric">${revision ? number(revision) : nothing}</td>
+            ${withCommit ? html`<td class="mono commit">${text(commit)}</td>` : nothing}
             <td><span class="badge ${TONES[state]}">${state === 'refused' ? `refused ${number(refused)}` : state}</span>
                 <span class="problem">${text(detailOf(instance))}</span></td>
         </tr>`;
 }
 
 /** @param {Instance} instance */
-function detailOf({ state, problem, restart, restartCount }) {
+function detailOf({ state, problem, restart, restartCount, counted }) {
     const shown = restart.slice(0, MAX_NAMES);
     const more = restartCount > shown.length ? ` and ${number(restartCount - shown.length)} more` : '';
     return [
         problem,
-        state === 'unknown' && 'The console cannot list the files of this folder.',
+        state === 'unknown' && (counted ? 'The console cannot list the files of this folder.'
+            : 'The report does not say whether all values are in use.'),
         restartCount > 0 && `In use only after a restart: ${shown.join(', ')}${more}`,
     ].filter(Boolean).join(' ');
 }

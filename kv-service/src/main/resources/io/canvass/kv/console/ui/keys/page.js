@@ -3,6 +3,7 @@ import { fromArray, fromText, toArray } from '../core/bytes.js';
 import { find, html, keyed, nothing, render } from '../core/html.js';
 import { poll } from '../core/poll.js';
 import { Slot, unconfirmed } from '../core/remote.js';
+import { isReserved, RESERVED } from '../core/reserved.js';
 import { connection, grantedPrefixes, identity, may, mayUseKey } from '../core/session.js';
 import { icon } from '../parts/icons.js';
 import { banner, errorBanner } from '../parts/states.js';
@@ -15,10 +16,14 @@ import { drafts } from './drafts.js';
 import { Editor, newDraft } from './editor.js';
 import { Instances } from './instances.js';
 import { Listing } from './listing.js';
+import { Pushes } from './pushes.js';
 import { MAX_SHORT_KEY_BYTES } from './store.js';
 import { Watch } from './watch.js';
 
 const UNWATCHED_EVERY_MS = 2000;
+const RESERVED_NOTE = html`
+    <p class="hint reserved">The prefix <span class="mono">${RESERVED}</span> is reserved for the records of pushes,
+        their proposals and the reports of applications, so the console offers no changes here.</p>`;
 
 /** @typedef {import('./address.js').Address} Address */
 
@@ -47,6 +52,8 @@ class KeysPage {
     #newKey;
     /** @type {Slot<Instances>} */
     #instances;
+    /** @type {Slot<Pushes>} */
+    #pushes;
     /** @type {Slot<Watch>} */
     #watch;
     #root;
@@ -65,6 +72,7 @@ class KeysPage {
         this.#detail = new Slot(scope);
         this.#newKey = new Slot(scope);
         this.#instances = new Slot(scope);
+        this.#pushes = new Slot(scope);
         this.#watch = new Slot(scope);
         connection.onChange(scope.draw, signal);
         unconfirmed.onChange(scope.draw, signal);
@@ -126,7 +134,7 @@ class KeysPage {
         const typed = fromText(search ?? '');
         const range = typed ? { prefix: typed.startsWith(folder) ? typed : folder + typed }
             : { prefix: folder, separator: '/' };
-        const creating = view === 'new' && !key;
+        const creating = view === 'new' && !key && !isReserved(folder);
         const watched = this.#paused ? undefined : [folder, range.prefix, key]
             .map((prefix) => prefix?.slice(0, MAX_SHORT_KEY_BYTES))
             .find((prefix) => prefix !== undefined && may('read', toArray(prefix)));
@@ -139,7 +147,9 @@ class KeysPage {
         this.#listing.show([range, principal, may('read', toArray(range.prefix))], (scope) => new Listing(range, scope));
         this.#detail.show([key, principal, key && mayUseKey('read', toArray(key))], (scope) => key ? new Detail(key, scope, host) : undefined);
         this.#instances.show([key ?? folder, !key, identity.value, creating], (scope) =>
-            creating ? undefined : new Instances(key ?? folder, key ? 'key' : 'folder', scope, () => this.#paused));
+            creating ? undefined : new Instances(key ?? folder, scope, () => this.#paused));
+        this.#pushes.show([folder, !key, identity.value, creating], (scope) =>
+            key || creating ? undefined : new Pushes(folder, scope, () => this.#paused));
         this.#watch.show([watched, principal], ({ signal }) => watched === undefined ? undefined : new Watch(watched, host.changed, signal));
         this.#newKey.show([creating, principal], (scope) => !creating ? undefined : new Editor(drafts.get('') ?? newDraft(folder), scope, {
             refused: host.changed,
@@ -156,13 +166,16 @@ class KeysPage {
         this.#updateParts();
         const address = this.#address;
         const { folder, search } = address;
+        const reserved = isReserved(address.key ?? folder) || isReserved(folder);
         const refusal = this.#watch.content?.refusal;
         render(html`
             <div class="page-header">
                 <h1>Keys</h1>
                 <div class="row">
                     ${may('read') ? this.#liveControl() : nothing}
-                    ${may('write') ? html`<a class="button primary" href=${link({ folder, search, view: 'new' })}>${icon('plus')}New key</a>` : nothing}
+                    ${may('write') && !reserved ? html`
+                        <a class="button primary" href=${link({ folder, search, view: 'new' })}
+                            >${icon('plus')}New key</a>` : nothing}
                 </div>
             </div>
             ${unconfirmedBanner()}
@@ -170,6 +183,7 @@ class KeysPage {
             ${refusal ? errorBanner('Changes cannot be followed live', refusal) : nothing}
             ${this.#otherDrafts()}
             ${breadcrumbs(folder)}
+            ${reserved ? RESERVED_NOTE : nothing}
             <div class="panes ${this.#detail.content ?? this.#newKey.content ? 'open' : ''}">
                 <section class="card listing" aria-label="Keys" tabindex="-1">
                     <div class="search">
@@ -188,7 +202,8 @@ class KeysPage {
         const editor = this.#newKey.content;
         if (!editor) {
             return this.#detail.content?.view(this.#address)
-                ?? html`${this.#instances.content?.view()}${recentChanges(this.#watch.content, this.#address)}`;
+                ?? html`${this.#instances.content?.view()}${this.#pushes.content?.view()}${
+                    recentChanges(this.#watch.content, this.#address)}`;
         }
         return html`
             <div class="card-header"><h2>New key</h2>${closeLink(this.#address)}</div>

@@ -1,6 +1,10 @@
-// What running applications report beside a folder. The states are those of kvctl instances; a test compares the two.
+// What running applications report about a folder. The states and commits are those of kvctl instances; a test compares
+// the two.
 import { fromJson, fromText, toBase64Url } from '../core/bytes.js';
 import { read } from '../core/remote.js';
+import { reservedPrefix, unescaped } from '../core/reserved.js';
+import { jsonOf, textOf, wholeOf } from './folder-keys.js';
+import { readPushes } from './push-records.js';
 
 const PER_READ = 1000;
 const MAX_FILES = 10_000;
@@ -11,7 +15,10 @@ const MAX_FILES = 10_000;
 
 /**
  * @typedef {object} Report
+ * @property {Bytes} key of the report
+ * @property {Bytes} folder
  * @property {Bytes} name
+ * @property {Bytes} principal the node has checked it, unlike the rest. Empty without authentication
  * @property {string} profiles
  * @property {number} revision
  * @property {number} refused
@@ -19,29 +26,31 @@ const MAX_FILES = 10_000;
  * @property {Bytes[]} reads keys, and prefixes that end with a slash
  * @property {string[]} restart some of the properties that take effect only after a restart
  * @property {number} restartCount
+ * @property {boolean} counted without the count, a report does not show that all values are in use
  * @property {boolean} starting
  */
 
-/** @typedef {Report & {state: InstanceState}} Instance */
-
-/** @param {Bytes} folder */
-export function reportsPrefix(folder) {
-    return `${folder.slice(0, -1)}.canvass/instances/`;
-}
+/** @typedef {Report & {state: InstanceState, commit: string}} Instance */
 
 /**
  * @param {Bytes} folder
- * @param {{withFiles: boolean, signal: AbortSignal}} options without the files, it is not known who is behind
+ * @param {AbortSignal} signal
  * @returns {Promise<{instances: Instance[], more: boolean}>}
  */
-export async function readInstances(folder, { withFiles, signal }) {
-    const prefix = reportsPrefix(folder);
+export async function readInstances(folder, signal) {
+    const query = { prefix64: toBase64Url(reservedPrefix(folder, 'instances')), limit: PER_READ };
     /** @type {import('./store.js').Items} */
-    const { items, more } = await read('v1/kv', { prefix64: toBase64Url(prefix), limit: PER_READ }, signal);
+    const { items, more } = await read('v1/kv', query, signal);
     const reports = items.filter(({ lease }) => lease)
-        .map((item) => parse(fromJson(item.key, item.key64).slice(prefix.length), item.value, folder));
-    const files = withFiles && reports.length > 0 ? await readFiles(folder, signal) : undefined;
-    return { instances: reports.map((report) => ({ ...report, state: stateOf(report, files) })), more };
+        .map((item) => parse(fromJson(item.key, item.key64), item.value, folder));
+    // In this order, a push between the two reads makes an instance behind, and does not give it the new commit.
+    const pushes = reports.length > 0 ? await readPushes(folder, signal) : [];
+    const files = reports.length > 0 ? await readFiles(folder, signal) : undefined;
+    const instances = reports.map((report) => {
+        const state = stateOf(report, files);
+        return { ...report, state, commit: files ? commitOf(report, state, files, pushes) : '' };
+    });
+    return { instances, more };
 }
 
 /**
@@ -50,6 +59,14 @@ export async function readInstances(folder, { withFiles, signal }) {
  */
 export function reads(report, key) {
     return report.reads.some((place) => place.endsWith('/') ? key.startsWith(place) : key === place);
+}
+
+/**
+ * @param {Report} report
+ * @param {Bytes} prefix
+ */
+export function readsUnder(report, prefix) {
+    return reads(report, prefix) || report.reads.some((place) => place.startsWith(prefix));
 }
 
 /**
@@ -65,7 +82,29 @@ function stateOf(report, files) {
     if (!report.revision || files?.some(({ key, revision }) => revision > report.revision && reads(report, key))) {
         return 'behind';
     }
-    return report.problem ? 'stale' : !files ? 'unknown' : report.restartCount > 0 ? 'needs a restart' : 'current';
+    if (!files || !report.counted) {
+        return 'unknown';
+    }
+    return report.problem ? 'stale' : report.restartCount > 0 ? 'needs a restart' : 'current';
+}
+
+/**
+ * @param {Report} report
+ * @param {InstanceState} state
+ * @param {File[]} files
+ * @param {import('./push-records.js').Push[]} pushes newest first
+ * @returns {string} empty if the last push that the instance has reached had no commit
+ */
+function commitOf(report, state, files, pushes) {
+    // An instance hears only of the files that it reads, so a current one also has the later pushes.
+    const reached = ['current', 'needs a restart', 'stale'].includes(state) ? Infinity : report.revision;
+    const push = pushes.find(({ revision }) => revision <= reached);
+    if (!push?.commit) {
+        return '';
+    }
+    const edited = files
+        .some(({ key, revision }) => revision > push.revision && revision <= reached && reads(report, key));
+    return push.commit.label + (edited ? ' (edited since)' : '');
 }
 
 /**
@@ -93,44 +132,31 @@ async function readFiles(folder, signal) {
 }
 
 /**
- * Any application may have written the report, so no field's type is certain.
- *
- * @param {Bytes} name
+ * @param {Bytes} key
  * @param {string | undefined} value
  * @param {Bytes} folder
  * @returns {Report}
  */
-function parse(name, value, folder) {
-    const json = jsonOf(value) ?? { problem: 'The console cannot read this report' };
-    const texts = (/** @type {unknown} */ list) => Array.isArray(list) ? list.filter(isText) : [];
-    const whole = (/** @type {unknown} */ number) => Number.isInteger(number) ? Number(number) : 0;
+function parse(key, value, folder) {
+    const json = jsonOf(value, 1) ?? { problem: 'The console cannot read this report' };
+    const texts = (/** @type {unknown} */ list) =>
+        Array.isArray(list) ? list.filter((one) => typeof one === 'string') : [];
+    const path = key.slice(reservedPrefix(folder, 'instances').length);
+    const slash = path.indexOf('/');
+    const principal = path.slice(0, Math.max(0, slash));
     return {
-        name,
+        key,
+        folder,
+        name: path.slice(slash + 1),
+        principal: principal === '-' ? '' : unescaped(principal),
         profiles: texts(json.profiles).join(),
-        revision: whole(json.revision),
-        refused: whole(json.refusedRevision),
-        problem: isText(json.problem) ? json.problem : '',
+        revision: wholeOf(json.revision),
+        refused: wholeOf(json.refusedRevision),
+        problem: textOf(json.problem),
         reads: json.format ? texts(json.starting ? json.willRead : json.reads).map(fromText) : [folder],
         restart: texts(json.restart),
-        restartCount: whole(json.restartCount),
+        restartCount: wholeOf(json.restartCount),
+        counted: 'restartCount' in json,
         starting: json.starting === true,
     };
-}
-
-/** @param {unknown} value */
-function isText(value) {
-    return typeof value === 'string';
-}
-
-/**
- * @param {string | undefined} value
- * @returns {Record<string, unknown> | undefined} nothing for an unknown format
- */
-function jsonOf(value) {
-    try {
-        const json = JSON.parse(value ?? '');
-        return json.format === 1 ? json : undefined;
-    } catch {
-        return undefined;
-    }
 }
