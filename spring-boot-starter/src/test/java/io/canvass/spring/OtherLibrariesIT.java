@@ -1,15 +1,19 @@
 package io.canvass.spring;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
-import java.util.stream.Stream;
+import static io.canvass.spring.OtherProject.BOOT;
+import static io.canvass.spring.OtherProject.CLOUD;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.canvass.spring.OtherProject.Running;
 import io.canvass.spring.trials.Relay;
 import io.canvass.test.CanvassServer;
 import io.canvass.test.CanvassTest;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -19,11 +23,6 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringBootVersion;
-
-import static io.canvass.spring.OtherProject.BOOT;
-import static io.canvass.spring.OtherProject.CLOUD;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 /** The starter with the real Eureka, Hikari and Gateway, and on the oldest and the newest Spring Boot. */
 @CanvassTest
@@ -209,6 +208,19 @@ class OtherLibrariesIT {
                 each.awaitAt("/actuator/metrics/canvass.config.stale", "\"value\":1.0");
                 assertThat(each.get("/limit")).endsWith("\n2");
             }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("supported")
+    void aTrialStartGivesItsVerdict(String boot) throws Exception {
+        Path config = Files.createDirectories(files.resolve("config"));
+        String[] settings = folder.settings("canvass.trial=" + config + "=" + folder.prefix);
+        try (var project = new OtherProject(files, boot, BOOT + "web")) {
+            Files.writeString(config.resolve("shop.yml"), "shop.limit: 1");
+            assertThat(project.start("Shop", settings).log()).contains("The trial start passed.");
+            Files.writeString(config.resolve("shop.yml"), "shop.limit: 7o");
+            assertThat(project.start("Shop", settings).log()).contains("The trial start failed.", "bind shop.limit");
         }
     }
 

@@ -178,7 +178,7 @@ class TrialStartIT {
     @CsvSource(delimiter = '|', textBlock = """
             shop.limit: 7o                    | block                      | Cannot bind shop.limit
             shop.limit: 6                     | parent                     | The limit is not 5
-            shop: [                           |                            | canvass:app/config/shop.yml
+            shop: [${team}                    | --team=shop                | canvass:app/config/shop.yml
             spring.config.import: .hidden.yml |                            | .hidden.yml
             {shop.limit: 5, act: exit}        |                            | ended before it was ready
             {shop.limit: 5, act: late}        |                            | The warm-up fails

@@ -70,21 +70,27 @@ final class TrialFailure {
                 Origin origin = Origin.from(property);
                 lines.add("Cannot bind " + (property == null ? binding.getName() : property.getName())
                         + (origin == null ? "" : " (" + origin + ")"));
-            } else if (secrets.stream().anyMatch(squeeze(message)::contains)
-                    || decrypted.stream().anyMatch(quotes -> quotes.test(message))) {
+            } else if (quotesSecret(folders.withoutKeys(message), secrets)) {
                 lines.add(cause.getClass().getSimpleName() + ", whose message may quote a secret");
             } else {
-                lines.add(cause.getClass().getSimpleName() + ": " + StringUtils.truncate(message, MAX_CHARS));
+                lines.add(cause.getClass().getSimpleName() + (message.isEmpty() ? "" : ": ")
+                        + StringUtils.truncate(message, MAX_CHARS));
             }
         }
         return lines;
+    }
+
+    private boolean quotesSecret(String message, List<String> secrets) {
+        return secrets.stream().anyMatch(squeeze(message)::contains)
+                || decrypted.stream().anyMatch(quotes -> quotes.test(message));
     }
 
     /** The values that are mounted, have a sensitive name, or fill a placeholder of the files. */
     private List<String> secrets() {
         Set<String> placeholders = folders.contents().stream()
                 .flatMap(file -> PLACEHOLDER.matcher(new String(file, StandardCharsets.UTF_8)).results())
-                .map(match -> letters(match.group())).collect(Collectors.toSet());
+                .map(match -> letters(match.group())).filter(name -> !name.equals("springapplicationname"))
+                .collect(Collectors.toSet());
         List<String> values = new ArrayList<>();
         environments.stream().flatMap(environment -> environment.getPropertySources().stream()).forEach(source -> {
             // Spring Cloud keeps what it has decrypted in a source of this name.

@@ -117,6 +117,11 @@ final class TrialFolders {
         return read.values();
     }
 
+    /** The verdict names the files anyway, and a name may match a placeholder's value, such as a profile. */
+    String withoutKeys(String message) {
+        return read.keySet().stream().reduce(message, (text, key) -> text.replace(key, ""));
+    }
+
     /** A sentence for each folder of which no file was read. */
     List<String> unreadFolders() {
         return folders.entrySet().stream()
