@@ -1,19 +1,5 @@
 package io.canvass.spring;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
-
-import io.canvass.client.CanvassClient;
-import io.canvass.client.Entry;
-import io.canvass.client.Transaction;
-import io.canvass.client.WriteOption;
-import io.canvass.spring.config.LiveProperties;
-import io.canvass.spring.internal.BackgroundTasks;
-import io.canvass.spring.internal.ConfigStatus;
-import io.canvass.test.CanvassServer;
-import io.canvass.test.CanvassTest;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -32,6 +18,16 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+
+import io.canvass.client.CanvassClient;
+import io.canvass.client.Entry;
+import io.canvass.client.Transaction;
+import io.canvass.client.WriteOption;
+import io.canvass.spring.config.LiveProperties;
+import io.canvass.spring.internal.BackgroundTasks;
+import io.canvass.spring.internal.ConfigStatus;
+import io.canvass.test.CanvassServer;
+import io.canvass.test.CanvassTest;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -65,6 +61,11 @@ import org.springframework.security.crypto.encrypt.Encryptors;
 import org.springframework.util.Assert;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 /** What an instance reports, and how it answers a proposal. */
 @CanvassTest

@@ -1,19 +1,15 @@
 package io.canvass.spring;
 
-import static io.canvass.spring.OtherProject.BOOT;
-import static io.canvass.spring.OtherProject.CLOUD;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-
-import io.canvass.spring.OtherProject.Running;
-import io.canvass.spring.trials.Relay;
-import io.canvass.test.CanvassServer;
-import io.canvass.test.CanvassTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+
+import io.canvass.spring.OtherProject.Running;
+import io.canvass.spring.trials.Relay;
+import io.canvass.test.CanvassServer;
+import io.canvass.test.CanvassTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -23,6 +19,11 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringBootVersion;
+
+import static io.canvass.spring.OtherProject.BOOT;
+import static io.canvass.spring.OtherProject.CLOUD;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /** The starter with the real Eureka, Hikari and Gateway, and on the oldest and the newest Spring Boot. */
 @CanvassTest

@@ -1,8 +1,5 @@
 package io.canvass.test;
 
-import io.canvass.client.CanvassClient;
-import io.canvass.client.Entry;
-import io.canvass.client.Transaction;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,6 +10,10 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+
+import io.canvass.client.CanvassClient;
+import io.canvass.client.Entry;
+import io.canvass.client.Transaction;
 import org.junit.jupiter.api.extension.ConditionEvaluationResult;
 import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtensionContext;

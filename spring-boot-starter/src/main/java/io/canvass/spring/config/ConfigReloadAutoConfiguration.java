@@ -1,5 +1,8 @@
 package io.canvass.spring.config;
 
+import java.util.List;
+import java.util.Optional;
+
 import io.canvass.client.CanvassClient;
 import io.canvass.spring.CanvassAutoConfiguration;
 import io.canvass.spring.CanvassConnectionDetails;
@@ -9,8 +12,6 @@ import io.canvass.spring.internal.ConditionalOnCanvassEnabled;
 import io.canvass.spring.internal.TrialStart;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import java.util.List;
-import java.util.Optional;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;

@@ -1,15 +1,5 @@
 package io.canvass.spring.config;
 
-import io.canvass.client.CanvassClient;
-import io.canvass.client.CanvassException;
-import io.canvass.client.Entry;
-import io.canvass.client.KeyRange;
-import io.canvass.client.ReadOption;
-import io.canvass.client.RevisionCompactedException;
-import io.canvass.client.UnavailableException;
-import io.canvass.spring.CanvassProperties;
-import io.canvass.spring.config.Imports.Provenance;
-import io.canvass.spring.internal.TrialStart;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -20,6 +10,17 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+
+import io.canvass.client.CanvassClient;
+import io.canvass.client.CanvassException;
+import io.canvass.client.Entry;
+import io.canvass.client.KeyRange;
+import io.canvass.client.ReadOption;
+import io.canvass.client.RevisionCompactedException;
+import io.canvass.client.UnavailableException;
+import io.canvass.spring.CanvassProperties;
+import io.canvass.spring.config.Imports.Provenance;
+import io.canvass.spring.internal.TrialStart;
 import org.apache.commons.logging.Log;
 import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.properties.bind.Binder;

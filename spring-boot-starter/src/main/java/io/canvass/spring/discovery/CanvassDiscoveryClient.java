@@ -1,11 +1,5 @@
 package io.canvass.spring.discovery;
 
-import io.canvass.client.CanvassClient;
-import io.canvass.client.CanvassException;
-import io.canvass.client.Change;
-import io.canvass.client.KeyRange;
-import io.canvass.client.PrefixCache;
-import io.canvass.spring.internal.TrialStart;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +10,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
+
+import io.canvass.client.CanvassClient;
+import io.canvass.client.CanvassException;
+import io.canvass.client.Change;
+import io.canvass.client.KeyRange;
+import io.canvass.client.PrefixCache;
+import io.canvass.spring.internal.TrialStart;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,5 @@
 package io.canvass.spring.discovery;
 
-import io.canvass.client.CanvassClient;
-import io.canvass.client.CanvassException;
-import io.canvass.client.RegisteredKey;
-import io.canvass.client.UnavailableException;
-import io.canvass.spring.internal.TrialStart;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -12,6 +7,12 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+
+import io.canvass.client.CanvassClient;
+import io.canvass.client.CanvassException;
+import io.canvass.client.RegisteredKey;
+import io.canvass.client.UnavailableException;
+import io.canvass.spring.internal.TrialStart;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;

@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+
 import org.springframework.util.Assert;
 
 /** The keys that {@code kvctl push --prune} would make of some folders, and which of them were read. Thread-safe. */

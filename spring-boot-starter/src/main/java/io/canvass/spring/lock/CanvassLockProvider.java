@@ -1,12 +1,5 @@
 package io.canvass.spring.lock;
 
-import io.canvass.client.CanvassClient;
-import io.canvass.client.CanvassException;
-import io.canvass.client.Entry;
-import io.canvass.client.HeldLock;
-import io.canvass.client.PreconditionFailedException;
-import io.canvass.client.WriteOption;
-import io.canvass.spring.internal.TrialStart;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Collections;
@@ -14,6 +7,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletionException;
+
+import io.canvass.client.CanvassClient;
+import io.canvass.client.CanvassException;
+import io.canvass.client.Entry;
+import io.canvass.client.HeldLock;
+import io.canvass.client.PreconditionFailedException;
+import io.canvass.client.WriteOption;
+import io.canvass.spring.internal.TrialStart;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;

@@ -1,15 +1,16 @@
 package io.canvass.spring.manual;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import java.util.List;
 
 import io.canvass.client.CanvassClient;
 import io.canvass.client.Entry;
 import io.canvass.test.CanvassServer;
 import io.canvass.test.CanvassTest;
-import java.util.List;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** JUnit runs the tests of a class before its nested classes. */
 @CanvassTest(push = "src/test/config=pushed")
