@@ -1,10 +1,5 @@
 package io.canvass.spring;
 
-import io.canvass.client.Auth;
-import io.canvass.client.CanvassClient;
-import io.canvass.client.DeniedException;
-import io.canvass.spring.internal.ConfigStatus;
-import io.canvass.spring.internal.ElectionStatus;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,6 +11,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+
+import io.canvass.client.Auth;
+import io.canvass.client.CanvassClient;
+import io.canvass.client.DeniedException;
+import io.canvass.spring.internal.ConfigStatus;
+import io.canvass.spring.internal.ElectionStatus;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.util.Assert;

@@ -1,8 +1,5 @@
 package io.canvass.kv.aot;
 
-import io.canvass.client.CanvassClient;
-import io.canvass.client.RegisteredKey;
-import io.canvass.client.Watch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,6 +7,10 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+
+import io.canvass.client.CanvassClient;
+import io.canvass.client.RegisteredKey;
+import io.canvass.client.Watch;
 import org.springframework.boot.ssl.SslBundle;
 
 /**

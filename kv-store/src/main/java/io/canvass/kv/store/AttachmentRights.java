@@ -1,5 +1,10 @@
 package io.canvass.kv.store;
 
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
 import io.canvass.kv.store.model.AuthState;
 import io.canvass.kv.store.model.FolderKeys;
 import io.canvass.kv.store.model.KeySpan;
@@ -9,10 +14,6 @@ import io.canvass.kv.store.model.RequiredPermission;
 import io.canvass.kv.store.model.Right;
 import io.canvass.kv.store.model.Role;
 import io.canvass.raft.core.Bytes;
-import java.nio.ByteBuffer;
-import java.util.Arrays;
-import java.util.List;
-import java.util.Optional;
 
 /**
  * Checks that a principal may delete everything that is attached to a lease. One seek skips all attachments under one

@@ -1,5 +1,14 @@
 package io.canvass.kv.store;
 
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
 import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.kv.store.model.AuthState;
 import io.canvass.kv.store.model.Branches;
@@ -21,14 +30,6 @@ import io.canvass.proto.kv.v1.Result;
 import io.canvass.proto.kv.v1.RolePut;
 import io.canvass.proto.kv.v1.TokenRotate;
 import io.canvass.raft.core.Bytes;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.rocksdb.RocksDBException;
 
 /**

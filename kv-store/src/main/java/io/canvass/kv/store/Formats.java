@@ -1,5 +1,7 @@
 package io.canvass.kv.store;
 
+import java.util.stream.Stream;
+
 import io.canvass.kv.store.model.AuthValidity;
 import io.canvass.kv.store.model.ClockRaise;
 import io.canvass.kv.store.model.Commands;
@@ -13,7 +15,6 @@ import io.canvass.proto.kv.v1.Operation;
 import io.canvass.proto.kv.v1.Put;
 import io.canvass.proto.kv.v1.RolePut;
 import io.canvass.proto.kv.v1.Txn;
-import java.util.stream.Stream;
 
 /**
  * What each format of the state store and each protocol version means.

@@ -1,7 +1,8 @@
 package io.canvass.kv.store;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
@@ -46,10 +47,10 @@ import io.canvass.proto.kv.v1.TokenRotate;
 import io.canvass.proto.kv.v1.Txn;
 import io.canvass.proto.kv.v1.WriteTag;
 import io.canvass.raft.core.Bytes;
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 class FormatsTest {
     @Test

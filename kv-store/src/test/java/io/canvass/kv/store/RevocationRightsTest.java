@@ -1,15 +1,5 @@
 package io.canvass.kv.store;
 
-import static io.canvass.kv.store.KeyedCommands.by;
-import static io.canvass.kv.store.KeyedCommands.checkingRights;
-import static io.canvass.kv.store.KeyedCommands.keyed;
-import static io.canvass.kv.store.KeyedCommands.principal;
-import static io.canvass.kv.store.KeyedCommands.right;
-import static io.canvass.kv.store.KeyedCommands.role;
-import static io.canvass.kv.store.TestLog.applyAll;
-import static io.canvass.kv.store.TestLog.putWithLease;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.canvass.kv.store.model.FolderKeys;
 import io.canvass.kv.store.model.Right;
 import io.canvass.proto.kv.v1.Command;
@@ -19,6 +9,16 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import static io.canvass.kv.store.KeyedCommands.by;
+import static io.canvass.kv.store.KeyedCommands.checkingRights;
+import static io.canvass.kv.store.KeyedCommands.keyed;
+import static io.canvass.kv.store.KeyedCommands.principal;
+import static io.canvass.kv.store.KeyedCommands.right;
+import static io.canvass.kv.store.KeyedCommands.role;
+import static io.canvass.kv.store.TestLog.applyAll;
+import static io.canvass.kv.store.TestLog.putWithLease;
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** The rights to a revoked lease's keys and locks are checked in log order. */
 class RevocationRightsTest extends StoreTest {

@@ -1,6 +1,13 @@
 package io.canvass.kv.tools;
 
-import static java.util.Map.entry;
+import java.io.PrintWriter;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
 
 import io.canvass.kv.tools.auth.IdentityCommand;
 import io.canvass.kv.tools.auth.LoginCommand;
@@ -36,14 +43,6 @@ import io.canvass.kv.tools.rollout.PeerSecretCommand;
 import io.canvass.kv.tools.rollout.PreflightCommand;
 import io.canvass.kv.tools.setup.check.CheckSettingsCommand;
 import io.canvass.kv.tools.setup.init.InitCommand;
-import java.io.PrintWriter;
-import java.nio.file.InvalidPathException;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingSystem;
@@ -51,6 +50,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.TypeConversionException;
+
+import static java.util.Map.entry;
 
 /** The root command. Register new subcommands here. */
 @Command(

@@ -1,8 +1,5 @@
 package io.canvass.spring.config;
 
-import io.canvass.client.CanvassClient;
-import io.canvass.client.Entry;
-import io.canvass.client.UnavailableException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +7,10 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+
+import io.canvass.client.CanvassClient;
+import io.canvass.client.Entry;
+import io.canvass.client.UnavailableException;
 
 /**
  * Answers the proposals of {@code kvctl push --ask}. An answer names files, properties and kinds of errors, but never a

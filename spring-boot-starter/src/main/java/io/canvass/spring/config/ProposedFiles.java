@@ -1,9 +1,5 @@
 package io.canvass.spring.config;
 
-import io.canvass.client.CanvassClient;
-import io.canvass.client.Entry;
-import io.canvass.client.KeyRange;
-import io.canvass.client.ReadOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -11,6 +7,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+
+import io.canvass.client.CanvassClient;
+import io.canvass.client.Entry;
+import io.canvass.client.KeyRange;
+import io.canvass.client.ReadOption;
 
 /** The files of one proposal that this application imports. Its token may read no others. */
 final class ProposedFiles {

@@ -1,5 +1,16 @@
 package io.canvass.kv.node.security;
 
+import java.security.MessageDigest;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
 import io.canvass.kv.node.config.KvProperties;
 import io.canvass.kv.node.security.DeniedException.Why;
 import io.canvass.kv.store.model.AuthState;
@@ -13,16 +24,6 @@ import io.canvass.proto.kv.v1.Authority;
 import io.canvass.proto.kv.v1.Authorship;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.raft.core.Bytes;
-import java.security.MessageDigest;
-import java.security.cert.X509Certificate;
-import java.util.List;
-import java.util.Optional;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 /**
  * Authenticates and authorizes all requests, using the roles and principals that this node has applied. A decision is

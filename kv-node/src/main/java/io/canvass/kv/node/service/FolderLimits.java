@@ -1,10 +1,11 @@
 package io.canvass.kv.node.service;
 
+import java.util.Optional;
+
 import com.google.protobuf.ByteString;
 import io.canvass.kv.store.model.FolderKeys;
 import io.canvass.proto.kv.v1.Put;
 import io.canvass.raft.core.Bytes;
-import java.util.Optional;
 
 /** The limits of the reserved prefix. Its copies of secrets must end, and its readers load all reports and records. */
 final class FolderLimits {

@@ -1,5 +1,9 @@
 package io.canvass.kv.node.service;
 
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
 import com.google.protobuf.ByteString;
 import io.canvass.kv.node.config.KvProperties;
 import io.canvass.kv.store.model.Comparisons;
@@ -11,9 +15,6 @@ import io.canvass.proto.kv.v1.KeyRange;
 import io.canvass.proto.kv.v1.Operation;
 import io.canvass.proto.kv.v1.Txn;
 import io.canvass.raft.core.Bytes;
-import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Refuses unconditional writes to the prefixes that the operator has protected. Thread-safe. */
 final class ProtectedPrefixes {

@@ -1,5 +1,11 @@
 package io.canvass.kv.node.service;
 
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+
 import com.google.protobuf.ByteString;
 import io.canvass.kv.node.config.KvProperties;
 import io.canvass.kv.node.replication.Replication;
@@ -25,11 +31,6 @@ import io.canvass.proto.kv.v1.LockRelease;
 import io.canvass.proto.kv.v1.Refused;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.proto.kv.v1.Txn;
-import java.time.Duration;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The only way for an API to change the store. Every command passes the limits, the protected prefixes, the caller's rights

@@ -1,12 +1,13 @@
 package io.canvass.kv.store.model;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
-import io.canvass.raft.core.Bytes;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+
+import io.canvass.raft.core.Bytes;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 /**
  * The reserved prefix, which has what {@code kvctl push} and the Spring Boot starter store about each folder of files.

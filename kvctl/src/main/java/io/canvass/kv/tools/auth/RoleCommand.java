@@ -1,5 +1,10 @@
 package io.canvass.kv.tools.auth;
 
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
 import io.canvass.kv.tools.cli.ApiJson;
 import io.canvass.kv.tools.cli.ClusterClient;
 import io.canvass.kv.tools.cli.ClusterOptions;
@@ -8,10 +13,6 @@ import io.canvass.kv.tools.cli.Listing;
 import io.canvass.kv.tools.cli.Output;
 import io.canvass.kv.tools.cli.Session;
 import io.canvass.kv.tools.cli.ToolException;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;

@@ -1,14 +1,5 @@
 package io.canvass.kv.tools.keys.folder;
 
-import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.canvass.kv.CanvassApplication;
-import io.canvass.kv.api.LocalStore;
-import io.canvass.kv.api.TestServer;
-import io.canvass.kv.store.model.FolderKeys;
-import io.canvass.kv.tools.Kvctl;
-import io.canvass.raft.core.Bytes;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -19,10 +10,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+
+import io.canvass.kv.CanvassApplication;
+import io.canvass.kv.api.LocalStore;
+import io.canvass.kv.api.TestServer;
+import io.canvass.kv.store.model.FolderKeys;
+import io.canvass.kv.tools.Kvctl;
+import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** Runs kvctl against the real API, with the default limits and a prefix that needs conditions. */
 abstract class FolderCommands {

@@ -1,8 +1,13 @@
 package io.canvass.kv.tools.keys.folder;
 
-import static io.canvass.kv.tools.cli.ExitStatus.REFUSED;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 import io.canvass.client.CanvassClient;
 import io.canvass.client.DeniedException;
@@ -13,19 +18,15 @@ import io.canvass.kv.store.model.FolderKeys;
 import io.canvass.kv.tools.SecuredNode;
 import io.canvass.kv.tools.cli.ClusterOptions;
 import io.canvass.kv.tools.cli.ExitStatus;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
+
+import static io.canvass.kv.tools.cli.ExitStatus.REFUSED;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The rights to the reserved prefix follow the rights to the files. */
 class FolderRightsTest extends SecuredNode {

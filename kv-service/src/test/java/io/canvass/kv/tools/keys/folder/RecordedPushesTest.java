@@ -1,17 +1,5 @@
 package io.canvass.kv.tools.keys.folder;
 
-import static io.canvass.kv.tools.cli.ExitStatus.DONE;
-import static io.canvass.kv.tools.cli.ExitStatus.REFUSED;
-import static io.canvass.kv.tools.cli.ExitStatus.USAGE;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.canvass.client.CanvassClient;
-import io.canvass.client.Condition;
-import io.canvass.client.Transaction;
-import io.canvass.client.WriteOption;
-import io.canvass.kv.store.model.FolderKeys;
-import io.canvass.kv.tools.cli.ApiJson;
-import io.canvass.raft.core.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -21,11 +9,24 @@ import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+
+import io.canvass.client.CanvassClient;
+import io.canvass.client.Condition;
+import io.canvass.client.Transaction;
+import io.canvass.client.WriteOption;
+import io.canvass.kv.store.model.FolderKeys;
+import io.canvass.kv.tools.cli.ApiJson;
+import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.node.ObjectNode;
+
+import static io.canvass.kv.tools.cli.ExitStatus.DONE;
+import static io.canvass.kv.tools.cli.ExitStatus.REFUSED;
+import static io.canvass.kv.tools.cli.ExitStatus.USAGE;
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** The records of pushes, and the undo that returns to them. */
 @Tag("gate")

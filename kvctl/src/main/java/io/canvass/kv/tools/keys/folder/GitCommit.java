@@ -1,7 +1,5 @@
 package io.canvass.kv.tools.keys.folder;
 
-import io.canvass.client.Entry;
-import io.canvass.kv.tools.cli.ApiJson;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -11,6 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+
+import io.canvass.client.Entry;
+import io.canvass.kv.tools.cli.ApiJson;
 import org.eclipse.jgit.dircache.DirCacheEntry;
 import org.eclipse.jgit.lib.FileMode;
 import org.eclipse.jgit.revwalk.RevCommit;

@@ -1,5 +1,12 @@
 package io.canvass.kv.tools.keys.folder;
 
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+
 import io.canvass.client.CanvassClient;
 import io.canvass.client.CanvassException;
 import io.canvass.kv.tools.cli.ApiJson;
@@ -10,12 +17,6 @@ import io.canvass.kv.tools.cli.JsonOutput;
 import io.canvass.kv.tools.cli.Output;
 import io.canvass.kv.tools.cli.Printable;
 import io.canvass.kv.tools.cli.Table;
-import java.io.PrintWriter;
-import java.util.List;
-import java.util.Locale;
-import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;

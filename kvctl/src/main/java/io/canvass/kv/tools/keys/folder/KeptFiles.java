@@ -1,14 +1,5 @@
 package io.canvass.kv.tools.keys.folder;
 
-import io.canvass.client.CanvassClient;
-import io.canvass.client.Condition;
-import io.canvass.client.Entry;
-import io.canvass.client.KeyRange;
-import io.canvass.client.ReadOption;
-import io.canvass.client.Transaction;
-import io.canvass.kv.store.model.FolderKeys;
-import io.canvass.kv.tools.cli.ApiJson;
-import io.canvass.raft.core.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -31,6 +22,16 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
+
+import io.canvass.client.CanvassClient;
+import io.canvass.client.Condition;
+import io.canvass.client.Entry;
+import io.canvass.client.KeyRange;
+import io.canvass.client.ReadOption;
+import io.canvass.client.Transaction;
+import io.canvass.kv.store.model.FolderKeys;
+import io.canvass.kv.tools.cli.ApiJson;
+import io.canvass.raft.core.Bytes;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 

@@ -1,5 +1,17 @@
 package io.canvass.kv.tools.keys.folder;
 
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+
 import io.canvass.client.AuthoredVersion;
 import io.canvass.client.CanvassClient;
 import io.canvass.client.CanvassException;
@@ -21,17 +33,6 @@ import io.canvass.kv.tools.cli.ToolException;
 import io.canvass.kv.tools.keys.folder.PushPlan.Action;
 import io.canvass.kv.tools.keys.folder.PushPlan.Change;
 import io.canvass.raft.core.Bytes;
-import java.io.PrintWriter;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import org.springframework.util.PatternMatchUtils;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,5 +1,17 @@
 package io.canvass.kv.tools.keys.folder;
 
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
 import io.canvass.client.CanvassClient;
 import io.canvass.client.CanvassException;
 import io.canvass.client.Condition;
@@ -15,17 +27,6 @@ import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.tools.cli.Printable;
 import io.canvass.kv.tools.cli.ToolException;
 import io.canvass.raft.core.Bytes;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
 
 /**
  * The differences between a folder and a prefix, and the transaction that removes them.

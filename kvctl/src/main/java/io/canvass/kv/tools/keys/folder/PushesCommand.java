@@ -1,5 +1,12 @@
 package io.canvass.kv.tools.keys.folder;
 
+import java.io.PrintWriter;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+
 import io.canvass.client.AuthoredVersion;
 import io.canvass.client.CanvassClient;
 import io.canvass.client.CanvassException;
@@ -12,12 +19,6 @@ import io.canvass.kv.tools.cli.JsonOutput;
 import io.canvass.kv.tools.cli.Output;
 import io.canvass.kv.tools.cli.Printable;
 import io.canvass.kv.tools.cli.Table;
-import java.io.PrintWriter;
-import java.time.Instant;
-import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.Callable;
-import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;

@@ -1,9 +1,10 @@
 package io.canvass.kv.tools.keys.folder;
 
+import java.util.List;
+
 import io.canvass.client.Entry;
 import io.canvass.kv.store.model.FolderKeys;
 import io.canvass.kv.tools.cli.ApiJson;
-import java.util.List;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;

@@ -1,5 +1,14 @@
 package io.canvass.kv.tools.keys.folder;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Collectors;
+
 import io.canvass.client.CanvassClient;
 import io.canvass.client.CanvassException;
 import io.canvass.client.Entry;
@@ -11,14 +20,6 @@ import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.tools.cli.Printable;
 import io.canvass.kv.tools.cli.ToolException;
 import io.canvass.raft.core.Bytes;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.Optional;
-import java.util.TreeMap;
-import java.util.concurrent.CompletionException;
-import java.util.stream.Collectors;
 
 /**
  * The keys under a prefix at one revision.

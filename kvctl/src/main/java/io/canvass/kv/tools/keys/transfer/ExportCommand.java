@@ -1,6 +1,9 @@
 package io.canvass.kv.tools.keys.transfer;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.List;
 
 import io.canvass.kv.node.support.files.PrivateFiles;
 import io.canvass.kv.node.support.files.TextFile;
@@ -16,10 +19,6 @@ import io.canvass.kv.tools.cli.RangeOptions;
 import io.canvass.kv.tools.cli.Session;
 import io.canvass.kv.tools.cli.ToolException;
 import io.canvass.raft.core.Bytes;
-import java.io.IOException;
-import java.io.PrintWriter;
-import java.nio.file.Path;
-import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -27,6 +26,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * {@code kvctl export}. It writes the format of {@code GET /v1/export}. The first page fixes the revision, and an
