@@ -601,7 +601,8 @@ class ConfigAskIT {
             assertThat(app.getBean(LiveProperties.class).get(Shop.class).limit()).isEqualTo(7);
             assertThat(kvctl(0, "instances", folder.prefix)).containsPattern("shop@\\S+ +prod +\\d+ +current");
 
-            assertThat(push(7, "shop.limit: 7o", "--diff=none")).contains("Pushed as", "Refused by shop@", "shop.limit");
+            assertThat(push(7, "shop.limit: 7o", "--diff=none"))
+                    .contains("Pushed as", "Refused by shop@", "shop.limit");
             assertThat(kvctl(0, "instances", folder.prefix)).containsPattern("refused +Revision \\d+ .*shop.limit");
             assertThat(push(0, "shop.limit: 8", "--ask")).contains("Applied by 1 instance.");
         }

@@ -1,14 +1,7 @@
 package io.canvass.spring;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.UUID;
-import java.util.concurrent.CountDownLatch;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.canvass.client.CanvassClient;
 import io.canvass.spring.config.LiveProperties;
@@ -17,6 +10,16 @@ import io.canvass.spring.lock.CanvassLockRegistry;
 import io.canvass.spring.trials.Relay;
 import io.canvass.test.CanvassServer;
 import io.canvass.test.CanvassTest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.junit.jupiter.api.BeforeEach;
@@ -45,9 +48,6 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.security.crypto.encrypt.Encryptors;
 import org.springframework.util.Assert;
-
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Each trial runs in its own JVM, because it ends the process. */
 @CanvassTest
@@ -110,6 +110,7 @@ class TrialStartIT {
             } catch (RuntimeException e) {
                 System.exit(0);
             }
+            Assert.state(!List.of(args).contains("throw"), "The main method fails");
             if (List.of(args).contains("block")) {
                 new CountDownLatch(1).await();
             }
@@ -178,6 +179,9 @@ class TrialStartIT {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             shop.limit: 7o                    | block                      | Cannot bind shop.limit
+            shop.limit: 5                     | throw                      | The main method fails
+            canvass.config.report: maybe      |                            | canvass.config.report
+            canvass.nodes: kv-1 kv-2          |                            | not a valid node URL
             shop.limit: 6                     | parent                     | The limit is not 5
             shop: [${team}                    | --team=shop                | canvass:app/config/shop.yml
             spring.config.import: .hidden.yml |                            | .hidden.yml
@@ -209,7 +213,8 @@ class TrialStartIT {
     void noSecretIsPrintedUnlessTheLogIsAskedFor() throws Exception {
         String secret = "db.pass: '{cipher}" + Encryptors.text("the-key", "deadbeef").encrypt("hunter2") + "'\n";
         String[] arguments = {TRIAL, "--encrypt.key=the-key", "--local=swordfish"};
-        for (String name : List.of("db.pass", "encrypt.key", "local")) {
+        Files.writeString(home.resolve("application.properties"), "indirect=${local}", StandardOpenOption.APPEND);
+        for (String name : List.of("db.pass", "encrypt.key", "local", "indirect")) {
             write("config/shop.yml", secret + "shop.limit: ${" + name + "}");
             assertThat(run(arguments)).startsWith(FAILED).contains("shop.limit (canvass:", "may quote a secret")
                     .doesNotContain("hunter2", "the-key", "swordfish");

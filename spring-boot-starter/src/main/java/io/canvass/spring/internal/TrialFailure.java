@@ -2,6 +2,7 @@ package io.canvass.spring.internal;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -10,9 +11,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-
 import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
@@ -86,29 +85,43 @@ final class TrialFailure {
                 || decrypted.stream().anyMatch(quotes -> quotes.test(message));
     }
 
-    /** The values that are mounted, have a sensitive name, or fill a placeholder of the files. */
+    /** The values that are mounted, have a sensitive name, or fill a placeholder of the files, also through others. */
     private List<String> secrets() {
-        Set<String> placeholders = folders.contents().stream()
-                .flatMap(file -> PLACEHOLDER.matcher(new String(file, StandardCharsets.UTF_8)).results())
-                .map(match -> letters(match.group())).filter(name -> !name.equals("springapplicationname"))
-                .collect(Collectors.toSet());
-        List<String> values = new ArrayList<>();
+        List<Property> properties = properties();
+        Set<String> placeholders = new HashSet<>();
+        folders.contents().forEach(file -> placeholders.addAll(placeholders(new String(file, StandardCharsets.UTF_8))));
+        List<String> values;
+        do {
+            values = properties.stream().filter(one -> one.isSensitive() || placeholders.contains(letters(one.name())))
+                    .map(Property::value).toList();
+        } while (placeholders.addAll(values.stream().flatMap(value -> placeholders(value).stream()).toList()));
+        // A shorter value would match by chance.
+        return values.stream()
+                .flatMap(value -> Stream.concat(Stream.of(value), PART.matcher(value).results().map(MatchResult::group)))
+                .map(TrialFailure::squeeze).filter(value -> value.length() >= 4).toList();
+    }
+
+    private record Property(String name, String value, boolean isSensitive) {}
+
+    private List<Property> properties() {
+        List<Property> properties = new ArrayList<>();
         environments.stream().flatMap(environment -> environment.getPropertySources().stream()).forEach(source -> {
             // Spring Cloud keeps what it has decrypted in a source of this name.
             boolean all = source instanceof ConfigTreePropertySource || source.getName().equals("decrypted");
             if (source instanceof EnumerablePropertySource<?> listed) {
                 for (String name : listed.getPropertyNames()) {
                     String value = value(source, name);
-                    if (all || placeholders.contains(letters(name)) || SENSITIVE_NAME.matcher(name).find()
-                            || URL_WITH_PASSWORD.matcher(value).find()) {
-                        values.add(value);
-                        PART.matcher(value).results().map(MatchResult::group).forEach(values::add);
-                    }
+                    properties.add(new Property(name, value,
+                            all || SENSITIVE_NAME.matcher(name).find() || URL_WITH_PASSWORD.matcher(value).find()));
                 }
             }
         });
-        // A shorter value would match by chance.
-        return values.stream().map(TrialFailure::squeeze).filter(value -> value.length() >= 4).toList();
+        return properties;
+    }
+
+    private static List<String> placeholders(String text) {
+        return PLACEHOLDER.matcher(text).results().map(match -> letters(match.group()))
+                .filter(name -> !name.equals("springapplicationname")).toList();
     }
 
     private static String value(PropertySource<?> source, String name) {

@@ -1,5 +1,6 @@
 package io.canvass.spring.internal;
 
+import io.canvass.client.CanvassClient;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -17,11 +18,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-
-import io.canvass.client.CanvassClient;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.SpringProperties;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -41,6 +41,7 @@ public final class TrialStart {
     private static final String NODES = SETTING + "-nodes";
     private static final String TIMEOUT = SETTING + "-timeout";
     private static final String LOG = SETTING + "-log";
+    private static final String REPORT = "canvass.config.report";
     private static final String LOCATION = "spring.config.location";
     /** Nothing can listen on this port. */
     private static final String NO_NODE = "http://127.0.0.1:0";
@@ -115,6 +116,7 @@ public final class TrialStart {
             System.setOut(new PrintStream(OutputStream.nullOutputStream()));
             System.setErr(System.out);
         }
+        main.setUncaughtExceptionHandler((thread, e) -> failed(e));
         // The application may end the process itself, with any status.
         Runtime.getRuntime().addShutdownHook(new Thread(this::conclude));
         CompletableFuture.delayedExecutor(timeout.toSeconds(), TimeUnit.SECONDS, Runnable::run).execute(() -> {
@@ -175,7 +177,7 @@ public final class TrialStart {
     void isolate(ConfigurableEnvironment environment) {
         describer.add(environment);
         environment.getPropertySources().addFirst(new MapPropertySource(SETTING, Map.of("canvass.nodes", nodes,
-                "canvass.token", "", "canvass.token-file", "", "canvass.config.report", "false")));
+                "canvass.token", "", "canvass.token-file", "", REPORT, "false")));
         // Spring Boot would also read a folder named config by itself, and rank its files above the imports.
         if (folders.overlap(Path.of("config")) && !environment.containsProperty(LOCATION)) {
             String locations = "optional:classpath:/;optional:classpath:/config/"
@@ -187,11 +189,26 @@ public final class TrialStart {
     /** Replaces each client bean, because one that the application defines may have the real nodes. */
     void isolate(ConfigurableApplicationContext context) {
         profiles = List.of(context.getEnvironment().getActiveProfiles());
+        checkReplaced(context.getEnvironment());
         emptyBundle(context.getEnvironment());
         context.getBeanFactory().addBeanPostProcessor(new BeanPostProcessor() {
             @Override
             public Object postProcessAfterInitialization(Object bean, String name) {
                 return bean instanceof CanvassClient ? client : bean;
+            }
+        });
+    }
+
+    /** The files can have settings that the trial has replaced. The job need not have the values of placeholders. */
+    private static void checkReplaced(ConfigurableEnvironment environment) {
+        Binder files = new Binder(ConfigurationPropertySources.from(environment.getPropertySources().stream()
+                .filter(source -> source.getName().contains("canvass:")).toList()));
+        if (!files.bind(REPORT, String.class).orElseGet(() -> "").contains("${")) {
+            files.bind(REPORT, Boolean.class);
+        }
+        files.bind("canvass.nodes", String[].class).ifBound(urls -> {
+            if (Stream.of(urls).noneMatch(url -> url.contains("${"))) {
+                CanvassClient.of(urls).close();
             }
         });
     }

@@ -104,11 +104,11 @@ public final class FolderKeys {
             if (proposal || isIn(PROPOSED)) {
                 return Optional.of(new RequiredPermission(List.of(Right.PROPOSE, Right.WRITE), files, false));
             }
-            if (isIn(PUSHES) || isIn(KEPT)) {
-                return Optional.of(RequiredPermission.on(right, files));
+            // A range of reports can only be deleted, but one report could be forged.
+            if (span.isOnly() && isIn(INSTANCES)) {
+                return Optional.of(RequiredPermission.of(Right.ADMIN));
             }
-            // A range can only be deleted, but one key could be forged.
-            return span.isOnly() ? Optional.of(RequiredPermission.of(Right.ADMIN)) : Optional.empty();
+            return Optional.of(RequiredPermission.on(right, files)).filter(_ -> isIn(""));
         }
 
         private boolean isIn(String part) {

@@ -1,15 +1,11 @@
 package io.canvass.kv.tools.keys;
 
-import java.util.Iterator;
-import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Stream;
-
 import io.canvass.client.CanvassClient;
 import io.canvass.client.DeniedException;
 import io.canvass.client.Entry;
 import io.canvass.client.KeyRange;
 import io.canvass.client.ReadOption;
+import io.canvass.kv.store.model.FolderKeys;
 import io.canvass.kv.store.model.ShedLockKeys;
 import io.canvass.kv.tools.cli.Arguments;
 import io.canvass.kv.tools.cli.ClusterOptions;
@@ -17,6 +13,11 @@ import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.tools.cli.JsonOutput;
 import io.canvass.kv.tools.cli.Printable;
 import io.canvass.kv.tools.cli.ToolException;
+import io.canvass.raft.core.Bytes;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -76,7 +77,9 @@ public final class DelCommand extends StoreCommand {
             Iterator<Entry> rest = entries.limit(inSteps ? Long.MAX_VALUE : MAX_KEYS_IN_ONE_STEP).iterator();
             while (rest.hasNext() && (lock.isEmpty() || !data)) {
                 Entry entry = rest.next();
-                if (entry.lease().isPresent() || isShedLock(client, entry)) {
+                // A push's copy or a report has a lease, but is no lock.
+                if ((entry.lease().isPresent() && FolderKeys.kindOf(Bytes.wrap(entry.keyBytes())).isEmpty())
+                        || isShedLock(client, entry)) {
                     lock = Optional.of(entry);
                 } else {
                     data = true;

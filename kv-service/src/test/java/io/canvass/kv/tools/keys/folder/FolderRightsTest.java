@@ -101,7 +101,8 @@ class FolderRightsTest extends SecuredNode {
                 ".other/", "dots everything").forEach((prefix, readers) ->
                         assertThat(allowed(client -> client.count(KeyRange.prefix(prefix)))).as(prefix)
                                 .containsExactlyInAnyOrder(readers.split(" ", -1)));
-        assertThat(allowed(client -> client.deletePrefix(AREA + "instances/"))).containsExactly("everything");
+        assertThat(allowed(client -> client.deletePrefix(AREA + "instances/")))
+                .containsExactlyInAnyOrder("deploy", "everything");
         assertThat(allowed(client -> client.put("app/config/shop.yml", "")))
                 .containsExactlyInAnyOrder("deploy", "partial", "everything");
     }

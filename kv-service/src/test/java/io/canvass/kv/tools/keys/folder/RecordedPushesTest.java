@@ -163,6 +163,34 @@ class RecordedPushesTest extends FolderCommands {
     }
 
     @Test
+    void aCompactedRevisionBetweenTwoPushesOrOfAHiddenKeyIsNotGuessed() throws IOException {
+        write("a", "1");
+        long first = pushed();
+        put("by hand", "app/b");
+        long between = store.revision();
+        store.remove("app/b");
+        write("b", "pushed");
+        pushed();
+        put("later", "app/.env");
+        compact();
+        assertThat(undo(REFUSED, "app/", "--prefix", "--revision=" + between)).contains("no push has recorded it");
+        assertThat(undo(REFUSED, "app/.env", "--revision=" + first)).contains("no push has recorded app/.env");
+    }
+
+    @Test
+    void anUndoKeepsNoCopyLongerThanThePushDidAndAllCopiesCanBePurged() throws IOException {
+        for (String text : List.of("good", "a secret")) {
+            write("a", text);
+            pushed("--keep=1h");
+        }
+        undo(DONE, "app", "--last");
+        assertThat(store.leases(0, 100).leases()).isNotEmpty()
+                .allMatch(lease -> lease.getTtlMillis() == Duration.ofHours(1).toMillis());
+        kvctl(DONE, Stream.of("del", "--prefix", "--in-steps", FolderKeys.PREFIX));
+        assertThat(store.contents()).isEqualTo(Map.of("app/a", "good"));
+    }
+
+    @Test
     void aPushOfTheLargestFilesIsUndone() throws IOException {
         byte[] large = new byte[1_500_000];
         for (String name : List.of("a", "b", "a")) {
@@ -241,6 +269,9 @@ class RecordedPushesTest extends FolderCommands {
             second = oldPush(client, "a", "b");
         }
         compact();
+        long revision = store.revision();
+        assertThat(undo(REFUSED, "app", "--last", "--dry-run")).contains("Run 'kvctl pushes'");
+        assertThat(store.revision()).isEqualTo(revision);
         assertThat(kvctl(DONE, Stream.of("pushes", "app")).lines()).hasSize(3);
         assertThat(withoutKept()).containsOnlyKeys("app/a", "app/b");
         assertThat(store.leases(0, 100).leases()).isNotEmpty()

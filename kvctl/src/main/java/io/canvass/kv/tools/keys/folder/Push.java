@@ -1,8 +1,8 @@
 package io.canvass.kv.tools.keys.folder;
 
-import java.util.Optional;
-
 import io.canvass.client.Entry;
+import java.time.Duration;
+import java.util.Optional;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -38,6 +38,11 @@ record Push(Entry entry, JsonNode json) {
 
     String text(String field) {
         return json.path(field).asString("");
+    }
+
+    /** For how long the copies of the push stay. */
+    Duration keep() {
+        return Duration.ofMillis(Math.max(0, json.path("keepMillis").asLong(Pushes.USUAL_KEEP.toMillis())));
     }
 
     JsonNode commit() {

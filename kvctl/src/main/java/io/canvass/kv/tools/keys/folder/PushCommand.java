@@ -162,7 +162,7 @@ public final class PushCommand implements Callable<Integer> {
             }
             Pushes pushes = new Pushes(client, stored.prefix(), this::note);
             if (!dryRun && !check) {
-                pushes.withOldCopies();
+                pushes.withOldCopies(false);
             }
             long revision = stored.revision();
             String undo = "";

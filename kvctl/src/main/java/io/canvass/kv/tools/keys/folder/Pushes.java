@@ -1,5 +1,9 @@
 package io.canvass.kv.tools.keys.folder;
 
+import io.canvass.client.CanvassClient;
+import io.canvass.client.CanvassException;
+import io.canvass.kv.store.model.FolderKeys;
+import io.canvass.raft.core.Bytes;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -10,12 +14,6 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-
-import io.canvass.client.CanvassClient;
-import io.canvass.client.CanvassException;
-import io.canvass.client.Entry;
-import io.canvass.kv.store.model.FolderKeys;
-import io.canvass.raft.core.Bytes;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Writes and lists the records of one folder's pushes. */
@@ -49,8 +47,8 @@ final class Pushes {
     }
 
     /** Moves the copies that 238c4bf9 left beside the folder. */
-    Pushes withOldCopies() {
-        OldCopies.move(client, folder, kept, notes);
+    Pushes withOldCopies(boolean dryRun) {
+        OldCopies.move(client, folder, kept, dryRun, notes);
         return this;
     }
 
@@ -62,8 +60,7 @@ final class Pushes {
      * @param keep for how long the replaced files stay
      */
     Stored commit(PushPlan plan, StoredFiles stored, ObjectNode record, Duration keep) {
-        record.put("format", 2)
-                .put("written", stored.managed().stream().mapToLong(Entry::revision).max().orElse(0));
+        record.put("format", 2).put("keepMillis", keep.toMillis());
         stored.hidden().forEach(record.putArray("hidden")::add);
         Map<Bytes, Bytes> before = stored.contents();
         Map<Bytes, Bytes> after = plan.appliedTo(before);

@@ -44,7 +44,7 @@ public final class PushesCommand implements Callable<Integer> {
         PrintWriter out = Output.of(spec);
         Consumer<String> notes = text -> spec.commandLine().getErr().println(Printable.text(text));
         try (CanvassClient client = cluster.keyClient()) {
-            List<Push> pushes = new Pushes(client, folder, notes).withOldCopies().list().reversed();
+            List<Push> pushes = new Pushes(client, folder, notes).withOldCopies(false).list().reversed();
             Table table = new Table("PUSH", "TIME", "BY", "COMMIT", "AUTHOR", "SUBJECT");
             for (Push push : pushes) {
                 // The node has recorded these two, so no push can claim them.

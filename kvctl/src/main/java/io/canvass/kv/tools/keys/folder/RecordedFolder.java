@@ -1,5 +1,16 @@
 package io.canvass.kv.tools.keys.folder;
 
+import io.canvass.client.CanvassClient;
+import io.canvass.client.Entry;
+import io.canvass.kv.store.model.KeySpan;
+import io.canvass.kv.store.model.ShedLockKeys;
+import io.canvass.kv.store.model.StoredValue;
+import io.canvass.kv.tools.cli.ApiJson;
+import io.canvass.kv.tools.cli.Arguments;
+import io.canvass.kv.tools.cli.ExitStatus;
+import io.canvass.kv.tools.cli.Printable;
+import io.canvass.kv.tools.cli.ToolException;
+import io.canvass.raft.core.Bytes;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -9,17 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-
-import io.canvass.client.CanvassClient;
-import io.canvass.client.Entry;
-import io.canvass.kv.store.model.KeySpan;
-import io.canvass.kv.store.model.StoredValue;
-import io.canvass.kv.tools.cli.ApiJson;
-import io.canvass.kv.tools.cli.Arguments;
-import io.canvass.kv.tools.cli.ExitStatus;
-import io.canvass.kv.tools.cli.Printable;
-import io.canvass.kv.tools.cli.ToolException;
-import io.canvass.raft.core.Bytes;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -49,9 +49,9 @@ public final class RecordedFolder {
 
     /** @param revision of the push; empty for the last one */
     public static RecordedFolder before(
-            CanvassClient client, String prefix, Optional<Long> revision, Consumer<String> notes) {
+            CanvassClient client, String prefix, Optional<Long> revision, boolean dryRun, Consumer<String> notes) {
         String folder = StoredFiles.prefix(prefix);
-        Pushes pushes = new Pushes(client, folder, notes).withOldCopies();
+        Pushes pushes = new Pushes(client, folder, notes).withOldCopies(dryRun);
         List<Push> recorded = pushes.list();
         Push push = recorded.reversed().stream().filter(one -> revision.orElse(one.revision()) == one.revision())
                 .findFirst().orElseThrow(() -> refusal("No " + revision.map(number -> "push " + number).orElse("push")
@@ -67,20 +67,22 @@ public final class RecordedFolder {
     }
 
     /** The keys at a revision, if the nearest folder above them that has records has one of that state. */
-    public static Optional<RecordedFolder> at(CanvassClient client, KeySpan span, long revision,
+    public static Optional<RecordedFolder> at(CanvassClient client, KeySpan span, long revision, boolean dryRun,
             Consumer<String> notes) {
         String start = Arguments.utf8(span.start().array()).orElse("");
         for (String parent : FileNames.parents(start + "x").reversed()) {
             String folder = parent + "/";
             Pushes pushes = new Pushes(client, folder, notes);
-            List<Push> recorded = StoredFiles.mayRead(client, folder) ? pushes.withOldCopies().list() : List.of();
+            List<Push> recorded = StoredFiles.mayRead(client, folder) 
+                    ? pushes.withOldCopies(dryRun).list() : List.of();
             if (!recorded.isEmpty()) {
                 Push push = recorded.stream().filter(one -> one.revision() > revision
                                 || (one.revision() == revision && !one.isPartial()))
-                        .findFirst().filter(one -> one.revision() == revision || isBefore(revision, one, recorded))
+                        .findFirst().filter(one -> one.isPartial() || one.revision() <= revision + 1)
                         .orElseThrow(() -> refusal("Revision " + revision + " is compacted, and no push has recorded"
                                 + " it.", folder));
                 RecordedFolder state = new RecordedFolder(client, pushes, recorded, push, folder, span);
+                state.requireUnchangedSpared(revision);
                 notes.accept("Revision " + revision + " is compacted, so this undo uses the record of push "
                         + push.revision() + ".");
                 if (push.revision() == revision) {
@@ -94,11 +96,15 @@ public final class RecordedFolder {
         return Optional.empty();
     }
 
-    /** Whether the folder was at this revision as the push found it. A partial record is checked file by file. */
-    private static boolean isBefore(long revision, Push push, List<Push> recorded) {
-        return push.isPartial() || revision == push.revision() - 1
-                || (push.json().path("written").asLong(Long.MAX_VALUE) <= revision
-                        && sourceOf(push, recorded).filter(source -> source.revision() <= revision).isPresent());
+    /** No push has recorded these keys, so an undo must not call them unchanged. */
+    private void requireUnchangedSpared(long revision) {
+        for (Entry entry : stored.spared()) {
+            if (span.contains(Bytes.wrap(entry.keyBytes())) && entry.revision() > revision && entry.lease().isEmpty()
+                    && !ShedLockKeys.isLock(entry.keyBytes(), entry.value())) {
+                throw refusal("Revision " + revision + " is compacted, and no push has recorded "
+                        + Printable.key(entry.keyBytes()) + ".", stored.prefix());
+            }
+        }
     }
 
     /** The previous push, if this one found the folder as that one left it. */
@@ -194,7 +200,7 @@ public final class RecordedFolder {
         sourceOf(push, recorded).map(Push::commit).filter(JsonNode::isObject)
                 .ifPresent(commit -> record.set("commit", commit));
         if (!plan.changes.isEmpty()) {
-            pushes.commit(plan, stored, record, Pushes.USUAL_KEEP);
+            pushes.commit(plan, stored, record, recorded.getLast().keep());
         }
         return plan.changes.size();
     }

@@ -145,7 +145,7 @@ public final class UndoCommand implements Callable<Integer> {
     /** Unlike any other undo, this is a push itself: it changes all files or none. */
     private int undoPush(PlanFile plan, UndoReport report) throws IOException {
         try (CanvassClient client = cluster.keyClient()) {
-            RecordedFolder folder = RecordedFolder.before(client, key, Optional.ofNullable(push), this::note);
+            RecordedFolder folder = RecordedFolder.before(client, key, Optional.ofNullable(push), dryRun, this::note);
             compare(new Entries(folder.earlier()), new Entries(folder.current()), Optional.empty(), plan, report);
             report.planned(folder.revision());
             Output.require(Output.of(spec));
@@ -204,7 +204,7 @@ public final class UndoCommand implements Callable<Integer> {
                 throw e;
             }
             try (CanvassClient client = cluster.keyClient()) {
-                return RecordedFolder.at(client, span, wanted, this::note).orElseThrow(() -> e).earlier();
+                return RecordedFolder.at(client, span, wanted, dryRun, this::note).orElseThrow(() -> e).earlier();
             } catch (CanvassException failure) {
                 throw ClientFailures.explain(failure);
             }
