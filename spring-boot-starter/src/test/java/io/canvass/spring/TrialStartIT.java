@@ -1,15 +1,5 @@
 package io.canvass.spring;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import io.canvass.client.CanvassClient;
-import io.canvass.spring.config.LiveProperties;
-import io.canvass.spring.discovery.DiscoveryAutoConfiguration;
-import io.canvass.spring.lock.CanvassLockRegistry;
-import io.canvass.spring.trials.Relay;
-import io.canvass.test.CanvassServer;
-import io.canvass.test.CanvassTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
+
+import io.canvass.client.CanvassClient;
+import io.canvass.spring.config.LiveProperties;
+import io.canvass.spring.discovery.DiscoveryAutoConfiguration;
+import io.canvass.spring.lock.CanvassLockRegistry;
+import io.canvass.spring.trials.Relay;
+import io.canvass.test.CanvassServer;
+import io.canvass.test.CanvassTest;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,6 +46,9 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.security.crypto.encrypt.Encryptors;
 import org.springframework.util.Assert;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Each trial runs in its own JVM, because it ends the process. */
 @CanvassTest

@@ -1,5 +1,10 @@
 package io.canvass.kv.tools.keys;
 
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
 import io.canvass.client.CanvassClient;
 import io.canvass.client.DeniedException;
 import io.canvass.client.Entry;
@@ -14,10 +19,6 @@ import io.canvass.kv.tools.cli.JsonOutput;
 import io.canvass.kv.tools.cli.Printable;
 import io.canvass.kv.tools.cli.ToolException;
 import io.canvass.raft.core.Bytes;
-import java.util.Iterator;
-import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;

@@ -1,5 +1,13 @@
 package io.canvass.kv.tools.keys.folder;
 
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
 import io.canvass.client.CanvassClient;
 import io.canvass.client.CanvassException;
 import io.canvass.client.Condition;
@@ -10,13 +18,6 @@ import io.canvass.kv.store.model.FolderKeys;
 import io.canvass.kv.tools.cli.ApiJson;
 import io.canvass.kv.tools.cli.Printable;
 import io.canvass.raft.core.Bytes;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.function.Consumer;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;

@@ -1,8 +1,9 @@
 package io.canvass.kv.tools.keys.folder;
 
-import io.canvass.client.Entry;
 import java.time.Duration;
 import java.util.Optional;
+
+import io.canvass.client.Entry;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;

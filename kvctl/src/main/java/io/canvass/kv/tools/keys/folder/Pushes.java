@@ -1,9 +1,5 @@
 package io.canvass.kv.tools.keys.folder;
 
-import io.canvass.client.CanvassClient;
-import io.canvass.client.CanvassException;
-import io.canvass.kv.store.model.FolderKeys;
-import io.canvass.raft.core.Bytes;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -14,6 +10,11 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+
+import io.canvass.client.CanvassClient;
+import io.canvass.client.CanvassException;
+import io.canvass.kv.store.model.FolderKeys;
+import io.canvass.raft.core.Bytes;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Writes and lists the records of one folder's pushes. */

@@ -1,5 +1,15 @@
 package io.canvass.kv.tools.keys.folder;
 
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
 import io.canvass.client.CanvassClient;
 import io.canvass.client.Entry;
 import io.canvass.kv.store.model.KeySpan;
@@ -11,15 +21,6 @@ import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.tools.cli.Printable;
 import io.canvass.kv.tools.cli.ToolException;
 import io.canvass.raft.core.Bytes;
-import java.util.Arrays;
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.Iterator;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -73,7 +74,7 @@ public final class RecordedFolder {
         for (String parent : FileNames.parents(start + "x").reversed()) {
             String folder = parent + "/";
             Pushes pushes = new Pushes(client, folder, notes);
-            List<Push> recorded = StoredFiles.mayRead(client, folder) 
+            List<Push> recorded = StoredFiles.mayRead(client, folder)
                     ? pushes.withOldCopies(dryRun).list() : List.of();
             if (!recorded.isEmpty()) {
                 Push push = recorded.stream().filter(one -> one.revision() > revision
