@@ -20,7 +20,10 @@ import org.rocksdb.RocksDBException;
 /** Reads and writes leases and their attachments in an {@link ApplyBatch}. */
 final class Leases {
     private static final byte[] NOTHING = new byte[0];
-    /** More than a lease that starts at 0 can reach. */
+    /**
+     * The renewal count of a lease with a chosen ID starts here, plus its log index. A lease with a generated ID counts
+     * from 0, and never gets this far.
+     */
     static final long CHOSEN_RENEWALS = 1L << 62;
 
     private final ApplyBatch batch;

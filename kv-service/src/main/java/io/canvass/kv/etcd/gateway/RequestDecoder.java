@@ -101,7 +101,10 @@ final class RequestDecoder extends HttpRequestDecoder {
         }
     }
 
-    /** A proxy may find the end of a request with a bare line feed elsewhere. So only a read is served, as the last. */
+    /**
+     * If a line ends with a bare line feed, a proxy and this decoder may disagree on where the request ends. Such a
+     * request is therefore served only if it is a GET or HEAD, and the connection is closed after the response.
+     */
     private void decoded(Object part) {
         if (part instanceof HttpRequest request && bareLineFeed) {
             HttpUtil.setKeepAlive(request, false);

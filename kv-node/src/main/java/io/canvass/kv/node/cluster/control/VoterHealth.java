@@ -46,10 +46,11 @@ public record VoterHealth(Duration electionTimeout, long maxLag) {
     }
 
     /**
-     * The tolerance for health, the metrics and the cluster's description. The console builds on the leader's.
+     * The failure tolerance that health, the metrics and the cluster's description report. The console's overview
+     * includes the faults that this method finds on the leader.
      *
-     * <p>A leader needs each voter's answers itself. For another replica, a voter that it does not hear still counts if
-     * others reach it: then only links are broken.
+     * <p>A leader counts only the voters that answer it. Any other replica also counts a voter that it does not hear,
+     * if other members reach that voter, because only a link is broken in that case.
      *
      * @param told the problems that members have reported when asked, by node ID
      */
