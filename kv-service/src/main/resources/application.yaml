@@ -64,7 +64,7 @@ management:
       # Keeps the released metric http_server_requests_active_seconds.
       include-active-long-task-timer: true
     distribution:
-      # The same buckets as the other latency histograms.
+      # The buckets of the other latency histograms, from 1 ms on.
       slo:
         http.server.requests: 1ms,2500us,5ms,10ms,25ms,50ms,100ms,250ms,500ms,1s,2500ms,5s,10s
         kv.etcd.requests: 1ms,2500us,5ms,10ms,25ms,50ms,100ms,250ms,500ms,1s,2500ms,5s,10s

@@ -16,7 +16,7 @@ final class MetricsPage {
         StringBuilder page = new StringBuilder("""
                 # Metrics
 
-                See [monitoring](../operate/monitoring.md#scrape) for scraping. Histograms have buckets from 0.1 ms to 10 s. Histograms and summaries
+                See [monitoring](../operate/monitoring.md#scrape) for scraping. Histograms have buckets from 0.1 ms to 10 s, and those of requests from 1 ms. Histograms and summaries
                 also have `_count`, `_sum` and `_max` (the recent maximum). Proposals or reads that are handled together count as one sample. A gauge is NaN
                 where it does not apply, such as `kv_peer_lag` on a follower.
 

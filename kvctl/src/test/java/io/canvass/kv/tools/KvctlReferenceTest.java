@@ -1,22 +1,21 @@
 package io.canvass.kv.tools;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.canvass.kv.node.support.files.ReferencePage;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-
-import io.canvass.kv.node.support.files.ReferencePage;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 /** Generates {@code docs/reference/kvctl.md} from the commands' help texts. */
 class KvctlReferenceTest {
     private static final Pattern DEFAULT_FROM_ENVIRONMENT = Pattern.compile("\\$\\{env:\\w+:-([^}]*)}");
-    private static final Pattern SENTENCE_END = Pattern.compile("(?<=\\.) (?=[A-Z-])");
 
     @Test
     void thePageIsCurrent() throws IOException {
@@ -27,7 +26,7 @@ class KvctlReferenceTest {
 
                 Run `bin/kvctl` in a checkout, or `java -jar canvass-kv-service.jar kvctl`. Without a URL, `bin/kvctl` looks for a node started by
                 `bin/cluster`, then for a local node on ports 8080 to 8083.
-                **`kvctl COMMAND --help` lists a command's options and rules.**
+                `kvctl COMMAND --help` prints the same text as this page.
 
                 Arguments keep their bytes in every locale, and `--` ends the options. Keys to read or write and lock names must be UTF-8, and a file name must be
                 valid in the locale. Otherwise the command fails with status 2. Messages are always UTF-8.
@@ -37,16 +36,18 @@ class KvctlReferenceTest {
                 """);
         root.usageMessage().exitCodeList().forEach((status, meaning) -> page.append(ReferencePage.row(status, meaning)));
 
-        page.append("\n## Commands\n\n");
-        leaves(root).forEach(command -> page.append(line(command)));
+        page.append("\nPush, pull and undo have [three more statuses](../operate/kvctl.md#exit-statuses).\n");
+        page.append("\n## Commands\n");
+        List<String> common = commonOptions(root);
+        leaves(root).forEach(command -> page.append(section(command, common)));
         page.append("""
 
                 ## Connection options
 
-                They can also stand before the command. A [context](../operate/kvctl.md#contexts) saves them.
+                Most commands take these options, also before the command's name. A [context](../operate/kvctl.md#contexts) saves them.
 
                 """);
-        commonOptions(root).forEach(page::append);
+        common.forEach(page::append);
 
         assertThat(page).as("unexpanded variables").doesNotContain("${");
         ReferencePage.check("kvctl.md", page);
@@ -71,11 +72,18 @@ class KvctlReferenceTest {
                         .sorted(Comparator.comparing(leaf -> leaf.qualifiedName()));
     }
 
-    /** A command and the first sentence of its help. */
-    private static String line(CommandSpec command) {
-        String summary = SENTENCE_END.split(text(command.usageMessage().description()), 2)[0];
-        assertThat(summary).as(command.qualifiedName()).endsWith(".");
-        return "- `" + command.qualifiedName().substring(Kvctl.NAME.length() + 1) + "`: " + summary + "\n";
+    /** A command with its help, and with the parameters and options that are its own. */
+    private static String section(CommandSpec command, List<String> common) {
+        String description = text(command.usageMessage().description());
+        assertThat(description).as(command.qualifiedName()).endsWith(".");
+        String items = Stream.concat(
+                command.positionalParameters().stream().filter(one -> one.description().length > 0)
+                        .map(one -> "- `" + one.paramLabel() + "`: " + text(one.description()) + "\n"),
+                options(command).stream().filter(option -> !common.contains(option))).collect(Collectors.joining());
+        String parameters = command.positionalParameters().stream().map(one -> " " + one.paramLabel())
+                .collect(Collectors.joining());
+        return "\n### " + command.qualifiedName().substring(Kvctl.NAME.length() + 1) + parameters + "\n\n" + description
+                + "\n" + (items.isEmpty() ? "" : "\n" + items);
     }
 
     private static List<String> options(CommandSpec command) {

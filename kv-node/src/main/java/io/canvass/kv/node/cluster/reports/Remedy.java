@@ -40,7 +40,7 @@ public record Remedy(String text, String runbook) {
             case "SAME_NODE_ID" -> new Remedy("Stop the joining node, and give it its own kv.node.id.", "docs/operate/members.md");
             case "FOREIGN_CLUSTER" -> new Remedy(
                     "Decide which cluster the node belongs to, and remove it from the other one.", "docs/operate/members.md");
-            case "OUTSIDE_CLUSTER" -> new Remedy("Stop the node, and rejoin the original cluster with kvctl rejoin.", "docs/operate/members.md");
+            case "OUTSIDE_CLUSTER" -> new Remedy("Stop the node, and rejoin the original cluster with kvctl member rejoin.", "docs/operate/members.md");
             case "STRANGE_MESSAGES" -> runbook("Check whether a data directory was copied or is used twice, and then clear the alarm.", "alerts");
             default -> new Remedy("Read the node's log, and look up the code in the manual of the node's version.", "docs/api/admin.md");
         };
