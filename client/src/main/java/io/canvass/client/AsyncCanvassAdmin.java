@@ -172,6 +172,14 @@ public final class AsyncCanvassAdmin {
         return read("/v1/auth/whoami").thenApply(Auth.Caller::of);
     }
 
+    /**
+     * Differs between principals, even if their JWTs give them one name. Empty for the admin token file, and without
+     * authentication.
+     */
+    public CompletableFuture<Optional<String>> principalId() {
+        return read("/v1/auth/whoami").thenApply(json -> json.string("id"));
+    }
+
     public CompletableFuture<List<Auth.Role>> roles() {
         return all(() -> Request.of("GET", ROLES), "items", Auth.Role::of);
     }

@@ -103,13 +103,10 @@ public final class Auth {
      * The client as the cluster sees it.
      *
      * @param authentication whether the node checks rights
-     * @param id differs between principals, even if their JWTs give them one name; empty for the admin token file, and
-     *     without authentication
      */
-    public record Caller(
-            String principal, boolean authentication, List<Right> rights, Optional<Instant> expiresAt, Optional<String> id) {
+    public record Caller(String principal, boolean authentication, List<Right> rights, Optional<Instant> expiresAt) {
         static Caller of(JsonObject json) {
-            return new Caller(json.text("principal"), json.isTrue("authentication"), Right.allOf(json), expiry(json), json.string("id"));
+            return new Caller(json.text("principal"), json.isTrue("authentication"), Right.allOf(json), expiry(json));
         }
     }
 

@@ -189,6 +189,11 @@ public final class CanvassAdmin {
         return Results.await(() -> async.whoAmI());
     }
 
+    /** See {@link AsyncCanvassAdmin#principalId}. */
+    public Optional<String> principalId() {
+        return Results.await(() -> async.principalId());
+    }
+
     public List<Auth.Role> roles() {
         return Results.await(() -> async.roles());
     }

@@ -1,5 +1,17 @@
 package io.canvass.spring;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.canvass.client.CanvassClient;
+import io.canvass.test.CanvassServer;
+import japicmp.cmp.JApiCmpArchive;
+import japicmp.cmp.JarArchiveComparator;
+import japicmp.cmp.JarArchiveComparatorOptions;
+import japicmp.config.Options;
+import japicmp.model.JApiClass;
+import japicmp.output.OutputFilter;
+import japicmp.output.stdout.StdoutOutputGenerator;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -13,22 +25,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
-
-import io.canvass.client.CanvassClient;
-import io.canvass.test.CanvassServer;
-import japicmp.cmp.JApiCmpArchive;
-import japicmp.cmp.JarArchiveComparator;
-import japicmp.cmp.JarArchiveComparatorOptions;
-import japicmp.config.Options;
-import japicmp.model.JApiClass;
-import japicmp.output.OutputFilter;
-import japicmp.output.stdout.StdoutOutputGenerator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import org.springframework.util.ClassUtils;
 
 /** Compares the public types of the client, the starter and {@code canvass-test} with those of the last release. */
 @Tag("gate")
@@ -63,7 +63,19 @@ class CompatibilityTest {
         // Removes the members that are neither public nor protected.
         new OutputFilter(report).filter(broken);
         broken.removeIf(type -> type.isBinaryCompatible() && type.isSourceCompatible());
+        broken.removeIf(CompatibilityTest::hasOnlyNewElementsWithDefaults);
         assertThat(broken).withFailMessage(() -> new StdoutOutputGenerator(report, broken).generate()).isEmpty();
+    }
+
+    /** japicmp takes a new element of an annotation for an abstract method, even if it has a default. */
+    private static boolean hasOnlyNewElementsWithDefaults(JApiClass type) {
+        if (!type.isBinaryCompatible()) {
+            return false;
+        }
+        Class<?> current = ClassUtils.resolveClassName(type.getFullyQualifiedName(), null);
+        return current.isAnnotation() && type.getMethods().stream().filter(method -> !method.isSourceCompatible())
+                .allMatch(method -> method.getOldMethod().isEmpty()
+                        && ClassUtils.getMethod(current, method.getName()).getDefaultValue() != null);
     }
 
     /** The release is in no Maven repository. */

@@ -108,7 +108,7 @@ final class Reporter implements Runnable {
             while (true) {
                 try {
                     byte[] first = report("");
-                    follow(client.register(start.key(folder, application, client.admin().whoAmI()), first, TTL), first);
+                    follow(client.register(start.key(folder, application, client.admin().principalId()), first, TTL), first);
                 } catch (CanvassException e) {
                     Thread.sleep(warn("report on " + folder, e));
                 }

@@ -1,5 +1,8 @@
 package io.canvass.spring.config;
 
+import io.canvass.client.CanvassClient;
+import io.canvass.client.WriteOption;
+import io.canvass.spring.CanvassProperties;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
@@ -9,11 +12,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-
-import io.canvass.client.Auth;
-import io.canvass.client.CanvassClient;
-import io.canvass.client.WriteOption;
-import io.canvass.spring.CanvassProperties;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.event.ApplicationContextInitializedEvent;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
@@ -53,8 +51,8 @@ final class StartReport implements ApplicationListener<SpringApplicationEvent> {
     }
 
     /** A node lets each principal write only below its own ID. */
-    String key(String folder, String application, Auth.Caller caller) {
-        return Reporter.reserved(folder) + "instances/" + Reporter.escape(caller.id().orElse("-")) + "/" + application
+    String key(String folder, String application, Optional<String> principal) {
+        return Reporter.reserved(folder) + "instances/" + Reporter.escape(principal.orElse("-")) + "/" + application
                 + "@" + instance.get();
     }
 
@@ -86,9 +84,9 @@ final class StartReport implements ApplicationListener<SpringApplicationEvent> {
         CanvassClient own = binder.bindOrCreate("canvass", CanvassProperties.class).clientBuilder(binder).build();
         folders.addAll(wanted);
         client = Optional.of(own);
-        var unused = own.async().lease(Reporter.TTL).thenAcceptBoth(own.async().admin().whoAmI(),
-                (lease, caller) -> folders.forEach(folder -> {
-                    var unusedWrite = own.async().put(key(folder, application, caller),
+        var unused = own.async().lease(Reporter.TTL).thenAcceptBoth(own.async().admin().principalId(),
+                (lease, principal) -> folders.forEach(folder -> {
+                    var unusedWrite = own.async().put(key(folder, application, principal),
                             Reporter.starting(imports, application, folder, ""), WriteOption.lease(lease));
                 }));
     }
