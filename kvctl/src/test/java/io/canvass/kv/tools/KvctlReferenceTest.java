@@ -1,17 +1,18 @@
 package io.canvass.kv.tools;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.canvass.kv.node.support.files.ReferencePage;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+
+import io.canvass.kv.node.support.files.ReferencePage;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** Generates {@code docs/reference/kvctl.md} from the commands' help texts. */
 class KvctlReferenceTest {

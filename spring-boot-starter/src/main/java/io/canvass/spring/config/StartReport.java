@@ -1,8 +1,5 @@
 package io.canvass.spring.config;
 
-import io.canvass.client.CanvassClient;
-import io.canvass.client.WriteOption;
-import io.canvass.spring.CanvassProperties;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
@@ -12,6 +9,10 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+
+import io.canvass.client.CanvassClient;
+import io.canvass.client.WriteOption;
+import io.canvass.spring.CanvassProperties;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.event.ApplicationContextInitializedEvent;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
