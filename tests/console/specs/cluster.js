@@ -78,6 +78,24 @@ test('without a majority, the page says what to do and still offers a backup', a
     await verdict(page, 'Healthy').waitFor();
 });
 
+test('the first line does not wait for the history of elections', async ({ cluster, open, errors }) => {
+    const page = await open('#/cluster', { node: 1 });
+    await verdict(page, 'Healthy').waitFor();
+    const real = await cluster.call('GET', '/v1/cluster/status', { node: 1 });
+    // Every request for the elections hangs. A page that waits for both requests never shows the new status.
+    await page.route(/\/v1\/cluster\/elections/, () => {});
+    await page.waitForRequest(/\/v1\/cluster\/elections/);
+    const json = { ...real, leader: null, quorum: { ...real.quorum, reachable: 1 } };
+    await page.route(/\/v1\/cluster\/status/, (route) => route.fulfill({ json }));
+    await verdict(page, 'No leader: kv-1 reaches no majority').waitFor();
+
+    errors.expect(502, /\/v1\/cluster\/elections/);
+    await page.route(/\/v1\/cluster\/elections/, (route) => route.fulfill({ status: 502 }));
+    await page.reload();
+    await page.getByText('The latest election could not be read').waitFor();
+    await verdict(page, 'No leader: kv-1 reaches no majority').waitFor();
+});
+
 // Breaking a link needs root, so this test alters the real responses.
 test('the picture and the table name the relay of a detour', async ({ cluster, open }) => {
     const page = await open('#/cluster');

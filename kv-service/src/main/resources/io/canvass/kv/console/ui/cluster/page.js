@@ -5,7 +5,7 @@ import { connection, identity, may } from '../core/session.js';
 import { fetchElections } from '../elections/history.js';
 import { latestElection } from '../elections/latest.js';
 import { icon } from '../parts/icons.js';
-import { loading, missingRight, pollError } from '../parts/states.js';
+import { errorBanner, loading, missingRight, pollError } from '../parts/states.js';
 import { text } from '../parts/text.js';
 import { downloadBackup } from './backup.js';
 import { charts } from './charts.js';
@@ -34,29 +34,43 @@ export function mount(root, { signal }) {
     let history;
     /** @type {unknown} */
     let failure;
+    /** @type {unknown} */
+    let historyFailure;
 
     const draw = () => {
         const confirmed = connection.value === 'ready' && failure === undefined && may('monitor');
         currentStatus.set(confirmed ? status : undefined);
+        const election = confirmed && historyFailure
+            ? html`<div class="card-body">${errorBanner('The latest election could not be read', historyFailure)}</div>`
+            : history && latestElection(history);
         render(html`
             ${header(status)}
             ${may('monitor') ? html`
                 ${pollError('The status could not be updated', failure)}
-                ${status ? [verdict(status, failure), overview(status, history)] : failure ? nothing : loading()}`
+                ${status ? [verdict(status, failure), overview(status, election)] : failure ? nothing : loading()}`
             : html`<div class="card">${missingRight('monitor', 'see the cluster')}</div>`}`, root);
     };
 
     const refresh = poll(async () => {
         if (may('monitor')) {
-            [status, history] = await Promise.all([fetchStatus(signal), fetchElections(RECENT_ELECTIONS, signal)]);
+            status = await fetchStatus(signal);
             failure = undefined;
             traffic.add(status.members, Date.now());
             draw();
         }
     }, { everyMs: 500, signal, onError: (error) => { failure = error; draw(); } });
 
+    // The elections have their own poll, so that a slow response cannot delay the verdict.
+    poll(async () => {
+        if (may('monitor')) {
+            history = await fetchElections(RECENT_ELECTIONS, signal);
+            historyFailure = undefined;
+            draw();
+        }
+    }, { everyMs: 1000, signal, onError: (error) => { historyFailure = error; draw(); } });
+
     identity.onChange(() => { draw(); refresh(); }, signal);
-    connection.onChange(() => { failure = undefined; draw(); }, signal);
+    connection.onChange(() => { failure = historyFailure = undefined; draw(); }, signal);
     signal.addEventListener('abort', () => currentStatus.set(undefined));
     draw();
     return {};
@@ -87,15 +101,15 @@ function header(status) {
 
 /**
  * @param {Status} status
- * @param {import('../elections/history.js').History | undefined} history
+ * @param {unknown} election the line about the latest election
  */
-function overview(status, history) {
+function overview(status, election) {
     return html`
         ${alarms(status)}
         <div class="overview live">
             <section class="card topology" aria-label="Members and links">
                 ${picture(status)}
-                ${history ? latestElection(history) : nothing}
+                ${election}
             </section>
             ${charts(traffic)}
         </div>
