@@ -31,3 +31,13 @@ test('the last scheduled backup is shown, and stays beside the alarm when the de
     await card.getByText('Succeeded').waitFor();
     await verdict(page, 'Healthy').waitFor();
 });
+
+// All nodes of this cluster have the same settings, so this test alters the real response.
+test('the first line warns if the leader makes no backups, although no alarm is raised', async ({ cluster, open }) => {
+    const page = await open('#/cluster');
+    await verdict(page, 'Healthy').waitFor();
+    const json = await cluster.call('GET', '/v1/cluster/status');
+    json.backup.failure = 'The leader makes no backups, because it has no kv.backup.destination.';
+    await page.route(/\/v1\/cluster\/status/, (route) => route.fulfill({ json }));
+    await page.locator('.verdict.warn').getByText('Scheduled backups are failing').waitFor();
+});

@@ -121,7 +121,9 @@ function lostMajority({ leader, noLeader, members, node, quorum }) {
  * @param {Status} status
  * @returns {string[]} the most serious first
  */
-function troubles({ members, alarms: raised }) {
+function troubles({ members, alarms: raised, backup }) {
+    // A leader without a destination makes no backups, and raises no alarm.
+    const backupsFail = backup?.failure && !raised.some(({ code }) => code === 'BACKUP_FAILED');
     const running = members.filter(({ state }) => state !== 'unreachable');
     const broken = pairs(running).filter(([one, other]) => (linkBetween(one, other) ?? 'up') !== 'up');
     return [
@@ -129,6 +131,7 @@ function troubles({ members, alarms: raised }) {
         are(running.filter(({ notReady }) => notReady), 'not ready'),
         are(running.filter(({ notReady, fault }) => fault && !notReady), 'not healthy'),
         raised.length > 0 ? `${count(raised.length, 'alarm needs', 'alarms need')} attention` : '',
+        backupsFail ? 'Scheduled backups are failing' : '',
         broken.length > 0 ? `${count(broken.length, 'link is', 'links are')} broken` : '',
     ].filter(Boolean);
 }
