@@ -1,6 +1,31 @@
 import assert from 'node:assert/strict';
 import { whileCutOff } from '../harness/cut-off.js';
 import { test, until } from '../harness/index.js';
+import { expectTexts } from '../harness/keys.js';
+
+/**
+ * Opens the page with an imitated history, because real outages would take minutes.
+ * @param {import('../harness/index.js').Session['open']} open
+ * @param {object[]} entries the fields in which each entry differs from a quick failover
+ */
+async function openHistory(open, entries) {
+    const page = await open('#/elections');
+    const items = entries.map((fields, index) => ({
+        id: String(index), kind: 'election', startedAt: '2026-01-01T12:00:00Z',
+        endedAt: '2026-01-01T12:00:15Z', over: true,
+        epoch: 5, leader: 'kv-2', formerEpoch: 4, formerLeader: 'kv-1', leaderlessMs: 300,
+        seenBy: 'kv-2', cause: 'LEADER_GONE',
+        rounds: [], omittedRounds: 0, refusals: [], ...fields,
+    }));
+    const json = { node: 'kv-1', time: '2026-01-01T13:00:00Z', more: false, silent: [], items };
+    await page.route(/\/v1\/cluster\/elections/, (route) => route.fulfill({ json }));
+    return page;
+}
+
+/** @param {import('playwright-core').Page} page */
+function tones(page) {
+    return page.locator('.election-icon').evaluateAll((icons) => icons.map(({ classList }) => classList[1]));
+}
 
 test('the refused pre-votes of a node that is cut off appear as a prevented election', async ({ cluster, open }) => {
     const leader = await cluster.leader();
@@ -18,4 +43,17 @@ test('the refused pre-votes of a node that is cut off appear as a prevented elec
     }));
     await cluster.leader();
     assert.equal((await cluster.call('GET', '/v1/cluster')).epoch, epoch);
+});
+
+test('a long outage stands out, and a short one does not', async ({ open }) => {
+    const page = await openHistory(open, [
+        { leaderlessMs: 74_000 },
+        { leaderlessMs: 74_000, unconfirmed: true },
+        { leaderlessMs: 5000 },
+        { leaderlessMs: 1200, leader: 'kv-1', epoch: 4 },
+    ]);
+    const failover = 'kv-2 took over from kv-1';
+    await expectTexts(page.locator('summary h2'),
+        [`Outage: ${failover}`, failover, failover, 'kv-1 returned as leader']);
+    assert.deepEqual(await tones(page), ['danger', 'warn', 'warn', 'info']);
 });

@@ -3,6 +3,11 @@ import { count, duration } from '../core/format.js';
 
 /** @typedef {import('./history.js').Election} Election */
 
+// With the default settings, a failover takes little more than a second.
+const SLOW_MS = 3000;
+// After this time without a leader, a node logs a warning.
+const OUTAGE_MS = 10_000;
+
 const CAUSES = new Map([
     ['STARTED', 'A node started'],
     ['LEADER_SILENT', 'The leader fell silent'],
@@ -59,22 +64,40 @@ export function outcome({ outcome: code }) {
  * @returns {{title: string, cost: string, tone: string, icon: import('../parts/icons.js').IconName}}
  */
 export function headline(election) {
-    const { kind, leader, formerLeader, candidate, leaderlessMs, seenBy, unconfirmed, count: attempts = 1 } = election;
+    const { kind, leader, candidate, leaderlessMs, seenBy, unconfirmed, count: attempts = 1 } = election;
     if (kind === 'prevented') {
         const title = `Election prevented${leader ? `: ${leader} stayed leader` : ''}`;
         return { title, cost: `${candidate} failed ${count(attempts, 'pre-vote')}`, tone: 'ok', icon: 'shield' };
     }
     const witness = unconfirmed ? `, as ${seenBy} saw it` : '';
     const cost = leaderlessMs === undefined ? '' : `${duration(leaderlessMs)} without a leader${witness}`;
+    const tone = severity(election);
     if (!leader) {
-        return { title: 'No leader elected yet', cost, tone: 'warn', icon: 'clock' };
+        return { title: 'No leader elected yet', cost, tone, icon: 'clock' };
     }
-    if (election.epoch === election.formerEpoch) {
-        const title = unconfirmed ? `${seenBy} heard ${leader} again` : `Outage: ${leader} returned as leader`;
-        return { title, cost, tone: 'warn', icon: 'clock' };
+    const title = `${tone === 'danger' ? 'Outage: ' : ''}${change(election)}`;
+    return { title, cost, tone, icon: tone === 'info' ? 'crown' : tone };
+}
+
+/**
+ * The time without a leader decides, because clients notice that time and not who leads afterwards.
+ *
+ * @param {Election} election
+ * @returns {'info' | 'warn' | 'danger'}
+ */
+function severity({ leader, leaderlessMs = 0, unconfirmed }) {
+    if (leaderlessMs >= OUTAGE_MS && !unconfirmed) {
+        return 'danger';
     }
-    const title = !formerLeader ? `${leader} was elected`
+    return leaderlessMs >= SLOW_MS || !leader ? 'warn' : 'info';
+}
+
+/** @param {Election} election */
+function change({ leader, formerLeader, epoch, formerEpoch, seenBy, unconfirmed }) {
+    if (epoch === formerEpoch) {
+        return unconfirmed ? `${seenBy} heard ${leader} again` : `${leader} returned as leader`;
+    }
+    return !formerLeader ? `${leader} was elected`
         : formerLeader === leader ? `${leader} was elected again`
         : `${leader} took over from ${formerLeader}`;
-    return { title, cost, tone: 'info', icon: 'crown' };
 }
