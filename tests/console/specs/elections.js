@@ -57,3 +57,13 @@ test('a long outage stands out, and a short one does not', async ({ open }) => {
         [`Outage: ${failover}`, failover, failover, 'kv-1 returned as leader']);
     assert.deepEqual(await tones(page), ['danger', 'warn', 'warn', 'info']);
 });
+
+test('an election that only restarted members saw says that its start is not known', async ({ open }) => {
+    const started = { cause: 'STARTED', formerLeader: undefined, leaderlessMs: undefined };
+    const page = await openHistory(open, [started, { ...started, leader: 'kv-1', epoch: 1, formerEpoch: 0 }]);
+    await expectTexts(page.locator('.election-title .muted'),
+        ['The cause is not known · The time without a leader is not known', 'A node started']);
+    assert.deepEqual(await tones(page), ['warn', 'info']);
+    assert.match(await page.locator('summary time').first().innerText(), / or earlier$/);
+    await page.getByText('The cluster may have lost its leader long before that').waitFor();
+});

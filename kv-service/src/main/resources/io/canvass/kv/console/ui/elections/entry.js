@@ -3,6 +3,7 @@ import { ago, count, duration, number, time } from '../core/format.js';
 import { html, nothing } from '../core/html.js';
 import { icon } from '../parts/icons.js';
 import { text } from '../parts/text.js';
+import { isStartUnknown } from './history.js';
 import { cause, headline, outcome } from './wording.js';
 
 /** @typedef {import('./history.js').Election} Election */
@@ -15,7 +16,7 @@ import { cause, headline, outcome } from './wording.js';
  */
 export function entry(election, now, opened) {
     const { title, cost, tone, icon: iconName } = headline(election);
-    const { startedAt, endedAt, rounds, omittedRounds, reason } = election;
+    const { startedAt, endedAt, rounds, omittedRounds } = election;
     return html`
         <details class="card election" ?open=${opened.has(election.id)}>
             <summary>
@@ -25,7 +26,8 @@ export function entry(election, now, opened) {
                     <span class="muted">${text([cause(election), cost].filter(Boolean).join(' · '))}</span>
                 </span>
                 <span class="election-time">
-                    <time datetime=${startedAt}>${time(startedAt)}</time>
+                    <time datetime=${startedAt}
+                        >${time(startedAt)}${isStartUnknown(election) ? ' or earlier' : ''}</time>
                     <span class="muted">${endedAt ? ago(now - Date.parse(endedAt)) : 'in progress'}</span>
                 </span>
                 ${icon('chevron')}
@@ -33,7 +35,7 @@ export function entry(election, now, opened) {
             <div class="election-body">
                 ${leadership(election)}
                 <ol class="steps">
-                    ${step('', 'neutral', html`<h3>${text(cause(election))}</h3>${reason ? html`<p>${text(reason)}</p>` : nothing}`)}
+                    ${beginning(election)}
                     ${rounds.map(round)}
                     ${omittedRounds > 0 ? step('', 'neutral', html`<p>${count(omittedRounds, 'more round')} not recorded.</p>`) : nothing}
                     ${result(election, tone)}
@@ -47,17 +49,20 @@ export function entry(election, now, opened) {
  *
  * @param {Election} election
  */
-function leadership({ kind, leader, epoch, formerLeader, formerEpoch = 0, leaderlessMs }) {
+function leadership(election) {
+    const { kind, leader, epoch, formerLeader, formerEpoch = 0, leaderlessMs } = election;
     const term = (/** @type {string} */ style, /** @type {string} */ name, /** @type {string} */ note) =>
         html`<div class=${style}><b>${text(name)}</b> <span>${note}</span></div>`;
     if (kind === 'prevented') {
         const note = `leader of epoch ${number(epoch)}, without a break`;
         return leader ? html`<div class="leadership">${term('info', leader, note)}</div>` : nothing;
     }
+    const length = isStartUnknown(election) ? 'for an unknown time'
+        : leaderlessMs === undefined ? '' : duration(leaderlessMs);
     return html`
         <div class="leadership">
             ${formerLeader ? term('neutral', formerLeader, `leader of epoch ${number(formerEpoch)}`) : nothing}
-            ${term('warn gap', 'No leader', leaderlessMs === undefined ? '' : duration(leaderlessMs))}
+            ${term('warn gap', 'No leader', length)}
             ${leader ? term('info', leader, `leader of epoch ${number(epoch)}`) : nothing}
         </div>`;
 }
@@ -69,6 +74,19 @@ function leadership({ kind, leader, epoch, formerLeader, formerEpoch = 0, leader
  */
 function step(offset, tone, content) {
     return html`<li><span class="offset">${offset}</span><span class="dot ${tone}"></span><div>${content}</div></li>`;
+}
+
+/** @param {Election} election */
+function beginning(election) {
+    const { reason, seenBy = '', startedAt } = election;
+    return step('', 'neutral', html`
+        <h3>${text(cause(election))}</h3>
+        ${reason ? html`<p>${text(reason)}</p>` : nothing}
+        ${isStartUnknown(election) ? html`
+            <p>The record of ${text(seenBy)} begins at ${time(startedAt)}.
+                The cluster may have lost its leader long before that.
+                Members forget their records when they restart,
+                but their logs may show what happened.</p>` : nothing}`);
 }
 
 /** @param {Round} one */

@@ -49,6 +49,17 @@ import { widestView } from '../core/servers.js';
 
 /** @typedef {{voter: string, answer: 'granted' | 'refused' | 'silent', reason?: string, detail?: string, late?: boolean}} Answer */
 
+/**
+ * Whether no member recorded when the cluster lost its leader. `startedAt` is then only the start of
+ * one member's record.
+ * Before the first epoch, the cluster had no leader to lose.
+ *
+ * @param {Election} election
+ */
+export function isStartUnknown({ kind, leaderlessMs, formerEpoch = 0 }) {
+    return kind === 'election' && leaderlessMs === undefined && formerEpoch > 0;
+}
+
 const widest = widestView((/** @type {History} */ { silent }) => silent.length);
 
 /**

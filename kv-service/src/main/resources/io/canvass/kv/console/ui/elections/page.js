@@ -26,7 +26,7 @@ export function mount(root, { signal }) {
 
     const draw = () => render(html`
         <div class="page-header">
-            <div><h1>Elections</h1><p>Every change of leader, and every election that Pre-Vote prevented.</p></div>
+            <div><h1>Elections</h1><p>The changes of leader that the members remember, and the elections that Pre-Vote prevented.</p></div>
         </div>
         ${may('monitor') ? html`
             ${pollError('The elections could not be updated', failure)}
@@ -66,7 +66,8 @@ function timeline({ items, more, silent, time }, opened) {
                 </div>`}
             <p class="hint">
                 ${more ? `These are the latest ${count(items.length, 'entry', 'entries')}.` : nothing}
-                Members remember elections until they restart.
+                A member remembers only its latest elections, and only until it restarts,
+                so outages may be missing here.
                 ${silent.length === 0 ? nothing : html`The records of ${text(list(silent.map(({ node }) => node)))} are not available.`}
             </p>
         </section>`;

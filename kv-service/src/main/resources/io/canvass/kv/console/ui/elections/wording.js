@@ -1,5 +1,6 @@
 // The API's codes in plain words. A code of a later release is shown as it is.
 import { count, duration } from '../core/format.js';
+import { isStartUnknown } from './history.js';
 
 /** @typedef {import('./history.js').Election} Election */
 
@@ -47,7 +48,11 @@ const OUTCOMES = new Map([
 ]);
 
 /** @param {Election} election */
-export function cause({ kind, cause: code, candidate }) {
+export function cause(election) {
+    const { kind, cause: code, candidate } = election;
+    if (code === 'STARTED' && isStartUnknown(election)) {
+        return 'The cause is not known';
+    }
     if (kind === 'prevented' && (code === 'LEADER_SILENT' || code === 'LEADER_GONE')) {
         return `${candidate} lost contact with the leader`;
     }
@@ -70,7 +75,8 @@ export function headline(election) {
         return { title, cost: `${candidate} failed ${count(attempts, 'pre-vote')}`, tone: 'ok', icon: 'shield' };
     }
     const witness = unconfirmed ? `, as ${seenBy} saw it` : '';
-    const cost = leaderlessMs === undefined ? '' : `${duration(leaderlessMs)} without a leader${witness}`;
+    const cost = isStartUnknown(election) ? 'The time without a leader is not known'
+        : leaderlessMs === undefined ? '' : `${duration(leaderlessMs)} without a leader${witness}`;
     const tone = severity(election);
     if (!leader) {
         return { title: 'No leader elected yet', cost, tone, icon: 'clock' };
@@ -85,11 +91,12 @@ export function headline(election) {
  * @param {Election} election
  * @returns {'info' | 'warn' | 'danger'}
  */
-function severity({ leader, leaderlessMs = 0, unconfirmed }) {
+function severity(election) {
+    const { leader, leaderlessMs = 0, unconfirmed } = election;
     if (leaderlessMs >= OUTAGE_MS && !unconfirmed) {
         return 'danger';
     }
-    return leaderlessMs >= SLOW_MS || !leader ? 'warn' : 'info';
+    return leaderlessMs >= SLOW_MS || !leader || isStartUnknown(election) ? 'warn' : 'info';
 }
 
 /** @param {Election} election */
