@@ -12,5 +12,5 @@ export function member(page, node) {
 
 /** @param {import('playwright-core').Page} page */
 export function latestElection(page) {
-    return page.locator('details').filter({ hasNotText: 'Election prevented' }).first();
+    return page.locator('details[data-kind=election]').first();
 }

@@ -67,3 +67,16 @@ test('an election that only restarted members saw says that its start is not kno
     assert.match(await page.locator('summary time').first().innerText(), / or earlier$/);
     await page.getByText('The cluster may have lost its leader long before that').waitFor();
 });
+
+test('the pre-votes of a leader that was cut off do not appear as a harmless entry', async ({ open }) => {
+    const prevented = { kind: 'prevented', candidate: 'kv-1', count: 9,
+        formerLeader: undefined, formerEpoch: undefined, leaderlessMs: undefined };
+    const page = await openHistory(open,
+        [{ ...prevented, cause: 'QUORUM_LOST' }, { ...prevented, cause: 'LEADER_RESIGNED' }]);
+    await expectTexts(page.locator('summary h2'),
+        ['kv-1, the former leader, was cut off', 'Election prevented: kv-2 stayed leader']);
+    await expectTexts(page.locator('.election-title .muted'),
+        ['majority', 'leader'].map((lost) => `kv-1 lost contact with the ${lost} · kv-1 failed 9 pre-votes`));
+    assert.deepEqual(await tones(page), ['warn', 'ok']);
+    await page.locator('details').first().getByText('This entry may cover several interruptions').waitFor();
+});

@@ -18,7 +18,7 @@ export function entry(election, now, opened) {
     const { title, cost, tone, icon: iconName } = headline(election);
     const { startedAt, endedAt, rounds, omittedRounds } = election;
     return html`
-        <details class="card election" ?open=${opened.has(election.id)}>
+        <details class="card election" data-kind=${election.kind} ?open=${opened.has(election.id)}>
             <summary>
                 <span class="election-icon ${tone}">${icon(iconName)}</span>
                 <span class="election-title">
@@ -54,7 +54,7 @@ function leadership(election) {
     const term = (/** @type {string} */ style, /** @type {string} */ name, /** @type {string} */ note) =>
         html`<div class=${style}><b>${text(name)}</b> <span>${note}</span></div>`;
     if (kind === 'prevented') {
-        const note = `leader of epoch ${number(epoch)}, without a break`;
+        const note = `leader of epoch ${number(epoch)} during these pre-votes`;
         return leader ? html`<div class="leadership">${term('info', leader, note)}</div>` : nothing;
     }
     const length = isStartUnknown(election) ? 'for an unknown time'
@@ -131,13 +131,16 @@ function ballot({ voter, answer, detail, late }, candidate) {
  * @param {Election} election
  * @param {string} tone
  */
-function result({ kind, leader, candidate = '', epoch, formerEpoch, startedAt, endedAt, refusals }, tone) {
+function result({ kind, leader, candidate = '', epoch, formerEpoch, startedAt, endedAt, refusals, count: attempts = 1 }, tone) {
     const offset = endedAt ? `+${duration(Date.parse(endedAt) - Date.parse(startedAt))}` : 'now';
     if (kind === 'prevented') {
         return step(offset, tone, html`
             <h3>The epoch stayed at ${number(epoch)}</h3>
             ${refusals.map(({ voter, count: times, detail }) => html`<p>${text(`${voter} refused ${count(times, 'time')}: ${detail}`)}</p>`)}
-            <p>Without Pre-Vote, ${text(candidate)} would have raised the epoch and forced an election.</p>`);
+            <p>Without Pre-Vote, ${text(candidate)} would have raised the epoch and forced an election.</p>
+            ${attempts > 1 ? html`
+                <p>This entry may cover several interruptions,
+                    because it joins pre-votes that are up to 30 s apart.</p>` : nothing}`);
     }
     const verb = epoch === formerEpoch ? 'returned as' : 'became';
     return step(offset, tone, leader

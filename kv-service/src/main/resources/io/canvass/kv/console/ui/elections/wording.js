@@ -53,8 +53,10 @@ export function cause(election) {
     if (code === 'STARTED' && isStartUnknown(election)) {
         return 'The cause is not known';
     }
-    if (kind === 'prevented' && (code === 'LEADER_SILENT' || code === 'LEADER_GONE')) {
-        return `${candidate} lost contact with the leader`;
+    // Here the code says how the candidate lost a leader. It says nothing about the leader that
+    // served during the pre-votes.
+    if (kind === 'prevented' && code !== undefined && code !== 'STARTED') {
+        return `${candidate} lost contact with the ${code === 'QUORUM_LOST' ? 'majority' : 'leader'}`;
     }
     return code === undefined ? 'The cause was not recorded' : (CAUSES.get(code) ?? code);
 }
@@ -71,8 +73,12 @@ export function outcome({ outcome: code }) {
 export function headline(election) {
     const { kind, leader, candidate, leaderlessMs, seenBy, unconfirmed, count: attempts = 1 } = election;
     if (kind === 'prevented') {
-        const title = `Election prevented${leader ? `: ${leader} stayed leader` : ''}`;
-        return { title, cost: `${candidate} failed ${count(attempts, 'pre-vote')}`, tone: 'ok', icon: 'shield' };
+        const cost = `${candidate} failed ${count(attempts, 'pre-vote')}`;
+        // Only a leader can lose its majority, so this candidate led before.
+        return election.cause === 'QUORUM_LOST'
+            ? { title: `${candidate}, the former leader, was cut off`, cost, tone: 'warn', icon: 'warn' }
+            : { title: `Election prevented${leader ? `: ${leader} stayed leader` : ''}`,
+                cost, tone: 'ok', icon: 'shield' };
     }
     const witness = unconfirmed ? `, as ${seenBy} saw it` : '';
     const cost = isStartUnknown(election) ? 'The time without a leader is not known'
