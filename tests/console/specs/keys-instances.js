@@ -70,7 +70,7 @@ test('a value shows that its instances refuse it, lack it or need a restart', as
 
     const { items: [saved] } = await cluster.call('GET', `/v1/kv?prefix=${key}`);
     await both({ refusedRevision: saved.revision, problem: MARKUP });
-    await expectTexts(sign, [`2 of 2 instances with this key refused revision ${saved.revision.toLocaleString('en')}`]);
+    await expectTexts(sign, [`2 of 2 instances with this key refused revision ${saved.revision}`]);
     await page.locator('.detail .banner').getByText(MARKUP).waitFor();
     await both({ revision: saved.revision, restart: ['a'], restartCount: 1 });
     await expectTexts(sign, ['2 of 2 instances with this key need a restart']);

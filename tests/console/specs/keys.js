@@ -143,6 +143,35 @@ test('any two versions are compared, also large ones that have nothing in common
     await expectTexts(page.locator('.diff .gap'), ['19,900 more removed lines', '19,900 more added lines']);
 });
 
+// No test can write this often, so this one adds to the revisions in the real responses.
+test('a long revision has no separators, and pushes nothing off a narrow screen', async ({ cluster, open, prefix }) => {
+    const added = 123_456_000_000;
+    const key = `${prefix}color`;
+    const first = added + (await put(cluster, key, 'green')).revision;
+    const second = added + (await put(cluster, key, 'blue')).revision;
+    const page = await open('#/locks', { viewport: { width: 360, height: 640 } });
+    await page.route(/\/v1\/(kv|changes)/, async (route) => {
+        const url = route.request().url().replace(/(?<=before=)\d+/, (before) => String(Number(before) - added));
+        const response = await route.fetch({ url });
+        const json = JSON.parse(await response.text(),
+            (name, value) => /^(createR|r)evision$/.test(name) ? added + value : value);
+        await route.fulfill({ response, json });
+    });
+    for (const [fragment, shown] of [
+        [`#/keys/${prefix}`, String(second)],
+        [linkTo(key), String(first)],
+        [`${linkTo(key)}&view=history`, `Restore revision ${first} now`],
+    ]) {
+        await goTo(page, fragment);
+        await page.locator('.detail').getByText(shown).waitFor();
+        assert.doesNotMatch(await page.locator('.detail').innerText(), /123,456/);
+        await assertFitsWidth(page);
+        assert.ok(await page.locator('.table-scroll')
+            .evaluateAll((all) => all.every((box) => box.scrollWidth <= box.clientWidth)), fragment);
+    }
+    await page.unrouteAll({ behavior: 'wait' });
+});
+
 test('every change in a long line can be seen', async ({ cluster, open, prefix }) => {
     const key = `${prefix}line`;
     const filler = ' word'.repeat(200);

@@ -1,5 +1,5 @@
 // The backups that the cluster makes by itself.
-import { ago, bytes, number, time } from '../core/format.js';
+import { ago, bytes, time } from '../core/format.js';
 import { html, nothing } from '../core/html.js';
 import { banner } from '../parts/states.js';
 import { text } from '../parts/text.js';
@@ -35,7 +35,7 @@ function facts({ destination, schedule, encrypted, nextAt, last }, now) {
         <dl class="facts">
             <div><dt>Last success</dt><dd>${last ? `${ago(now - Date.parse(last.time))}, at ${time(last.time)}` : 'None known'}</dd></div>
             ${last ? html`
-                <div><dt>Revision</dt><dd>${number(last.revision)}</dd></div>
+                <div><dt>Revision</dt><dd>${last.revision}</dd></div>
                 <div><dt>Size</dt><dd>${bytes(last.bytes)}</dd></div>` : nothing}
             ${nextAt ? html`<div><dt>Next</dt><dd>${time(nextAt)}</dd></div>` : nothing}
             <div><dt>Schedule</dt><dd>${text(schedule)}</dd></div>

@@ -6,7 +6,7 @@ const LIST = new Intl.ListFormat('en-GB');
 const CLOCK = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' });
 const DATE_AND_CLOCK = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'medium' });
 
-/** @param {number | bigint} value "12,345" */
+/** @param {number | bigint} value "12,345". Do not use it for a revision, which users copy into commands */
 export function number(value) {
     return WHOLE.format(value);
 }

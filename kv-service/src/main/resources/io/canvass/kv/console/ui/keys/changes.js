@@ -1,5 +1,4 @@
 // The latest changes below a prefix. They fill the place of a key while none is open.
-import { number } from '../core/format.js';
 import { html, nothing, repeat } from '../core/html.js';
 import { empty } from '../parts/states.js';
 import { name } from '../parts/store.js';
@@ -34,7 +33,7 @@ export function recentChanges(watch, { folder, search }) {
                     <tr>
                         <td><a class="mono" href=${link({ folder, search, key })}>${name(within(folder, key))}</a></td>
                         <td><span class="badge ${TONES[kind]}">${kind}</span></td>
-                        <td class="numeric">${number(revision)}</td>
+                        <td class="numeric">${revision}</td>
                         <td class="author">${authorOf(by)}</td>
                         <td class="muted">${timeOf(by)}</td>
                     </tr>`)}

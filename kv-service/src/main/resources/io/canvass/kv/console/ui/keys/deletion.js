@@ -1,6 +1,5 @@
 // Deletes a key. A failure stays on the page until it is dismissed, also if the user has gone on to another key.
 import { toArray } from '../core/bytes.js';
-import { number } from '../core/format.js';
 import { html, nothing } from '../core/html.js';
 import { identity, mayUseKey } from '../core/session.js';
 import { State } from '../core/state.js';
@@ -27,7 +26,7 @@ export const failedDeletions = new State(/** @type {Deletion[]} */ ([]));
 export async function askToDelete(key, { revision, clusterId }) {
     const body = html`
         <p class="mono">${name(key)}</p>
-        <p>This deletes revision ${number(revision)}. If the key changes first, nothing is deleted. The value stays in the history
+        <p>This deletes revision ${revision}. If the key changes first, nothing is deleted. The value stays in the history
             until that is compacted.</p>`;
     const agreed = await confirm({ title: 'Delete this key?', body, action: 'Delete', tone: 'danger' });
     if (agreed) {
@@ -48,7 +47,7 @@ async function send(deletion) {
         const conflict = store.isConflict(error);
         // A repeat that is turned away says nothing about the first try. A 412 is that try's stored result.
         const unsure = !conflict && (deletion.unsure || store.isOutcomeUnknown(error));
-        const reason = conflict ? `The key has changed since revision ${number(condition.revision)}.`
+        const reason = conflict ? `The key has changed since revision ${condition.revision}.`
             : error instanceof Error ? error.message : String(error);
         failedDeletions.set([...without(key), { ...deletion, unsure, reason }]);
     }
@@ -64,7 +63,7 @@ export function deletionBanners() {
     return own.filter(({ key }) => mayUseKey('write', toArray(key))).map((deletion) => {
         const { key, condition, unsure, reason = '' } = deletion;
         return banner('warn', unsure ? html`It is not known whether ${name(key)} was deleted` : html`${name(key)} was not deleted`, html`
-            ${text(reason)} ${unsure ? `Trying again is safe: it deletes only revision ${number(condition.revision)}.` : nothing}
+            ${text(reason)} ${unsure ? `Trying again is safe: it deletes only revision ${condition.revision}.` : nothing}
             <div class="row">
                 ${unsure ? html`<button class="button small" @click=${() => send(deletion)}>Delete again</button>` : nothing}
                 <button class="button small" @click=${() => failedDeletions.set(without(key))}>Dismiss</button>

@@ -111,7 +111,7 @@ export class Detail {
                 onDifference: (from, to) => this.#restoreNowButton(from, to, entry, here),
             })
                 : past ? whenRead(past, 'This version could not be read', (old) => this.#version(old, html`
-                    ${banner('info', `This is the version of revision ${number(old.revision)}`, html`
+                    ${banner('info', `This is the version of revision ${old.revision}`, html`
                         <div class="row">${this.#restoreButton(old, entry, here)}<a href=${link(here)}>Show the current value</a></div>`)}`))
                 : entry.revision ? this.#version(entry, this.#host.sign()) : this.#missing(entry, here)}`;
     }
@@ -140,7 +140,7 @@ export class Detail {
         return !old.version || !isCurrent || !this.#may('write') ? nothing : html`
             <button class="button small primary"
                 @click=${() => this.#restore(old.revision, here).now({ old, current })}>
-                Restore revision ${number(old.revision)} now</button>`;
+                Restore revision ${old.revision} now</button>`;
     }
 
     /**
@@ -172,9 +172,9 @@ export class Detail {
                 ${version ? this.#value.view(value) : html`<p class="value-text muted">The key was deleted.</p>`}
                 ${problem ? banner(problem.verdict === 'error' ? 'warn' : 'info', problemText(problem)) : nothing}
                 <dl class="facts" ?hidden=${!version}>
-                    <div><dt>Revision</dt><dd>${number(revision)}</dd></div>
+                    <div><dt>Revision</dt><dd>${revision}</dd></div>
                     <div><dt>Version</dt><dd>${number(version)}</dd></div>
-                    <div><dt>Created at revision</dt><dd>${number(createRevision)}</dd></div>
+                    <div><dt>Created at revision</dt><dd>${createRevision}</dd></div>
                     ${lease ? html`<div><dt>Lease</dt>
                         <dd><a class="mono" href="#/locks/leases?lease=${lease}">${lease}</a></dd></div>` : nothing}
                     <div><dt>Author</dt><dd>${by && authorOf(by)}</dd></div>

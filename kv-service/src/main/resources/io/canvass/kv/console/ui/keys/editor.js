@@ -103,7 +103,7 @@ export class Editor {
             void this.#submit(latest, conflict)
                 .then(() => form.querySelector('.banner')?.scrollIntoView({ block: 'nearest' }));
         };
-        const action = conflict ? conflict.revision ? `Replace revision ${number(conflict.revision)}…` : 'Create it again…'
+        const action = conflict ? conflict.revision ? `Replace revision ${conflict.revision}…` : 'Create it again…'
             : draft.unsure ? 'Save again' : draft.name ? 'Create' : 'Save';
         return html`
             <form class="editor card-body stack" @submit=${submit}
@@ -115,7 +115,7 @@ export class Editor {
                     <div class="stack">${this.#valueField(conflict)}</div>
                     ${conflict?.revision ? html`
                         <section class="theirs" aria-label="Current value">
-                            <h3>Current value, revision ${number(conflict.revision)}</h3>
+                            <h3>Current value, revision ${conflict.revision}</h3>
                             ${this.#theirs.view(conflict.value)}
                         </section>` : nothing}
                 </div>
@@ -406,7 +406,7 @@ export class Editor {
             if (draft.attempt === attempt) {
                 drafts.drop(draft);
             }
-            toast(html`Saved ${name(key)} at revision ${number(revision)}`);
+            toast(html`Saved ${name(key)} at revision ${revision}`);
             this.#events.closed(key);
         } catch (error) {
             if (store.isOutcomeUnknown(error)) {

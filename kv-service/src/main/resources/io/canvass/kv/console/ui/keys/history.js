@@ -110,7 +110,7 @@ export class History {
         };
         return !newest || newest.revision <= this.#known ? nothing : html`
             <div class="card-body">${banner('info', 'The key has a newer version', html`
-                Revision ${number(newest.revision)} was written${
+                Revision ${newest.revision} was written${
                     newest.author === undefined ? nothing : html` by <b>${authorOf(newest)}</b>`}.
                 <div class="row"><button class="button small" @click=${show}>Show that change</button></div>`)}</div>`;
     }
@@ -130,7 +130,7 @@ export class History {
             <tr>
                 <td>${radio('from')}</td>
                 <td>${radio('to')}</td>
-                <td>${version ? html`<a href=${linkTo(revision)}>${number(revision)}</a>` : number(revision)}</td>
+                <td>${version ? html`<a href=${linkTo(revision)}>${revision}</a>` : revision}</td>
                 <td>
                     ${version ? number(version) : html`<span class="badge danger">deleted</span>`}
                     ${version === 1 ? html`<span class="badge ok">created</span>` : nothing}
@@ -161,7 +161,7 @@ export class History {
         return values && html`
             <div class="card-body stack comparison">
                 <div class="row spread">
-                    <h3>From revision ${number(from)} to ${number(to)}</h3>
+                    <h3>From revision ${from} to ${to}</h3>
                     ${values.value ? actionOn(...values.value) : nothing}
                 </div>
                 ${whenRead(values, 'The versions could not be read', ([before, after]) => difference(before.value, after.value))}
@@ -182,8 +182,8 @@ function reach({ versions, more, compactRevision }, advice) {
     }
     const since = oldest?.time === undefined ? nothing : html` (${timeOf(oldest)})`;
     if (oldest?.version === 1) {
-        return html`History reaches back to the creation of this key at revision ${number(oldest.revision)}${since}.`;
+        return html`History reaches back to the creation of this key at revision ${oldest.revision}${since}.`;
     }
-    return html`History reaches back to revision ${number(oldest?.revision ?? compactRevision)}${since}.
+    return html`History reaches back to revision ${oldest?.revision ?? compactRevision}${since}.
         Older versions were compacted, by hand or by the limits of <code>kv.history</code>. ${advice()}`;
 }

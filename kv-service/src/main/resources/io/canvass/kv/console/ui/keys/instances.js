@@ -92,7 +92,7 @@ export class Instances {
         }
         const size = readers.filter(({ state }) => state === worst.state).length;
         const [is, needs] = size === 1 ? ['is', 'needs'] : ['are', 'need'];
-        const what = worst.state === 'refused' ? `refused revision ${number(worst.refused)}`
+        const what = worst.state === 'refused' ? `refused revision ${worst.refused}`
             : worst.state === 'needs a restart' ? `${needs} a restart` : `${is} ${worst.state}`;
         const title = `${number(size)} of ${count(readers.length, 'instance')} with this key ${what}`;
         return this.#failure() ?? banner(TONES[worst.state], title, html`
@@ -131,9 +131,9 @@ function row(instance, path, withCommit) {
                 ${principal ? html`<div class="hint principal">of ${name(principal)}</div>` : nothing}
                 ${folder === path ? nothing : html`<div class="hint imported">imports ${name(folder)}</div>`}</td>
             <td>${text(profiles)}</td>
-            <td class="numeric">${revision ? number(revision) : nothing}</td>
+            <td class="numeric">${revision || nothing}</td>
             ${withCommit ? html`<td class="mono commit">${text(commit)}</td>` : nothing}
-            <td><span class="badge ${TONES[state]}">${state === 'refused' ? `refused ${number(refused)}` : state}</span>
+            <td><span class="badge ${TONES[state]}">${state === 'refused' ? `refused ${refused}` : state}</span>
                 <span class="problem">${text(detailOf(instance))}</span></td>
         </tr>`;
 }

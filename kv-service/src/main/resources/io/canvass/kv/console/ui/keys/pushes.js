@@ -69,8 +69,6 @@ async function readRows(folder, known, signal) {
 }
 
 /**
- * Revisions have no separators here, because they are typed into commands.
- *
  * @param {Bytes} folder
  * @param {Row} push
  */

@@ -1,5 +1,4 @@
 // Writes an earlier value of a key again. The write applies only to the version that the dialog compares it with.
-import { number } from '../core/format.js';
 import { html, nothing } from '../core/html.js';
 import { createDialog } from '../parts/dialog.js';
 import { banner, errorBanner, loading } from '../parts/states.js';
@@ -39,7 +38,7 @@ export class Restore {
     }
 
     #newDialog() {
-        return createDialog(`Restore revision ${number(this.#revision)}?`);
+        return createDialog(`Restore revision ${this.#revision}?`);
     }
 
     /** Shows what would change. */
@@ -74,7 +73,7 @@ export class Restore {
             return;
         }
         this.#dialog.close();
-        toast(html`Restored ${name(this.#key)} from revision ${number(this.#revision)}`);
+        toast(html`Restored ${name(this.#key)} from revision ${this.#revision}`);
         this.#restored();
     }
 
@@ -144,7 +143,7 @@ function obstacle(key, { old, current }) {
 /** @param {Plan} plan */
 function preview({ old, current }) {
     return html`
-        <p>${current.revision ? `This replaces revision ${number(current.revision)}, which stays in the history.` : 'This creates the deleted key again.'}
+        <p>${current.revision ? `This replaces revision ${current.revision}, which stays in the history.` : 'This creates the deleted key again.'}
             ${current.lease ? 'The key keeps its lease.' : nothing} If the key changes first, nothing is written.</p>
         ${current.value === old.value ? html`<p class="value-text muted">The value is empty.</p>` : difference(current.value, old.value)}`;
 }

@@ -1,5 +1,4 @@
 // The question before a save. It shows the difference, and whatever else the user may not intend.
-import { number } from '../core/format.js';
 import { html, nothing } from '../core/html.js';
 import { confirm } from '../parts/confirm.js';
 import { banner } from '../parts/states.js';
@@ -66,7 +65,7 @@ function question(draft, conflict) {
         return { title: 'Create the key again?', action: 'Create', note };
     }
     return {
-        title: `Replace revision ${number(conflict.revision)}?`,
+        title: `Replace revision ${conflict.revision}?`,
         action: 'Replace',
         note: 'Your text replaces the current value, which stays in the history.'
             + ' If the key changes again first, nothing is saved.',

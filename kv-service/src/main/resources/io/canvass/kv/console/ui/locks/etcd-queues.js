@@ -69,7 +69,7 @@ export class EtcdQueues {
                 ${index === 0 ? holderMark(this.#kind) : html`<span class="place badge">${index}</span>`}
                 <a href=${linkToKey(key)}>${name(this.#kind === 'elections' && value && value.length <= SHOWN_VALUE_BYTES ? value : key)}</a>
             </div></td>
-            <td class="numeric" data-label="Revision">${number(createRevision)}</td>
+            <td class="numeric" data-label="Revision">${createRevision}</td>
             <td class="numeric" data-label="Lease">${lease ? leaseLink(lease) : 'None'}</td>
             <td class="numeric">${index > 0 ? 'waiting' : this.#kind === 'locks' ? 'holding' : 'leading'}</td>`);
         if (rows.length < places.length) {
