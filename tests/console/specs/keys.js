@@ -140,7 +140,38 @@ test('any two versions are compared, also large ones that have nothing in common
         await put(cluster, key, Array.from({ length: 20_000 }, (_, line) => `${word} ${line}`.padEnd(52, '.')).join('\n'));
     }
     await page.getByRole('link', { name: 'History' }).click();
-    await expectTexts(page.locator('.diff .gap'), ['19,900 more removed lines', '19,900 more added lines']);
+    await expectTexts(page.locator('.diff .gap'), ['removed', 'added'].map((kind) => `Show 1,000 of 19,900 more ${kind} lines`));
+    await press(page, 'Show 1,000 of 19,900 more added lines');
+    await expectTexts(page.locator('.diff .gap').last(), ['Show 1,000 of 18,900 more added lines']);
+});
+
+test('every changed line can be seen, before a save and in the history', async ({ cluster, open, prefix }) => {
+    const key = `${prefix}lines`;
+    const lines = (/** @type {string} */ word) => Array.from({ length: 150 }, (_, line) => `${word} ${line}`);
+    await put(cluster, key, lines('old').join('\n'));
+    const page = await open(linkTo(key));
+    const added = page.locator('.diff .added td:last-child');
+    await press(page, 'Edit');
+    await page.getByLabel('Upload a file')
+        .setInputFiles({ name: 'new.txt', mimeType: 'text/plain', buffer: Buffer.from(lines('new').join('\n')) });
+    await page.getByText('new.txt').waitFor();
+    await press(page, 'Save');
+    await press(page, 'Show 50 more removed lines');
+    await press(page, 'Show 50 more added lines');
+    await expectTexts(page.locator('.diff .removed td:last-child'), lines('old'));
+    await expectTexts(added, lines('new'));
+    await press(page, 'Cancel');
+    await press(page, 'Cancel');
+    await press(page, 'Discard');
+
+    // These changes are many small blocks, and not one large block.
+    for (const word of ['old', 'new']) {
+        await put(cluster, key, lines(word).map((line, index) => `${line}\nequal ${index}`).join('\n'));
+    }
+    await page.getByRole('link', { name: 'History' }).click();
+    await press(page, 'Show further differences');
+    await expectTexts(added, lines('new'));
+    await expectTexts(page.locator('.diff .added td:first-child').last(), ['299']);
 });
 
 // No test can write this often, so this one adds to the revisions in the real responses.

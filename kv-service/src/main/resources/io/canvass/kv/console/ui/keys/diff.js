@@ -1,7 +1,7 @@
-// The difference between two values. The search for it and the part that is shown both have limits.
+// The difference between two values. The search for it has limits, and a long difference is shown in parts.
 import { toText } from '../core/bytes.js';
-import { count } from '../core/format.js';
-import { find, guard, html, keyed, nothing, render } from '../core/html.js';
+import { count, number } from '../core/format.js';
+import { find, guard, html, keyed, nothing, render, repeat } from '../core/html.js';
 import { diffArrays } from '../lib/diff.js';
 import { hanging, multilineText } from '../parts/text.js';
 import { hexRow, indentJson, offsetOf, rowsOf } from './formats.js';
@@ -12,12 +12,15 @@ const MAX_WORD_EDITS = 100;
 const MAX_SEARCHED_LINES = 50_000;
 const MAX_BLOCK_LINES = 100;
 const MAX_ROWS = 400;
+const MORE_LINES = 1000;
 const CONTEXT_CHARS = 120;
 const MAX_CHANGED_CHARS = 400;
 
 /** @typedef {import('../core/bytes.js').Bytes} Bytes */
 /** @typedef {{value: string[], added?: boolean, removed?: boolean}} Block */
-/** @typedef {{kind: 'same' | 'added' | 'removed', index: number, line: string, other?: string} | {kind: 'gap', note: string}} Row */
+/** @typedef {{kind: 'same' | 'added' | 'removed', index: number, line: string, other?: string}} Line */
+/** @typedef {{kind: 'gap', note: string, more?: () => Row[]}} Gap `more` returns the rows that replace it on request */
+/** @typedef {Line | Gap} Row */
 
 /**
  * @param {Bytes} before
@@ -29,22 +32,47 @@ export function difference(before, after) {
             return html`<p class="value-text muted">The values are equal.</p>`;
         }
         const { lines: [old, now], binary, note } = split(before, after);
-        const rows = layOut(compare(old, now));
         return html`
-            <div class="diff" tabindex="0" role="region" aria-label="Difference">
-                <table>${rows.map((row) => row.kind === 'gap' ? html`<tr class="gap"><td colspan="3">${row.note}</td></tr>` : html`
-                    <tr class=${row.kind}>
-                        <td>${binary ? offsetOf(row.index) : row.index + 1}</td>
-                        <td>${{ same: '', added: '+', removed: '−' }[row.kind]}</td>
-                        <td .style=${hanging(binary ? '' : row.line)}>${binary
-                            ? html`<span class="bytes">${hexRow(row.line)}</span>`
-                            : row.kind === 'same' ? multilineText(shortened(row.line, MAX_CHANGED_CHARS, 0))
-                            : marked(row.line, row.other)}</td>
-                    </tr>`)}
-                </table>
-            </div>
+            <div class="diff" tabindex="0" role="region" aria-label="Difference"
+                >${table(layOut(compare(old, now)), binary)}</div>
             ${note ? html`<p class="hint">${note}</p>` : nothing}`;
     });
+}
+
+/**
+ * The table draws itself again when the user opens a gap, so the page around it needs no state.
+ *
+ * @param {Row[]} rows
+ * @param {boolean | undefined} binary
+ */
+function table(rows, binary) {
+    const element = document.createElement('table');
+    const open = (/** @type {Gap} */ gap) => {
+        // The button that has the focus is about to be removed.
+        element.parentElement?.focus({ preventScroll: true });
+        rows.splice(rows.indexOf(gap), 1, ...gap.more?.() ?? []);
+        draw();
+    };
+    const draw = () => render(repeat(rows, (row) => row, (row) => row.kind !== 'gap' ? lineRow(row, binary) : html`
+        <tr class="gap"><td colspan="3">${!row.more ? row.note
+            : html`<button type="button" class="button small"
+                @click=${() => open(row)}>${row.note}</button>`}</td></tr>`), element);
+    draw();
+    return element;
+}
+
+/**
+ * @param {Line} row
+ * @param {boolean | undefined} binary
+ */
+function lineRow({ kind, index, line, other }, binary) {
+    return html`
+        <tr class=${kind}>
+            <td>${binary ? offsetOf(index) : index + 1}</td>
+            <td>${{ same: '', added: '+', removed: '−' }[kind]}</td>
+            <td .style=${hanging(binary ? '' : line)}>${binary ? html`<span class="bytes">${hexRow(line)}</span>`
+                : kind === 'same' ? multilineText(shortened(line, MAX_CHANGED_CHARS, 0)) : marked(line, other)}</td>
+        </tr>`;
 }
 
 /**
@@ -168,34 +196,66 @@ function commonEnds(a, b) {
     return [head, tail];
 }
 
-/** @param {Block[]} blocks */
-function layOut(blocks) {
+/**
+ * @param {Block[]} blocks
+ * @param {number} from the first block to show
+ * @returns {Row[]}
+ */
+function layOut(blocks, from = 0) {
     /** @type {Row[]} */
     const rows = [];
     let oldIndex = 0;
     let newIndex = 0;
     for (const [position, { value: lines, added, removed }] of blocks.entries()) {
         if (rows.length >= MAX_ROWS && position < blocks.length - 1) {
-            return [...rows, /** @type {Row} */ ({ kind: 'gap', note: 'Further differences are not shown' })];
+            return [...rows, { kind: 'gap', note: 'Show further differences', more: () => layOut(blocks, position) }];
         }
         const kind = added ? 'added' : removed ? 'removed' : 'same';
         const neighbour = blocks[position + (added ? -1 : 1)];
         const replaced = (added && neighbour?.removed) || (removed && neighbour?.added) ? neighbour?.value : undefined;
-        const first = kind !== 'same' ? MAX_BLOCK_LINES : position === 0 ? 0 : CONTEXT_LINES;
-        const last = kind !== 'same' || position === blocks.length - 1 ? 0 : CONTEXT_LINES;
-        for (let at = 0; at < lines.length; at++) {
-            const skipped = lines.length - last - first;
-            if (at === first && skipped > 1) {
-                rows.push({ kind: 'gap', note: count(skipped, kind === 'same' ? 'equal line' : `more ${kind} line`) });
-                at += skipped - 1;
-            } else {
-                rows.push({ kind, index: (removed ? oldIndex : newIndex) + at, line: lines[at] ?? '', other: replaced?.[at] });
-            }
+        const start = removed ? oldIndex : newIndex;
+        /** @type {(first: number, end: number) => Line[]} */
+        const slice = (first, end) => lines.slice(first, end)
+            .map((line, at) => ({ kind, index: start + first + at, line, other: replaced?.[first + at] }));
+        if (position >= from) {
+            rows.push(...kind !== 'same' ? changedRows(slice, kind, 0, lines.length)
+                : equalRows(slice, position === 0 ? 0 : CONTEXT_LINES,
+                    position === blocks.length - 1 ? 0 : CONTEXT_LINES, lines.length));
         }
         oldIndex += added ? 0 : lines.length;
         newIndex += removed ? 0 : lines.length;
     }
     return rows;
+}
+
+/**
+ * @param {(first: number, end: number) => Line[]} slice
+ * @param {string} kind
+ * @param {number} from the first line to show
+ * @param {number} length of the block
+ * @returns {Row[]}
+ */
+function changedRows(slice, kind, from, length) {
+    const end = from + (from === 0 ? MAX_BLOCK_LINES : MORE_LINES);
+    if (end >= length) {
+        return slice(from, length);
+    }
+    const part = length - end > MORE_LINES ? `${number(MORE_LINES)} of ` : '';
+    const note = `Show ${part}${count(length - end, `more ${kind} line`)}`;
+    return [...slice(from, end), { kind: 'gap', note, more: () => changedRows(slice, kind, end, length) }];
+}
+
+/**
+ * @param {(first: number, end: number) => Line[]} slice
+ * @param {number} head the number of lines to show at the start
+ * @param {number} tail the number of lines to show at the end
+ * @param {number} length of the block
+ * @returns {Row[]}
+ */
+function equalRows(slice, head, tail, length) {
+    const skipped = length - head - tail;
+    return skipped <= 1 ? slice(0, length)
+        : [...slice(0, head), { kind: 'gap', note: count(skipped, 'equal line') }, ...slice(length - tail, length)];
 }
 
 /**
