@@ -68,6 +68,40 @@ test('an edit that meets a concurrent change shows both, and overwrites nothing 
     await page.getByText(`Deleted ${key}`).waitFor();
 });
 
+// A real restore would replace the cluster that all tests share, so this test alters the real responses.
+test('after a restore of the cluster, an edit blames no colleague, and a history drops the lost versions',
+    async ({ cluster, open, prefix }) => {
+    const key = `${prefix}color`;
+    await put(cluster, key, 'first');
+    const { revision } = await put(cluster, key, 'kept');
+    await put(cluster, key, 'lost');
+    const editor = await open(linkTo(key));
+    await press(editor, 'Edit');
+    await editor.locator(FIELD).fill('mine');
+    const history = await open(`${linkTo(key)}&view=history`);
+    const changed = history.locator('.diff :is(.removed, .added) td:last-child');
+    await expectTexts(changed, ['kept', 'lost']);
+
+    for (const page of [editor, history]) {
+        await page.route(/\/v1\/kv/, async (route) => {
+            const url = new URL(route.request().url());
+            const [name, value] = url.searchParams.has('history') ? ['before', revision + 1] : ['revision', revision];
+            url.searchParams.set(name, String(Math.min(value, Number(url.searchParams.get(name) ?? value))));
+            const response = await route.fetch({ url: url.href });
+            await route.fulfill({ response, headers: { ...response.headers(), 'kv-cluster-id': 'restored' } });
+        });
+    }
+    await put(cluster, `${prefix}other`, 'This write makes both pages read again.');
+    await editor.getByText('The cluster was restored or replaced while you were editing').waitFor();
+    await expectTexts(editor.locator(CONTENT), ['kept']);
+    await expectTyped(editor, 'mine');
+    await history.getByText('The cluster was restored or replaced').waitFor();
+    await expectTexts(changed, ['first', 'kept']);
+    assert.equal(await history.locator('.versions tbody tr').count(), 2);
+    assert.equal(await editor.locator('.changed-by').count(), 0);
+    await Promise.all([editor, history].map((page) => page.unrouteAll({ behavior: 'wait' })));
+});
+
 test('a new key replaces no existing one, and bad input is explained and kept', async ({ cluster, open, prefix, errors }) => {
     await put(cluster, `${prefix}app/taken`, 'theirs');
     const token = await cluster.token(['read', 'write'].map((right) => ({ right, prefix: `${prefix}app/` })));

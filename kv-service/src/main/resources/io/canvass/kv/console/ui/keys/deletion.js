@@ -47,7 +47,8 @@ async function send(deletion) {
         const conflict = store.isConflict(error);
         // A repeat that is turned away says nothing about the first try. A 412 is that try's stored result.
         const unsure = !conflict && (deletion.unsure || store.isOutcomeUnknown(error));
-        const reason = conflict ? `The key has changed since revision ${condition.revision}.`
+        const reason = store.isClusterChanged(error) ? 'The cluster was restored or replaced.'
+            : conflict ? `The key has changed since revision ${condition.revision}.`
             : error instanceof Error ? error.message : String(error);
         failedDeletions.set([...without(key), { ...deletion, unsure, reason }]);
     }

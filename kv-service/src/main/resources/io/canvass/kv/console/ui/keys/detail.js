@@ -36,6 +36,7 @@ export class Detail {
     #author;
     /** @type {Slot<Remote<import('./syntax.js').Problem | undefined>>} */
     #problem;
+    #clusterChanged = false;
     #value;
     #key;
     #scope;
@@ -57,7 +58,9 @@ export class Detail {
         this.#value = new ValueView(key, scope.draw);
         this.#entry = new Remote(async (last) => {
             const entry = this.#may('read') ? await store.get(key, last ?? undefined, scope.signal) : null;
-            if (last && entry !== last) {
+            if (last && entry && store.isOtherCluster(last, entry)) {
+                this.#clusterChanged = true;
+            } else if (last && entry !== last) {
                 this.#history.content?.refresh();
             }
             return entry;
@@ -96,15 +99,20 @@ export class Detail {
      */
     #body(entry, address) {
         const here = { ...address, view: undefined, revision: undefined };
-        const history = this.#history.show(address.view, (scope) => address.view === 'history' ? new History(this.#key, scope) : undefined);
+        const history = this.#history.show([address.view, entry.clusterId], (scope) =>
+            address.view === 'history' ? new History(this.#key, scope) : undefined);
         const { revision } = address;
-        const past = this.#past.show(revision, (scope) => revision ? new Remote(() => store.getVersion(this.#key, revision, scope.signal), scope) : undefined);
+        const past = this.#past.show([revision, entry.clusterId], (scope) =>
+            revision ? new Remote(() => store.getVersion(this.#key, revision, scope.signal), scope) : undefined);
         return html`
             <nav class="tabs" aria-label="Views of the key">
                 <a href=${link(here)} aria-current=${history ? nothing : 'true'}>Value</a>
                 ${store.isLong(this.#key) ? nothing
                     : html`<a href=${link({ ...here, view: 'history' })} aria-current=${history ? 'true' : nothing}>History</a>`}
             </nav>
+            ${this.#clusterChanged ? html`<div class="card-body">${banner('warn',
+                'The cluster was restored or replaced',
+                'This page now shows its current data. Versions that you saw before may be lost.')}</div>` : nothing}
             ${history ? history.view({
                 linkTo: (old) => link({ ...here, revision: old }),
                 onVersion: (old) => this.#restoreButton(old, entry, here),

@@ -147,7 +147,7 @@ export class Editor {
         const { key, revision } = this.#draft;
         this.#base = [latest, this.#base, this.#storedBase.content?.value]
             .find((entry) => entry && store.isSameVersion(entry, this.#draft));
-        const missing = !this.#base && conflict?.revision && key ? revision : 0;
+        const missing = !this.#base && conflict?.revision && key && !store.isOtherCluster(conflict, this.#draft) ? revision : 0;
         this.#storedBase.show(missing, (scope) =>
             missing ? new Remote(() => store.getVersion(key, missing, scope.signal), scope) : undefined);
     }
@@ -167,21 +167,27 @@ export class Editor {
         const draft = this.#draft;
         // After a lost response, the change may be the user's own. Repeating the save finds that out.
         const mayBeOwn = draft.unsure && draft.attempt !== undefined && latest?.value === this.#valueIfValid();
-        const outdated = latest && !latest.confirmed && latest.revision < draft.revision;
+        const outdated = latest && !latest.confirmed && latest.revision < draft.revision && !store.isOtherCluster(latest, draft);
         return latest && !store.isSameVersion(latest, draft) && !outdated && !mayBeOwn ? latest : undefined;
     }
 
     /** @param {store.Entry | undefined} conflict */
     #notices(conflict) {
         const refused = store.isConflict(this.#error);
-        const title = conflict?.revision === 0 ? 'This key was deleted while you were editing'
+        // After a restore, the current version is not a colleague's change, so it has no author to name
+        // and is not merged.
+        const restored = conflict ? store.isOtherCluster(conflict, this.#draft) : store.isClusterChanged(this.#error);
+        const change = restored ? undefined : conflict;
+        const title = restored ? 'The cluster was restored or replaced while you were editing'
+            : conflict?.revision === 0 ? 'This key was deleted while you were editing'
             : this.#draft.revision === 0 ? 'This key already exists' : 'This key was changed while you were editing';
         const unsure = this.#draft.unsure && !this.#saving;
         return [
-            conflict || refused ? banner('warn', title, html`${this.#author(conflict)}
+            conflict || refused ? banner('warn', title, html`${this.#author(change)}
+                ${restored ? 'The version that you began with may be lost.' : nothing}
                 ${unsure ? 'Your text is kept.' : 'Nothing was overwritten, and your text is kept.'}
-                ${conflict && !this.#draft.unsure
-                    ? guard([conflict, this.#pauses, this.#base], () => this.#mergeButton(conflict)) : nothing}`)
+                ${change && !this.#draft.unsure
+                    ? guard([change, this.#pauses, this.#base], () => this.#mergeButton(change)) : nothing}`)
                 : nothing,
             this.#mayWrite() ? nothing : banner('warn', 'You may no longer change this key', 'Your text is kept.'),
             unsure ? banner('warn', 'It is not known whether the key was saved', html`
@@ -401,7 +407,10 @@ export class Editor {
         // Stored before sending, so that a reload during the request repeats the same write.
         this.#change({ attempt, unsure: true });
         try {
-            const { revision } = await store.put(key, value, { ...draft, attempt, lease: draft.detach ? undefined : draft.lease });
+            // The condition that a key does not exist has the same meaning in a restored cluster.
+            const clusterId = draft.revision ? draft.clusterId : '';
+            const lease = draft.detach ? undefined : draft.lease;
+            const { revision } = await store.put(key, value, { ...draft, attempt, clusterId, lease });
             // The user may have left, come back and typed more.
             if (draft.attempt === attempt) {
                 drafts.drop(draft);

@@ -112,7 +112,9 @@ export class Restore {
             return banner('warn', 'It is not known whether the key was restored', 'Restoring again is safe: the change is applied at most once.');
         }
         if (store.isConflict(this.#error)) {
-            return banner('warn', 'The key has changed in the meantime', 'Nothing was overwritten. This dialog now shows its new state.');
+            const title = store.isClusterChanged(this.#error) ? 'The cluster was restored or replaced'
+                : 'The key has changed in the meantime';
+            return banner('warn', title, 'Nothing was overwritten. This dialog now shows its new state.');
         }
         return this.#error ? errorBanner('The key was not restored', this.#error) : nothing;
     }

@@ -125,7 +125,8 @@ export async function get(key, known, signal) {
     if (known === undefined) {
         return entry;
     }
-    return isSameVersion(known, entry) && (known.confirmed || !confirmed) ? known : get(key, undefined, signal);
+    const current = known.revision === entry.revision && known.clusterId === clusterId;
+    return current && (known.confirmed || !confirmed) ? known : get(key, undefined, signal);
 }
 
 /**
@@ -166,6 +167,16 @@ export async function authorship(key, revision, signal) {
  */
 export function isSameVersion(a, b) {
     return a.revision === b.revision && (a.revision === 0 || a.clusterId === b.clusterId);
+}
+
+/**
+ * A restore gives the cluster a new ID. Its revisions then cannot be compared with the earlier ones.
+ *
+ * @param {{clusterId: string}} a
+ * @param {{clusterId: string}} b
+ */
+export function isOtherCluster(a, b) {
+    return a.clusterId !== '' && b.clusterId !== '' && a.clusterId !== b.clusterId;
 }
 
 /**
@@ -241,6 +252,11 @@ export function newAttempt() {
 /** @param {unknown} error whether it says that the key is no longer at the revision of the condition */
 export function isConflict(error) {
     return error instanceof ApiError && error.status === 412;
+}
+
+/** @param {unknown} error whether it is a conflict because the cluster was restored or replaced */
+export function isClusterChanged(error) {
+    return error instanceof ApiError && error.type === 'cluster-changed';
 }
 
 /** @param {unknown} error */
