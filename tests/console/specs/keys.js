@@ -243,6 +243,23 @@ test('a search offers a deleted key beside longer names, and takes a whole name'
     }
 });
 
+test('a search lists the deleted keys with its prefix', async ({ cluster, open, prefix }) => {
+    const names = ['stripe-webhook.yaml', `stripe-${MARKUP}`, 'stripe-again', 'paypal'].map((name) => `eu/${name}`);
+    await importKeys(cluster, names.map((name) => prefix + name));
+    for (const name of names) await cluster.call('DELETE', pathOf(prefix + name));
+    await importKeys(cluster,
+        [names[2], ...Array.from({ length: 22 }, (_, index) => `other-${index}`)].map((name) => prefix + name));
+    const page = await open(`#/keys/${prefix}?q=eu/stripe`);
+    const deleted = page.getByRole('region', { name: 'Deleted keys' }).getByRole('link');
+    await expectTexts(deleted, [names[1], names[0]]);
+    assert.equal(await page.locator('.injected').count(), 0);
+
+    await deleted.last().click();
+    await page.getByRole('button', { name: /^Restore revision .* now/ }).click();
+    await expectTexts(page.locator(ROWS), [names[2], names[0]]);
+    await expectTexts(deleted, [names[1]]);
+});
+
 test('a token for one key or a range finds its keys, and follows them', async ({ cluster, open, prefix }) => {
     await importKeys(cluster, ['one', 'only', 'r', 's/a', 't'].map((key) => prefix + key));
     const token = await cluster.token([

@@ -8,6 +8,7 @@ import { icon } from '../parts/icons.js';
 import { empty, loading, missingRight } from '../parts/states.js';
 import { name, Pages, whenRead } from '../parts/store.js';
 import { folderOf, link } from './address.js';
+import { DeletedKeys } from './deleted-keys.js';
 import * as store from './store.js';
 import { Usage } from './usage.js';
 
@@ -20,6 +21,7 @@ export class Listing {
     #page;
     #prefix;
     #usage;
+    #deletedKeys;
 
     /**
      * @param {{prefix: import('../core/bytes.js').Bytes, separator?: string}} range
@@ -37,6 +39,8 @@ export class Listing {
             }
             return { ...page, after };
         }, scope);
+        const searching = this.#page && !range.separator && !store.isLong(range.prefix);
+        this.#deletedKeys = searching ? new DeletedKeys(range.prefix, scope) : undefined;
     }
 
     refresh() {
@@ -54,6 +58,7 @@ export class Listing {
                 ${sortable && (bySize || hasFolders) ? order(address, bySize) : nothing}
                 ${!bySize ? this.#byName(page, address) : !largest ? loading()
                     : list(largest.map((key) => ({ key, folder: true })), address, 'size', this.#usage)}
+                ${page.after === undefined ? this.#deletedKeys?.view(address, page.rows) : nothing}
                 ${this.#usage.summary()}`;
         });
     }
