@@ -125,6 +125,23 @@ test('a restricted token sees only the locks and elections of its prefixes, in p
     await cluster.call('DELETE', `/v1/leases/${lease}`);
 });
 
+test('a restricted token finds a lock by its whole name, and by the rest after its prefix',
+    async ({ cluster, open, prefix }) => {
+    const { id: lease } = await cluster.call('POST', '/v1/leases', { json: { ttl: '10m' } });
+    const all = ['night-shift', 'nightly', 'weekly'].map((name) => prefix + name);
+    await Promise.all(all.map((name) => cluster.call('PUT', pathOf(name), { json: { owner: 'o', lease } })));
+    const token = await cluster.token(['night', 'week'].map((start) => ({ right: 'lock', prefix: prefix + start })));
+    const page = await open('#/locks', { token });
+    /** @type {[string, string[]][]} */
+    const searches = [[all[1], [all[1]]], ['-sh', [all[0]]], [`${prefix}ni`, all.slice(0, 2)], [all[2], [all[2]]]];
+    for (const [typed, found] of searches) {
+        await page.getByLabel('Search by prefix').fill(typed);
+        await expectTexts(page.locator('.queues tbody th'), found);
+    }
+    assert.equal(await page.getByRole('combobox').inputValue(), `${prefix}week`);
+    await cluster.call('DELETE', `/v1/leases/${lease}`);
+});
+
 test('etcdctl’s locks and elections are shown with their queues, and follow a release', async ({ cluster, open, prefix }) => {
     /** @type {import('node:child_process').ChildProcess[]} */
     const clients = [];

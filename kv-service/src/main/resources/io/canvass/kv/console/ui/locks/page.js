@@ -16,6 +16,7 @@ const SEARCH_EVERY_MS = 3000;
 const DRAW_EVERY_MS = 250;
 const TABS = /** @type {const} */ ([['locks', 'Locks'], ['elections', 'Client elections'], ['leases', 'Leases']]);
 
+/** @typedef {import('../core/bytes.js').Bytes} Bytes */
 /** @typedef {import('../core/router.js').Route} Route */
 
 /**
@@ -73,8 +74,7 @@ class LocksPage {
     #draw() {
         const [tab] = TABS.find(([path]) => path === this.#route.path) ?? TABS[0];
         const granted = [...new Set(grantedPrefixes('lock').map(fromArray))].sort();
-        const base = granted.includes('') ? '' : granted[this.#chosen] ?? granted[0];
-        const prefix = (base ?? '') + fromText(this.#search);
+        const { base, prefix } = searched(granted, this.#chosen, fromText(this.#search));
         const id = this.#route.query.get('lease');
         const { principal } = identity.value;
         const lease = this.#lease.show([id, principal, may('admin')], (scope) => id ? new OneLease(id, scope) : undefined);
@@ -92,7 +92,7 @@ class LocksPage {
             ${unconfirmedBanner()}
             ${lease ? html`<section class="card live lease" aria-label="Lease">${lease.view()}</section>` : nothing}
             <section class="card">
-                ${etcd ? this.#filter(base ? granted : []) : nothing}
+                ${etcd ? this.#filter(base ? granted : [], base) : nothing}
                 <div class="live">${list?.view(etcd) ?? missingRight(tab === 'leases' ? 'admin' : 'lock', etcd ? `list the ${tab} of the HTTP API` : 'list leases')}</div>
             </section>
             ${!etcd || etcd.isEmpty ? nothing : html`
@@ -102,10 +102,14 @@ class LocksPage {
                 </section>`}`, this.#root);
     }
 
-    /** @param {import('../core/bytes.js').Bytes[]} granted empty if the token may see all names */
-    #filter(granted) {
+    /**
+     * @param {Bytes[]} granted empty if the token may see all names
+     * @param {Bytes | undefined} base the one that is searched
+     */
+    #filter(granted, base) {
         const choose = (/** @type {Event} */ event) => {
             this.#chosen = /** @type {HTMLSelectElement} */ (event.target).selectedIndex;
+            this.#search = '';
             this.#draw();
         };
         const search = (/** @type {Event} */ event) => {
@@ -115,8 +119,8 @@ class LocksPage {
         return html`
             <div class="card-header filter">
                 ${granted.length === 0 ? nothing : html`
-                    <select class="input mono" aria-label="Prefix that your token may see" @change=${choose}>${granted.map((prefix, index) => html`
-                        <option ?selected=${index === this.#chosen}>${plainText(toPieces(prefix).map((piece) => typeof piece === 'string' ? piece : '\ufffd').join(''))}</option>`)}
+                    <select class="input mono" aria-label="Prefix that your token may see" @change=${choose}>${granted.map((prefix) => html`
+                        <option .selected=${live(prefix === base)}>${plainText(toPieces(prefix).map((piece) => typeof piece === 'string' ? piece : '\ufffd').join(''))}</option>`)}
                     </select>`}
                 <div class="search">
                     ${icon('search')}
@@ -125,6 +129,26 @@ class LocksPage {
                 </div>
             </div>`;
     }
+}
+
+/**
+ * A search that starts like one of the token's prefixes is the start of a whole name.
+ * Any other continues the chosen prefix.
+ *
+ * @param {Bytes[]} granted the token's prefixes, sorted
+ * @param {number} chosen
+ * @param {Bytes} typed
+ * @returns {{base: Bytes | undefined, prefix: Bytes}} the granted prefix, if there is one,
+ * and the start of the names to list
+ */
+function searched(granted, chosen, typed) {
+    const base = granted.includes('') ? '' : granted.at(chosen) ?? granted.at(0);
+    if (base === undefined) {
+        return { base, prefix: typed };
+    }
+    const covering = [base, ...granted].find((prefix) => typed.startsWith(prefix));
+    return covering !== undefined ? { base: covering, prefix: typed }
+        : { base, prefix: base.startsWith(typed) ? base : base + typed };
 }
 
 /**
