@@ -75,6 +75,8 @@ test('two long queues stay open, and a lease names its locks', async ({ cluster,
     await page.getByRole('link', { name: lease, exact: true }).first().click();
     await expectTexts(page.locator('.lease .rows a'), [...names, `${prefix}key`]);
     await expectTexts(page.locator('.lease .pager .hint'), ['1 key, 2 locks or elections']);
+    await page.locator('.lease').getByRole('link', { name: names[1] }).click();
+    await expectTexts(page.locator('.queues tbody th'), [names[1]]);
     await page.close();
     await cluster.call('DELETE', `/v1/leases/${shared}`);
     await cluster.call('DELETE', `/v1/leases/${lease}`);
@@ -118,6 +120,16 @@ test('a restricted token sees only the locks and elections of its prefixes, in p
     await expectTexts(names, many.slice(0, 50));
     await press(page, 'Next');
     await expectTexts(names, many.slice(50));
+    for (const name of many.slice(50)) {
+        const { token: held } = await cluster.call('GET', pathOf(name));
+        await cluster.call('DELETE', pathOf(name), { headers: { 'If-Match': `"${held}"` } });
+    }
+    await expectTexts(names, many.slice(0, 50));
+
+    await page.getByLabel('Search by prefix').fill('11');
+    await page.reload();
+    await expectTexts(names, many.slice(10, 20));
+    await page.getByLabel('Search by prefix').fill('');
     await page.getByRole('link', { name: 'Client elections' }).click();
     await expectTexts(page.locator(OWNERS), ['n1']);
     await goTo(page, '#/locks/leases');

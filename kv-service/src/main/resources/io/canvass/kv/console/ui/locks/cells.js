@@ -36,3 +36,14 @@ export function timeToLive(ttl) {
 export function leaseLink(id) {
     return html`<a class="mono" href="#/locks/leases?lease=${id}">${id}</a>`;
 }
+
+/**
+ * @param {string} tab
+ * @param {string} search
+ * @param {number} chosen the position of a prefix among those of the token
+ */
+export function listLink(tab, search, chosen = 0) {
+    const query = String(
+        new URLSearchParams({ ...(search ? { q: search } : {}), ...(chosen ? { in: String(chosen) } : {}) }));
+    return `#/locks/${tab}${query && `?${query}`}`;
+}

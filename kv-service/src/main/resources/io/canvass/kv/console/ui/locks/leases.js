@@ -1,6 +1,6 @@
 // The list of leases, and one lease with its keys.
 import { ApiError } from '../core/api.js';
-import { fromJson } from '../core/bytes.js';
+import { fromJson, toPieces } from '../core/bytes.js';
 import { count, number } from '../core/format.js';
 import { html, nothing, repeat } from '../core/html.js';
 import { read, Remote, Slot } from '../core/remote.js';
@@ -9,7 +9,7 @@ import { icon } from '../parts/icons.js';
 import { empty } from '../parts/states.js';
 import { name, Pages, whenRead } from '../parts/store.js';
 import { text } from '../parts/text.js';
-import { KINDS, leaseLink, remaining, timeToLive } from './cells.js';
+import { KINDS, leaseLink, listLink, remaining, timeToLive } from './cells.js';
 import { findLocks } from './lease-locks.js';
 
 const PER_PAGE = 50;
@@ -138,13 +138,23 @@ export class OneLease {
             </dl>
             ${keys.length + locks.length === 0 ? nothing : html`
                 <ul class="rows">${locks.map((lock) => html`
-                    <li><a href="#/locks/${lock.kind}" title=${KINDS[lock.kind].noun}
+                    <li><a href=${lockLink(lock)} title=${KINDS[lock.kind].noun}
                         >${icon(KINDS[lock.kind].icon)}<span class="mono">${name(lock.name)}</span></a></li>`)}
                     ${repeat(keys, String, (key) => html`
                     <li><a href=${linkToKey(key)}>${icon('file')}<span class="mono">${name(key)}</span></a></li>`)}
                 </ul>`}
             ${this.#pages.view(summary.filter(Boolean).join(', '), lease.next)}`;
     }
+}
+
+/**
+ * A search is text, so it ends before the first byte of the name that is not UTF-8.
+ *
+ * @param {import('./lease-locks.js').LeasedLock} lock
+ */
+function lockLink(lock) {
+    const [start] = toPieces(lock.name);
+    return listLink(lock.kind, typeof start === 'string' ? start : '');
 }
 
 /** @param {Lease} lease */

@@ -1,4 +1,4 @@
-// The page Locks and leases: #/locks, #/locks/elections and #/locks/leases?lease=ID.
+// The page Locks and leases: #/locks?q=SEARCH&in=POSITION, #/locks/elections and #/locks/leases?lease=ID.
 import { fromArray, fromText, toPieces } from '../core/bytes.js';
 import { find, html, live, nothing, render } from '../core/html.js';
 import { Slot, unconfirmed } from '../core/remote.js';
@@ -7,6 +7,7 @@ import { icon } from '../parts/icons.js';
 import { missingRight } from '../parts/states.js';
 import { unconfirmedBanner } from '../parts/store.js';
 import { plainText } from '../parts/text.js';
+import { listLink } from './cells.js';
 import { EtcdQueues } from './etcd-queues.js';
 import { Leases, OneLease } from './leases.js';
 import { Queues } from './queues.js';
@@ -50,6 +51,7 @@ class LocksPage {
         const scope = { signal, draw: () => signal.aborted || this.#draw() };
         this.#root = root;
         this.#route = route;
+        this.#readSearch();
         this.#list = new Slot(scope);
         this.#lease = new Slot(scope);
         this.#etcd = new Slot(scope);
@@ -65,14 +67,37 @@ class LocksPage {
     /** @param {Route} route */
     go(route) {
         this.#route = route;
+        this.#readSearch();
         this.#draw();
         if (this.#lease.content) {
             find(this.#root, '.lease h2', HTMLElement).focus();
         }
     }
 
+    get #tab() {
+        return (TABS.find(([path]) => path === this.#route.path) ?? TABS[0])[0];
+    }
+
+    #readSearch() {
+        this.#search = this.#route.query.get('q') ?? '';
+        this.#chosen = Number(this.#route.query.get('in')) || 0;
+    }
+
+    /**
+     * The URL has the search, so that a reload keeps it.
+     *
+     * @param {string} search
+     * @param {number} chosen
+     */
+    #setSearch(search, chosen) {
+        this.#search = search;
+        this.#chosen = chosen;
+        history.replaceState(history.state, '', listLink(this.#tab, search, chosen));
+        this.#draw();
+    }
+
     #draw() {
-        const [tab] = TABS.find(([path]) => path === this.#route.path) ?? TABS[0];
+        const tab = this.#tab;
         const granted = [...new Set(grantedPrefixes('lock').map(fromArray))].sort();
         const { base, prefix } = searched(granted, this.#chosen, fromText(this.#search));
         const id = this.#route.query.get('lease');
@@ -86,7 +111,8 @@ class LocksPage {
             <div class="page-header">
                 <h1>Locks and leases</h1>
                 <nav class="segmented" aria-label="Lists">${TABS.map(([path, title]) => html`
-                    <a href="#/locks/${path}" aria-current=${path === tab ? 'true' : nothing}>${title}</a>`)}
+                    <a href=${listLink(path, this.#search, this.#chosen)}
+                        aria-current=${path === tab ? 'true' : nothing}>${title}</a>`)}
                 </nav>
             </div>
             ${unconfirmedBanner()}
@@ -107,15 +133,10 @@ class LocksPage {
      * @param {Bytes | undefined} base the one that is searched
      */
     #filter(granted, base) {
-        const choose = (/** @type {Event} */ event) => {
-            this.#chosen = /** @type {HTMLSelectElement} */ (event.target).selectedIndex;
-            this.#search = '';
-            this.#draw();
-        };
-        const search = (/** @type {Event} */ event) => {
-            this.#search = /** @type {HTMLInputElement} */ (event.target).value;
-            this.#draw();
-        };
+        const choose = (/** @type {Event} */ { target }) =>
+            this.#setSearch('', /** @type {HTMLSelectElement} */ (target).selectedIndex);
+        const search = (/** @type {Event} */ { target }) =>
+            this.#setSearch(/** @type {HTMLInputElement} */ (target).value, this.#chosen);
         return html`
             <div class="card-header filter">
                 ${granted.length === 0 ? nothing : html`

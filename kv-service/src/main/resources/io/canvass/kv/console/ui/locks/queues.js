@@ -37,12 +37,19 @@ export class Queues {
         this.#page.refresh();
     }
 
-    /** @param {AbortSignal} signal */
+    /**
+     * @param {AbortSignal} signal
+     * @returns {Promise<{queues: Queue[], next: string | undefined, readAt: number}>}
+     */
     async #read(signal) {
         const readAt = performance.now();
         const query = { prefix64: toBase64Url(this.#prefix) || undefined, limit: PER_PAGE, cursor: this.#pages.start };
         /** @type {{items: Queue[], next?: string}} */
         const { items, next } = await read(`v1/${this.#kind}`, query, signal);
+        if (items.length === 0 && next === undefined && query.cursor !== undefined) {
+            this.#pages.leave(query.cursor);
+            return this.#read(signal);
+        }
         /** @type {(queue: Queue) => Promise<Queue> | Queue} */
         const complete = (queue) => this.#expanded.has(nameOf(queue)) && queue.waiters > queue.waiting.length
             ? read(`v1/${this.#kind}64/${toBase64Url(nameOf(queue))}`, { limit: MAX_WAITERS }, signal) : queue;

@@ -82,6 +82,18 @@ export class Pages {
     }
 
     /**
+     * Returns to the previous page, unless the user has already turned the page.
+     *
+     * @param {string} start of a page that has become empty
+     */
+    leave(start) {
+        if (start === this.start) {
+            this.#starts = this.#starts.slice(0, -1);
+            this.#remember();
+        }
+    }
+
+    /**
      * @param {string} summary
      * @param {string | undefined} next the start of the next page, if there is one
      * @param {[string, string]} [labels]
