@@ -27,6 +27,12 @@ test('a deleted folder shows the space that it still takes, and a failed read of
     await total.getByText('The sizes could not be read').waitFor();
     failing = false;
     await total.getByText('Total: 1 key').waitFor();
+
+    const json = { keys: 40, bytes: 0, folders: [{ folder: `${prefix}app/`, keys: 40, bytes: 0 }],
+        more: false, partial: false };
+    await page.route(/v1\/usage/, (route) => route.fulfill({ json }));
+    await page.reload();
+    await expectTexts(page.locator('.rows .usage'), ['40 keys · under 4 KiB']);
 });
 
 test('many folders are listed largest first, missing numbers are explained, and Back keeps the page',

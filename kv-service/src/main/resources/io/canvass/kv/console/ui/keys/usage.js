@@ -14,6 +14,8 @@ const PAUSE_FACTOR = 20;
 const MAX_PAUSE_AFTER_FAILURE_MS = 30_000;
 /** A folder without keys is listed by name only if it takes this share of the space. */
 const DELETED_SHARE = 0.01;
+/** The node estimates in blocks of about this size, so it can report 0 for a small folder. */
+const BLOCK_BYTES = 4096;
 
 /** @typedef {import('../core/bytes.js').Bytes} Bytes */
 /** @typedef {{folder?: string, folder64?: string, keys: number, bytes: number}} Folder */
@@ -94,7 +96,7 @@ export class Usage {
                 >The sizes could not be read. ${text(this.#failure)}</p>`;
         }
         return !report?.bytes && !report?.keys ? nothing : html`
-            <p class="pager hint total">Total: ${count(report.keys, 'key')} · ≈${bytes(report.bytes)} with history.
+            <p class="pager hint total">Total: ${count(report.keys, 'key')} · ${size(report.bytes)} with history.
                 ${report.more ? `Only the ${number(report.folders.length)} largest folders have numbers.` : nothing}
                 ${report.partial ? 'There are too many keys or folders to measure all the small ones.' : nothing}</p>`;
     }
@@ -104,6 +106,11 @@ export class Usage {
         const folder = this.#folders.get(name);
         return !folder ? nothing : html`
             <span class="hint usage" title="Its keys, and their estimated disk space with history"
-                >${count(folder.keys, 'key')} · ≈${bytes(folder.bytes)}</span>`;
+                >${count(folder.keys, 'key')} · ${size(folder.bytes)}</span>`;
     }
+}
+
+/** @param {number} estimate in bytes */
+function size(estimate) {
+    return estimate < BLOCK_BYTES ? `under ${bytes(BLOCK_BYTES)}` : `≈${bytes(estimate)}`;
 }
