@@ -266,3 +266,24 @@ test('a new key with the name of a folder needs a confirmation', async ({ cluste
     await press(page, 'Create');
     await page.getByText(`Saved ${prefix}`).waitFor();
 });
+
+test('a new key begins in the open folder, and a reader gets no form', async ({ cluster, open, prefix }) => {
+    const writable = ['a/', 'b/'].map((folder) => ({ right: 'write', prefix: prefix + folder }));
+    const page = await open(`#/keys/${prefix}a/?view=new`,
+        { token: await cluster.token([{ right: 'read', prefix }, ...writable]) });
+    const name = page.getByLabel('Key', { exact: true });
+    await name.fill(`${prefix}a/color`);
+    await page.locator(FIELD).fill('green');
+
+    await goTo(page, `#/keys/${prefix}c/?view=new`);
+    await page.getByText('You need the write right to create a key in this folder').waitFor();
+    assert.equal(await page.locator(FIELD).or(page.getByRole('link', { name: 'New key', exact: true })).count(), 0);
+    await page.getByRole('link', { name: 'A new key' }).click();
+    assert.equal(await name.inputValue(), `${prefix}a/color`);
+
+    await goTo(page, `#/keys/${prefix}b/`);
+    await name.waitFor({ state: 'detached' });
+    await page.getByRole('link', { name: 'New key', exact: true }).click();
+    assert.equal(await name.inputValue(), `${prefix}b/color`);
+    await expectTyped(page, 'green');
+});

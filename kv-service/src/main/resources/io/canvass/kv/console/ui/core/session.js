@@ -117,6 +117,19 @@ export function mayUseKey(right, bytes) {
 }
 
 /**
+ * Whether the right covers at least one key with this prefix.
+ *
+ * @param {Right} right
+ * @param {import('./bytes.js').Bytes} prefix
+ */
+export function mayUseSomeKey(right, prefix) {
+    const ranges = grantedRanges(right);
+    const firstKeys = [...grantedPrefixes(right).map(fromArray), ...grantedKeys(right),
+        ...ranges.map(({ start }) => start)];
+    return mayUseKey(right, toArray(prefix)) || firstKeys.some((key) => key.startsWith(prefix));
+}
+
+/**
  * One character for each byte, so that strings compare as keys do.
  *
  * @param {string} [text]

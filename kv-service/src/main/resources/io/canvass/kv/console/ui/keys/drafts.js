@@ -10,6 +10,7 @@ const STORED = 'canvass.draft ';
  * @property {string} principal who began it
  * @property {Bytes} key empty for a new key
  * @property {import('./typing.js').Typed} [name] of a new key
+ * @property {Bytes} [folder] in which the form for a new key was opened
  * @property {import('./typing.js').Typed} [typed] absent if the value can only be replaced by a file
  * @property {{name: string, value: Bytes}} [file] is saved instead of the text
  * @property {number} revision the version that the edit is based on, or 0

@@ -44,11 +44,28 @@ export function draftOf(key, { value, revision, clusterId, lease }) {
 }
 
 /**
+ * The tab has one draft of a new key. If it was begun in another folder, it moves to this one and keeps its value.
+ *
  * @param {Bytes} folder
  * @returns {Draft}
  */
 export function newDraft(folder) {
-    return { principal: identity.value.principal, key: '', name: asLine(folder), typed: { text: '' }, revision: 0, clusterId: '' };
+    const kept = drafts.get('');
+    // A save with an unknown outcome must be repeated for the same key.
+    if (kept && (kept.folder === folder || kept.unsure)) {
+        return kept;
+    }
+    const start = asLine(folder);
+    const draft = {
+        principal: identity.value.principal, key: '', folder, revision: 0, clusterId: '',
+        name: { ...start, text: start.text + (kept?.name?.text.split('/').at(-1) ?? '') },
+        typed: kept?.typed ?? { text: '' },
+        file: kept?.file,
+    };
+    if (kept) {
+        drafts.keep(draft);
+    }
+    return draft;
 }
 
 export class Editor {

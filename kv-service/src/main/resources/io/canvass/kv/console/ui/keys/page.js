@@ -4,9 +4,9 @@ import { find, html, keyed, nothing, render } from '../core/html.js';
 import { poll } from '../core/poll.js';
 import { Slot, unconfirmed } from '../core/remote.js';
 import { isReserved, RESERVED } from '../core/reserved.js';
-import { connection, grantedPrefixes, identity, may, mayUseKey } from '../core/session.js';
+import { connection, grantedPrefixes, identity, may, mayUseKey, mayUseSomeKey } from '../core/session.js';
 import { icon } from '../parts/icons.js';
-import { banner, errorBanner } from '../parts/states.js';
+import { banner, errorBanner, missingRight } from '../parts/states.js';
 import { name, unconfirmedBanner } from '../parts/store.js';
 import { link, linkToKey, parse } from './address.js';
 import { recentChanges } from './changes.js';
@@ -128,13 +128,18 @@ class KeysPage {
         return find(this.#root, '[type=search]', HTMLInputElement);
     }
 
+    get #creating() {
+        const { folder, key, view } = this.#address;
+        return view === 'new' && !key && !isReserved(folder);
+    }
+
     /** Keeps the parts that still fit the address and the token, and replaces the others. */
     #updateParts() {
-        const { folder, search, key, view } = this.#address;
+        const { folder, search, key } = this.#address;
         const typed = fromText(search ?? '');
         const range = typed ? { prefix: typed.startsWith(folder) ? typed : folder + typed }
             : { prefix: folder, separator: '/' };
-        const creating = view === 'new' && !key && !isReserved(folder);
+        const creating = this.#creating;
         const watched = this.#paused ? undefined : [folder, range.prefix, key]
             .map((prefix) => prefix?.slice(0, MAX_SHORT_KEY_BYTES))
             .find((prefix) => prefix !== undefined && may('read', toArray(prefix)));
@@ -151,7 +156,10 @@ class KeysPage {
         this.#pushes.show([folder, !key, identity.value, creating], (scope) =>
             key || creating ? undefined : new Pushes(folder, scope, () => this.#paused));
         this.#watch.show([watched, principal], ({ signal }) => watched === undefined ? undefined : new Watch(watched, host.changed, signal));
-        this.#newKey.show([creating, principal], (scope) => !creating ? undefined : new Editor(drafts.get('') ?? newDraft(folder), scope, {
+        // A draft still opens after the right was withdrawn, so that its text can be copied or discarded.
+        const editing = creating && (mayUseSomeKey('write', folder) || drafts.get('')?.folder === folder);
+        this.#newKey.show([editing, folder, principal], (scope) =>
+            !editing ? undefined : new Editor(newDraft(folder), scope, {
             refused: host.changed,
             closed: (saved) => {
                 this.#refresh();
@@ -173,7 +181,7 @@ class KeysPage {
                 <h1>Keys</h1>
                 <div class="row">
                     ${may('read') ? this.#liveControl() : nothing}
-                    ${may('write') && !reserved ? html`
+                    ${mayUseSomeKey('write', folder) && !reserved ? html`
                         <a class="button primary" href=${link({ folder, search, view: 'new' })}
                             >${icon('plus')}New key</a>` : nothing}
                 </div>
@@ -184,7 +192,7 @@ class KeysPage {
             ${this.#otherDrafts()}
             ${breadcrumbs(folder)}
             ${reserved ? RESERVED_NOTE : nothing}
-            <div class="panes ${this.#detail.content ?? this.#newKey.content ? 'open' : ''}">
+            <div class="panes ${this.#detail.content || this.#creating ? 'open' : ''}">
                 <section class="card listing" aria-label="Keys" tabindex="-1">
                     <div class="search">
                         ${icon('search')}
@@ -200,14 +208,14 @@ class KeysPage {
 
     #side() {
         const editor = this.#newKey.content;
-        if (!editor) {
+        if (!this.#creating) {
             return this.#detail.content?.view(this.#address)
                 ?? html`${this.#instances.content?.view()}${this.#pushes.content?.view()}${
                     recentChanges(this.#watch.content, this.#address)}`;
         }
         return html`
             <div class="card-header"><h2>New key</h2>${closeLink(this.#address)}</div>
-            ${keyed(editor, editor.view(undefined))}`;
+            ${editor ? keyed(editor, editor.view(undefined)) : missingRight('write', 'create a key in this folder')}`;
     }
 
     #liveControl() {
@@ -228,7 +236,7 @@ class KeysPage {
         return others.length === 0 ? nothing : banner('info', 'Your unsaved changes are kept', html`
             <div class="row">${others.map((draft) => draft.key
                 ? html`<a class="mono" href=${linkToKey(draft.key)}>${name(draft.key)}</a>`
-                : html`<a href=${link({ folder, view: 'new' })}>A new key</a>`)}
+                : html`<a href=${link({ folder: draft.folder ?? folder, view: 'new' })}>A new key</a>`)}
             </div>`);
     }
 }
