@@ -55,14 +55,15 @@ test('a monitor may only look and check, and its revocation brings the prompt ba
     assert.deepEqual(await page.getByRole('main').getByRole('button').allInnerTexts(), Array(3).fill('Safe to stop?'));
     await page.getByRole('button', { name: 'Safe to stop kv-2?' }).click();
     await page.getByRole('dialog').getByText('Yes, it is safe to stop').waitFor();
-    await page.keyboard.press('Escape');
 
-    const table = await page.getByRole('table').elementHandle();
+    const table = await page.locator('.members table').elementHandle();
     const { principal } = await cluster.call('GET', '/v1/auth/whoami', { token });
-    errors.allow(401, /\/v1\/cluster\/(status|elections)/);
+    errors.allow(401, /\/v1\/cluster\/(status|elections|members)/);
     await cluster.call('DELETE', `/v1/auth/tokens/${principal.replace('token:', '')}`);
     await page.getByText('Your token is no longer accepted').waitFor();
     await page.getByRole('button', { name: 'Not now' }).click();
+    await page.getByRole('dialog').getByText('Sign in again to repeat the check').waitFor();
+    await page.getByRole('button', { name: 'Close' }).click();
     await verdict(page, 'State unknown').waitFor();
     await page.getByRole('button', { name: 'Sign out' }).waitFor();
 

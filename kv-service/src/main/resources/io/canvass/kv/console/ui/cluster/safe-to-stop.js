@@ -25,7 +25,9 @@ export function checkSafeToStop(id) {
     let expiry = 0;
 
     function draw() {
-        const shown = connection.value !== 'ready' ? banner('warn', 'Not known', 'The console has lost its connection.')
+        const shown = connection.value === 'gone' ? banner('warn', 'Not known', 'The console has lost its connection.')
+            : connection.value !== 'ready'
+                ? banner('warn', 'Not known', 'You are signed out. Sign in again to repeat the check.')
             : isLeaderless() ? banner('danger', NO, 'The cluster has no leader, and may need this member to elect one.')
             : answer ?? loading();
         dialog.show(
