@@ -75,6 +75,18 @@ class DetoursTest {
     }
 
     @Test
+    void aPeerIsCutOffUntilItsDetourWorksOrTheLimitHasPassed() {
+        long first = detours.longestCutOffNanos(Long.MAX_VALUE, now);
+        assertThat(first).isGreaterThanOrEqualTo(3 * TIMING.intervalNanos());
+        check(2);
+        assertThat(detours.longestCutOffNanos(Long.MAX_VALUE, now)).isEqualTo(first + 2 * TIMING.intervalNanos());
+        assertThat(detours.longestCutOffNanos(first, now)).isZero();
+        answers = true;
+        check(1);
+        assertThat(detours.longestCutOffNanos(Long.MAX_VALUE, now)).isZero();
+    }
+
+    @Test
     void aRemovedRelayIsLeftAsSoonAsThereIsAnother() {
         answers = true;
         members.remove("c");
