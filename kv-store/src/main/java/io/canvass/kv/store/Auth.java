@@ -126,7 +126,8 @@ final class Auth {
             return true;
         }
         return state.grants(author, RequiredPermission.LEASES)
-                && (author.owns(lease.owner()) || (lease.attached() > 0 && new AttachmentRights(batch, state, author, false).coverAll(id)));
+                && (author.owns(lease.owner()) || (lease.attached() > 0
+                        && new AttachmentRights(batch, state, author, false).coverAll(id)));
     }
 
     private static Refused loginEnded(String detail) {

@@ -108,7 +108,8 @@ final class Reporter implements Runnable {
             while (true) {
                 try {
                     byte[] first = report("");
-                    follow(client.register(start.key(folder, application, client.admin().principalId()), first, TTL), first);
+                    String key = start.key(folder, application, client.admin().principalId());
+                    follow(client.register(key, first, TTL), first);
                 } catch (CanvassException e) {
                     Thread.sleep(warn("report on " + folder, e));
                 }

@@ -98,7 +98,8 @@ final class TrialFailure {
         } while (placeholders.addAll(values.stream().flatMap(value -> placeholders(value).stream()).toList()));
         // A shorter value would match by chance.
         return values.stream()
-                .flatMap(value -> Stream.concat(Stream.of(value), PART.matcher(value).results().map(MatchResult::group)))
+                .flatMap(value ->
+                        Stream.concat(Stream.of(value), PART.matcher(value).results().map(MatchResult::group)))
                 .map(TrialFailure::squeeze).filter(value -> value.length() >= 4).toList();
     }
 

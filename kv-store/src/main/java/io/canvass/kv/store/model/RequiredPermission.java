@@ -59,7 +59,8 @@ public record RequiredPermission(List<Right> anyOf, KeySpan span, boolean isSome
             return "the " + noun + " " + quoted(span.start());
         }
         if (span.end().equals(KeySpan.prefix(span.start()).end())) {
-            return (isSomewhere ? "the " : "all ") + noun + "s" + (span.start().size() == 0 ? "" : " with the prefix " + quoted(span.start()));
+            return (isSomewhere ? "the " : "all ") + noun + "s"
+                    + (span.start().size() == 0 ? "" : " with the prefix " + quoted(span.start()));
         }
         return "all " + noun + "s from " + quoted(span.start())
                 + span.end().map(end -> " to " + quoted(end)).orElse(" on");

@@ -52,7 +52,8 @@ public final class RoleCommand {
         }
         try (ClusterClient client = cluster.client()) {
             String path = AuthApi.path(AuthApi.ROLES, name);
-            Set<String> wanted = rights.json().stream().map(right -> Rights.text(List.of(right))).collect(Collectors.toSet());
+            Set<String> wanted =
+                    rights.json().stream().map(right -> Rights.text(List.of(right))).collect(Collectors.toSet());
             List<JsonNode> removed = client.getAnyStatus(path).json().path("rights").valueStream()
                     .filter(right -> !wanted.contains(Rights.text(List.of(right)))).toList();
             ClusterClient.Answer answer = client.change("PUT", path, Map.of("rights", rights.json()));

@@ -54,7 +54,8 @@ final class GitCommit {
         for (Checkout.Entry entry : entries.values().stream().flatMap(List::stream).toList()) {
             String name = entry.name().split("/", depth + 1)[depth];
             DirCacheEntry staged = index.get(name);
-            boolean isFile = FileMode.REGULAR_FILE.equals(entry.mode()) || FileMode.EXECUTABLE_FILE.equals(entry.mode());
+            boolean isFile =
+                    FileMode.REGULAR_FILE.equals(entry.mode()) || FileMode.EXECUTABLE_FILE.equals(entry.mode());
             // The commit does not have the content behind a link or in a submodule.
             if (!others.remove(name) && !isFile) {
                 others.removeIf(other -> other.startsWith(name + "/"));

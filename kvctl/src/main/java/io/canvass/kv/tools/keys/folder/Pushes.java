@@ -82,10 +82,10 @@ final class Pushes {
         boolean copied = keep.isPositive() && tries("The files are not kept", () -> kept.keep(
                 Stream.concat(replaced.stream(), Stream.of(first, second)).toList(), after.values(), keep));
         tries("Older copies are not deleted", () -> {
-            dropOldest(revision);
             if (keep.isZero()) {
                 kept.delete(replaced.stream().map(KeptFiles::hash).collect(Collectors.toSet())::contains, revision);
             }
+            dropOldest(revision);
         });
         return new Stored(revision, copied);
     }

@@ -50,7 +50,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "undo",
         description = "Undo a push, or return a key or prefix to an earlier revision or to its content in a backup."
-                + " Shows the changes, and asks before it makes them. Keys that have or had a lease, and ShedLock's locks, are left alone. So are keys"
+                + " Shows the changes, and asks before it makes them. Keys that have or had a lease, and"
+                + " ShedLock's locks, are left alone. So are keys"
                 + " that others write meanwhile; the exit status is then 5.")
 public final class UndoCommand implements Callable<Integer> {
     static final int CONFLICTS = 5;
@@ -118,7 +119,8 @@ public final class UndoCommand implements Callable<Integer> {
                 "Give one of --last, --push, --revision and --backup.");
         boolean ofPush = last || push != null;
         require(!ofPush || !(all || base64 || onlyMissing || keepAfter != null),
-                "--last and --push restore a whole folder, so --all, --base64, --only-missing and --keep-after do not apply.");
+                "--last and --push restore a whole folder, so --all, --base64, --only-missing and"
+                        + " --keep-after do not apply.");
         require((revision == null || revision > 0) && (keepAfter == null || keepAfter > 0), "A revision must be at least 1.");
         require(revision == null || keepAfter == null || keepAfter >= revision, "--keep-after must not be below --revision.");
         require(Files.isDirectory(workDir) && Files.isWritable(workDir), workDir + " is not a writable directory. Set --work-dir.");
