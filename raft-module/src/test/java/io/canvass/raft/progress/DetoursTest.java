@@ -77,7 +77,7 @@ class DetoursTest {
     @Test
     void aPeerIsCutOffUntilItsDetourWorksOrTheLimitHasPassed() {
         long first = detours.longestCutOffNanos(Long.MAX_VALUE, now);
-        assertThat(first).isGreaterThanOrEqualTo(3 * TIMING.intervalNanos());
+        assertThat(first).isBetween(8 * TIMING.intervalNanos(), 9 * TIMING.intervalNanos());
         check(2);
         assertThat(detours.longestCutOffNanos(Long.MAX_VALUE, now)).isEqualTo(first + 2 * TIMING.intervalNanos());
         assertThat(detours.longestCutOffNanos(first, now)).isZero();

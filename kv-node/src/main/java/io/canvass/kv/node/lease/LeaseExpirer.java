@@ -87,7 +87,8 @@ final class LeaseExpirer implements AutoCloseable {
      * What keeps renewals from the leader's log.
      *
      * @param stalledFor the age of the oldest write that the leader has received but not applied
-     * @param unreachedFor how long a voter's calls to the leader have been unanswered
+     * @param unreachedFor how long a voter's calls to the leader have been unanswered, or a member's detour has not
+     *     worked
      */
     record Progress(Duration stalledFor, Duration unreachedFor) {}
 
