@@ -29,7 +29,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 /** One URL is as good as several, a cancelled call sends nothing more, and a call ends in time. */
 @Timeout(60)
-@Tag("gate")
+@Tag("full")
 class ConnectionsTest {
     private static final FakeNode.Behaviour OK = FakeNode.answers(200, "{\"revision\":7,\"token\":1,\"id\":\"a\",\"value\":1}");
     private static final Duration LONG = Duration.ofHours(1);

@@ -32,7 +32,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 @Timeout(60)
-@Tag("gate")
+@Tag("full")
 class LockTest {
     private static final Duration LONG = Duration.ofHours(1);
     private static final FakeNode.Behaviour GRANTS = FakeNode.answers(200, "{\"token\":7,\"id\":\"a\",\"released\":true}");
@@ -299,7 +299,6 @@ class LockTest {
     }
 
     @Test
-    @Tag("full")
     void nothingStaysInMemoryWhenTheWaitersHaveLeft() throws InterruptedException {
         Semaphore waits = new Semaphore(0);
         FakeNode.Behaviour queue = queues(FakeNode.renews("{\"place\":\"waiting\"}"), refuses(404, "not-found", ""));

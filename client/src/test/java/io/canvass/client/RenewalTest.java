@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 @Timeout(60)
-@Tag("gate")
+@Tag("full")
 class RenewalTest {
     private static final Duration TTL = Duration.ofMillis(300);
 

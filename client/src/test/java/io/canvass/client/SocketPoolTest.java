@@ -31,7 +31,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Slowness closes no connection. The tests decide when the node ends a handshake or a response. */
 @Timeout(60)
-@Tag("gate")
+@Tag("full")
 class SocketPoolTest {
     private static final Duration LONG = Duration.ofHours(1);
     private static final String BEGINNING = "HTTP/1.1 200 OK|Kv-Request-Id: 1|";

@@ -42,7 +42,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 @Timeout(60)
 @ParameterizedClass
 @EnumSource
-@Tag("gate")
+@Tag("full")
 class TransportsTest {
     private static final String OK = "HTTP/1.1 200 OK|Kv-Request-Id: 1|Kv-Revision: 7|";
     static final String RESULT = OK + "Content-Length: 14||{\"revision\":7}";

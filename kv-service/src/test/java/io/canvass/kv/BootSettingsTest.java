@@ -25,7 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** One node with the settings that a platform team gives to every Spring Boot service. */
-@Tag("gate")
+@Tag("full")
 @Timeout(180)
 class BootSettingsTest {
     private static final String TOKEN = "0123456789abcdef".repeat(4);

@@ -24,7 +24,7 @@ import org.springframework.context.support.GenericApplicationContext;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The shutdown order: transfer leadership, drain requests, then reject writes. */
-@Tag("gate")
+@Tag("full")
 class ShutdownTest {
     @Test
     void shutdownTransfersLeadershipThenDrainsThenRefusesWrites() {

@@ -41,7 +41,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-@Tag("gate")
+@Tag("full")
 class WrongSettingsTest {
     /** Sets {@code server.address} to its default from application.yaml. */
     private final ApplicationContextRunner runner = new ApplicationContextRunner()

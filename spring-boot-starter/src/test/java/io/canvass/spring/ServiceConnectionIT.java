@@ -35,7 +35,7 @@ import static org.awaitility.Awaitility.await;
  */
 @CanvassTest
 @Timeout(120)
-@Tag("gate")
+@Tag("full")
 class ServiceConnectionIT {
     private static int mapped(Object containerPort) {
         assertThat(containerPort).isEqualTo(8080);

@@ -33,7 +33,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Replaces the HTTP certificate while clients are connected. {@code GuaranteesIT} covers the peer port. */
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("gate")
+@Tag("full")
 class HttpCertificateRenewalTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 

@@ -20,7 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * replays one connection.
  */
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("gate")
+@Tag("full")
 class HttpFuzzTest extends ApiTest {
     private static final long REQUESTS = Long.getLong("canvass.fuzz.requests", 600);
     private static final long LONG_REQUESTS = 1500;

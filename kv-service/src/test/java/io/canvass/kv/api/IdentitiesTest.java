@@ -495,7 +495,7 @@ class IdentitiesTest {
     }
 
     @Test
-    @Tag("gate")
+    @Tag("full")
     void watchesAWaiterAndAPullGoOnWhenALateTokenArrives(@TempDir Path folder) throws Exception {
         Path file = Files.writeString(folder.resolve("token"), issuer.token("ann"));
         String lock = "/v1/locks/shop/late";

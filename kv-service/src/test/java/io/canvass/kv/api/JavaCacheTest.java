@@ -34,7 +34,7 @@ import static org.awaitility.Awaitility.await;
 
 /** {@link PrefixCache} and {@link RegisteredKey} against the real API. {@code -Dcanvass.cache.keys} sets the size of the large cache. */
 @Timeout(300)
-@Tag("gate")
+@Tag("full")
 class JavaCacheTest extends ApiTest {
     private static final Duration WAIT = Duration.ofMinutes(1);
     private static final Duration HOUR = Duration.ofHours(1);

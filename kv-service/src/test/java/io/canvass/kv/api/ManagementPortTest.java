@@ -22,7 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** The actuator on a separate port has the same protection as on the main port. */
 @Timeout(120)
-@Tag("gate")
+@Tag("full")
 class ManagementPortTest {
     private static final HeaderTimeouts HEADS = new HeaderTimeouts(Duration.ofSeconds(2), new SimpleMeterRegistry());
 

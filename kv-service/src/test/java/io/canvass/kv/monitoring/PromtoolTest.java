@@ -21,7 +21,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** Checks the alert rules with promtool, if it is installed (Debian package {@code prometheus}). */
 @Timeout(120)
-@Tag("gate")
+@Tag("full")
 class PromtoolTest {
     private static final Path MONITORING = monitoring();
 

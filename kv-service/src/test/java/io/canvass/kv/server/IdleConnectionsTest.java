@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The server's timeout is longer than the test, so no connection times out. */
-@Tag("gate")
+@Tag("full")
 class IdleConnectionsTest {
     private static final int MANY = 1000;
 

@@ -43,7 +43,7 @@ import static org.awaitility.Awaitility.await;
 /** Clients that send nothing, or that send endlessly with pauses too short to time out. */
 @Timeout(120)
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("gate")
+@Tag("full")
 class SlowClientsTest {
     private static final int BETWEEN_BYTES_MILLIS = 50;
     private static final int PATIENCE_MILLIS = 60_000;
@@ -108,7 +108,6 @@ class SlowClientsTest {
 
     /** The sleeps are the client's pauses. Tomcat looks for timeouts once a second. */
     @Test
-    @Tag("full")
     void theIdleTimeOfAConnectionDoesNotCountAgainstItsNextBody() throws IOException, InterruptedException {
         use(TestServer.start(TestServer.SMALL, "--server.tomcat.connection-timeout=10s"));
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
@@ -248,7 +247,6 @@ class SlowClientsTest {
     }
 
     @Test
-    @Tag("full")
     void theTimeoutOfABatchAppliesToEachLine() throws IOException {
         serveBodiesWithin(Duration.ofSeconds(6));
         long endNanos = System.nanoTime() + Duration.ofSeconds(7).toNanos();

@@ -25,7 +25,7 @@ import static org.awaitility.Awaitility.await;
  * has no firewall.
  */
 @EnabledOnOs(OS.LINUX)
-@Tag("gate")
+@Tag("full")
 class TcpKeepAliveTest {
     private static final String KEEPALIVE_TIMER = "02:";
     private static final Duration LIMIT = Duration.ofSeconds(20);

@@ -14,7 +14,7 @@ import org.springframework.boot.SpringApplication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-@Tag("gate")
+@Tag("full")
 class TakenHttpPortTest {
     @TempDir
     private Path folder;

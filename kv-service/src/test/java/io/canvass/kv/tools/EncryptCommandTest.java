@@ -133,7 +133,7 @@ class EncryptCommandTest {
     }
 
     @Test
-    @Tag("gate")
+    @Tag("full")
     void theCommandsOfTheManualWorkAndSoDoACertificateAndTheVariables() throws Exception {
         String manual = Files.readAllLines(Path.of("../docs/java/spring-configuration.md")).stream()
                 .filter(line -> line.matches(" {4,}(openssl|kvctl encrypt) .*")).collect(Collectors.joining("\n"));

@@ -27,7 +27,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** Signals a real kvctl that waits for the rest of a snapshot. The JVM treats Ctrl-C like SIGTERM. */
-@Tag("gate")
+@Tag("full")
 @Timeout(300)
 class InterruptionTest {
     @TempDir
@@ -95,7 +95,6 @@ class InterruptionTest {
     }
 
     @Test
-    @Tag("full")
     void aKilledRestoreKeepsTheNodeFromStartingEmptyAndCanBeRepeated() throws Exception {
         Path data = work.resolve("data");
         signal("restore - --data-dir=data --node-id=n1", ProcessHandle::destroyForcibly);

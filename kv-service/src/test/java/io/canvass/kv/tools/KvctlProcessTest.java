@@ -24,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Runs {@code kvctl} from shell scripts, without a locale, as cron does. */
-@Tag("gate")
+@Tag("full")
 @EnabledOnOs(OS.LINUX)
 class KvctlProcessTest extends ApiTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** {@code kvctl preflight --settings}, which reads a file as a node does, and so needs the service's defaults. */
-@Tag("gate")
+@Tag("full")
 class PreflightSettingsTest {
     /** One answer for all requests: a healthy single node with protocol 15, and one identity. */
     private static String node(String url) {

@@ -19,7 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** The health check works over HTTPS with any client authentication setting. */
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("gate")
+@Tag("full")
 class ProbeOfHttpsTest {
     private static final int PATIENCE_MILLIS = 60_000;
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Runs {@code kvctl} as a separate process with a token in its environment. */
-@Tag("gate")
+@Tag("full")
 class TokenFromEnvironmentTest {
     private static final String TOKEN = "cvt_ci.dnZw1IjDVLfzd3iMw29VGePTwA5Mle_VsJe-7RCcV8A";
     private static final String OF_THE_FILE = "cvt_ops.aGVsbG8gd29ybGQgaGVsbG8gd29ybGQgaGVsbG8gd29ybGQ";

@@ -33,7 +33,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Ten times the work costs about ten times as much, also after mass deletions. Quadratic work would cost a hundred times as much. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("gate")
+@Tag("full")
 class ApplyCostTest {
     private static final int MAX_GROWTH = 20;
     /** Allows for a search that a small job is too small to need. */

@@ -24,7 +24,7 @@ import org.rocksdb.RocksDBException;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-@Tag("gate")
+@Tag("full")
 class CursorTest {
     private static final int KEYS = 12 * Cursor.LONG_RUN;
 

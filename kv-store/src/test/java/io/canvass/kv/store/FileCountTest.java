@@ -30,7 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 @Timeout(300)
-@Tag("gate")
+@Tag("full")
 class FileCountTest {
     private static final int FEW_FILES = 50;
 

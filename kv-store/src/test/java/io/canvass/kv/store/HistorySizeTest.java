@@ -111,7 +111,7 @@ class HistorySizeTest extends StoreTest {
     }
 
     /** One in 16 of these changes would be 16,384 lookups. */
-    @Tag("gate")
+    @Tag("full")
     @ParameterizedTest
     @CsvSource({"0, 0", "256, 0", "0, 256"})
     void aStartGlancesAtTheLoadingButMeasuresWhatInterruptsIt(int updates, int deletes) throws RocksDBException {

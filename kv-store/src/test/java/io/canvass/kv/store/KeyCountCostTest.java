@@ -31,7 +31,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** A count steps over the keys of two blocks, whatever its range. The store's own thread makes the blocks. */
-@Tag("gate")
+@Tag("full")
 class KeyCountCostTest {
     private static final int KEYS = 40_000;
     private static final long TWO_BLOCKS = 4L * CountTable.Sizes.DEFAULT.blockKeys();

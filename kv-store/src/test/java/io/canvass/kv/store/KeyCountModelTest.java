@@ -36,7 +36,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Every count equals a plain walk. The blocks are tiny, and the test runs each part of a survey itself, between the
  * writes, so a seed repeats exactly.
  */
-@Tag("gate")
+@Tag("full")
 @SuppressWarnings("NullAway.Init")
 class KeyCountModelTest {
     private static final int STEPS = 400;
@@ -97,7 +97,6 @@ class KeyCountModelTest {
         run(seed);
     }
 
-    @Tag("full")
     @ParameterizedTest
     @ValueSource(longs = {2, 3, 4, 5, 7, 8, 9, 10})
     void everyCountEqualsAPlainWalkForMoreSeeds(long seed) {

@@ -23,7 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * One writer and several readers. Each batch sets all keys to its number or deletes them all, so the revision
  * determines every key's value.
  */
-@Tag("gate")
+@Tag("full")
 class KvStoreConcurrencyTest {
     private static final int KEYS = 20;
     private static final int BATCHES = 400;

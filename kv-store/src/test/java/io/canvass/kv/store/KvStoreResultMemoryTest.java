@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Small entries with large results take a limited amount of memory. */
-@Tag("gate")
+@Tag("full")
 class KvStoreResultMemoryTest extends StoreTest {
     private static final int VALUE_BYTES = 1 << 20;
     private static final int READS = 7;

@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Checks that applying a command never throws, and that the store agrees with its model. {@code -Dlive.commands=N} sets the
  * number of commands, and {@code -Dlive.seed=S} the first seed.
  */
-@Tag("gate")
+@Tag("full")
 class LiveCommandsTest {
     private static final int COMMANDS_A_RUN = 100_000;
     private static final int QUICK = 4_000;

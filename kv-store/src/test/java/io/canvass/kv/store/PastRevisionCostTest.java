@@ -16,7 +16,7 @@ import org.rocksdb.RocksDBException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A page at a past revision reads at most three times as many blocks as a current one. */
-@Tag("gate")
+@Tag("full")
 class PastRevisionCostTest extends StoreTest {
     private static final int KEYS = 5000;
     private static final int PAGE = 50;

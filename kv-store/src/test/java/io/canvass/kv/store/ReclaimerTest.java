@@ -19,7 +19,7 @@ import static io.canvass.kv.store.TestLog.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Stepwise removal of history, with a large backlog and an advancing compact revision. */
-@Tag("gate")
+@Tag("full")
 class ReclaimerTest extends StoreTest {
     private static final int WRITES = 100_000;
     private static final int KEYS = 50;

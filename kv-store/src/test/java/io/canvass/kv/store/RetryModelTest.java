@@ -18,7 +18,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
  * Checks {@link RetryRun}: no write is applied twice, and no write that was reported as not applied is applied.
  * {@code -Dretry.seeds=N} sets the number of runs, and {@code -Dretry.first=N} the first seed.
  */
-@Tag("gate")
+@Tag("full")
 class RetryModelTest {
     @TempDir
     Path directory;

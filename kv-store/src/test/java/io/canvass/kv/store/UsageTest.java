@@ -32,7 +32,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import static org.assertj.core.api.Assertions.withinPercentage;
 import static org.awaitility.Awaitility.await;
 
-@Tag("gate")
+@Tag("full")
 class UsageTest extends StoreTest {
     private final Random random = new Random(1);
 

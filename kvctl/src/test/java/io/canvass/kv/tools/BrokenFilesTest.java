@@ -40,7 +40,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The stores and the offline commands tell torn, damaged and unreadable files apart. */
-@Tag("gate")
+@Tag("full")
 class BrokenFilesTest {
     private static final String LOG = "raft/db";
     private static final String STATE = "state/state-1";

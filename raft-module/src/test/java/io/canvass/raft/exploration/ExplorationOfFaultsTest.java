@@ -23,7 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * {@code docs/design/elections.md}), and checks that the exploration finds the resulting violations. Each path is compared
  * with a stored transcript; {@code -Dexploration.update=true} regenerates the transcripts.
  */
-@Tag("gate")
+@Tag("full")
 class ExplorationOfFaultsTest {
     private static final Path FOLDER = Path.of("src/test/resources/exploration");
     /** This timeout only guards against a search that never ends. */

@@ -29,7 +29,7 @@ import static org.awaitility.Awaitility.await;
  * Pre-Vote.
  */
 @Timeout(180)
-@Tag("gate")
+@Tag("full")
 class FailedCallsTest {
     private static final RoundOutcome TIMED_OUT =
             new RoundOutcome(RoundSummary.Phase.PRE_VOTE, RoundSummary.Ending.TIMED_OUT);

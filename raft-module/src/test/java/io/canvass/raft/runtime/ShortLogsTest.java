@@ -22,7 +22,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** Real nodes that retain few log entries, so that a node needs a snapshot after a long absence. */
-@Tag("gate")
+@Tag("full")
 class ShortLogsTest {
     private static final int KEPT = 20;
 

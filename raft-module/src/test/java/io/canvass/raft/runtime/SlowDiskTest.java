@@ -24,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Real nodes whose disks take longer than an election timeout. */
-@Tag("gate")
+@Tag("full")
 class SlowDiskTest {
     private static final Duration THREE_TIMEOUTS = Duration.ofNanos(3 * LocalGroup.STEADY_NANOS);
 

@@ -43,7 +43,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** A leader reads old entries for a follower, and another leader truncates them before the disk answers. */
-@Tag("gate")
+@Tag("full")
 class SlowReadTest {
     private static final UUID CLUSTER = new UUID(1, 2);
     private static final ReplicaKey N2 = new ReplicaKey("n2", new UUID(2, 2));

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** What the simulator does with a violation. The static methods run inside a variant that has a fault. */
-@Tag("gate")
+@Tag("full")
 class FailingRunTest {
     private static final String SELF = FailingRunTest.class.getName();
 

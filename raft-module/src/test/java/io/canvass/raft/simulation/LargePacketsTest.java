@@ -20,7 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Links that lose only large packets. All heartbeats, small probes and the load's small entries pass. */
 @ParameterizedClass
 @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-@Tag("gate")
+@Tag("full")
 class LargePacketsTest {
     private static final long T = RunOptions.TIMEOUT_NANOS;
 

@@ -19,7 +19,7 @@ class UplinkRunsTest {
      */
     @ParameterizedTest
     @ValueSource(longs = {3, 5, 6834, 8, 10, 29})
-    @Tag("gate")
+    @Tag("full")
     void noLoadMovesTheLeaderButAMuchWorseHostDoes(long seed) {
         UplinkRun.run(seed);
     }

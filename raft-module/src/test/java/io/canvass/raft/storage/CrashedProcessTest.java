@@ -22,7 +22,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
  * process. The tests that count syncs show that they reach the disk.
  */
 @Timeout(300)
-@Tag("gate")
+@Tag("full")
 class CrashedProcessTest {
     private static final int ROUNDS = 4;
     private static final int ACKNOWLEDGED_PER_ROUND = 60;

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Compares the store with an in-memory model. */
-@Tag("gate")
+@Tag("full")
 class RandomWritesTest {
     /**
      * One write, relative to the current state.

@@ -19,7 +19,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** Compacted entries use no disk space and no startup time. The timeout only stops a test that hangs. */
 @Timeout(300)
-@Tag("gate")
+@Tag("full")
 class ReclaimedSpaceTest {
     private static final int MIB = 1 << 20;
     private static final int ENTRY_BYTES = MIB - 200;

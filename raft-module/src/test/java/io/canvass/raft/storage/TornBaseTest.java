@@ -26,7 +26,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * all.
  */
 @Timeout(300)
-@Tag("gate")
+@Tag("full")
 class TornBaseTest {
     private static final int EVERY = Integer.getInteger("torn.every", 7);
 

@@ -18,7 +18,7 @@ import static io.canvass.raft.transport.TestNode.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Outgoing streams to a misbehaving peer. */
-@Tag("gate")
+@Tag("full")
 class DialledStreamTest {
     private static final ReplicaKey PEER = TestNode.key("n2");
     private static final Message ANSWER = Messages.voteResponse(ReplicaKey.NONE);

@@ -24,7 +24,7 @@ import static io.canvass.raft.transport.TestNode.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The channel for additional services gets a connection that opens, and on which nothing ever arrives. */
-@Tag("gate")
+@Tag("full")
 class HalfOpenConnectionsTest {
     @AutoClose
     private static final ExecutorService THREADS = Executors.newCachedThreadPool();

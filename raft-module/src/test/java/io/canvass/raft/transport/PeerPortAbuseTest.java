@@ -33,7 +33,7 @@ import static io.canvass.raft.transport.TestNode.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The node refuses garbage on its peer port and keeps working. */
-@Tag("gate")
+@Tag("full")
 class PeerPortAbuseTest {
     private static final int PATIENCE_MILLIS = 60_000;
 

@@ -50,7 +50,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** Which peers a TLS port accepts, on real sockets, and how both sides report a refusal. */
 @Timeout(120)
-@Tag("gate")
+@Tag("full")
 class PeerTlsTest {
     private static final PeerIdentity IDENTITY = new PeerIdentity(List.of(PeerIdentity.DEFAULT_FORM));
 

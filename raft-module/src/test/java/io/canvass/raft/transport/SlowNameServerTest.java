@@ -35,7 +35,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
  * Calls to additional services when name lookups are slow or their results change. No test with real processes has an
  * outage of DNS.
  */
-@Tag("gate")
+@Tag("full")
 class SlowNameServerTest {
     static final Frame FRAME = MessageEncoder.encode(3, Messages.voteRequest(TestNode.key("n2")));
     private static final CallOptions PATIENT = CallOptions.DEFAULT.withWaitForReady();

@@ -27,7 +27,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Time limits when this node or its peer is slow. Each delay is a lower bound, so a slow machine changes no result. */
 @Timeout(120)
-@Tag("gate")
+@Tag("full")
 class SlowNodesTest {
     private static final Duration SHORT = TransportConfig.MIN_CONNECT_TIMEOUT;
     private static final Duration LONG = TransportConfig.MAX_CONNECT_TIMEOUT;

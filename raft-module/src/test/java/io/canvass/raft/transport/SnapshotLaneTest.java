@@ -16,7 +16,7 @@ import static io.canvass.raft.transport.TestNode.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The snapshot lane, which connects only on demand. */
-@Tag("gate")
+@Tag("full")
 class SnapshotLaneTest {
     private static final ReplicaKey PEER = TestNode.key("n2");
 

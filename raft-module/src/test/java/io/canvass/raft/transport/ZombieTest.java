@@ -14,7 +14,7 @@ import static io.canvass.raft.transport.TestNode.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A node whose disk was replaced, while its old process still runs on the old disk. */
-@Tag("gate")
+@Tag("full")
 class ZombieTest {
     private static final ReplicaKey OLD = new ReplicaKey("n2", new UUID(66, 66));
 

@@ -68,7 +68,7 @@ class DecryptorTest {
     }
 
     @Test
-    @Tag("gate")
+    @Tag("full")
     void aKeyStoreHasTheOptionsOfConfigServerAndCanGetANewKey(@TempDir Path folder) throws Exception {
         Path store = folder.resolve("keys.p12");
         Decryptor keys = with(Map.of("key-store.location", store.toUri().toString(), "key-store.password", "hunter2",

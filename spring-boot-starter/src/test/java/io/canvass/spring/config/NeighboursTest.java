@@ -70,7 +70,7 @@ class NeighboursTest {
     /** Config Server gives Spring Boot these same names and locations. */
     @ParameterizedTest
     @ValueSource(strings = {"@*", "@*;@sub/*", "@shop.yml", "@sub/*,@*"})
-    @Tag("gate")
+    @Tag("full")
     void randomRepositoriesHaveTheOrderThatSpringBootGivesThem(String location, @TempDir Path top) throws IOException {
         LoggingSystem.get(getClass().getClassLoader()).setLogLevel(null, LogLevel.WARN);
         String cipher = "{cipher}" + new EncryptorFactory().create("key").encrypt("secret");
@@ -139,7 +139,7 @@ class NeighboursTest {
     }
 
     @Test
-    @Tag("gate")
+    @Tag("full")
     void theLimitsAre256FilesAnd1000Documents() {
         Map<String, String> chain = new HashMap<>(Map.of("shop.yml", IMPORT + "1.yml", "128.yml", "a: 1"));
         IntStream.range(1, 128).forEach(i -> chain.put(i + ".yml", IMPORT + (i + 1) + ".yml"));

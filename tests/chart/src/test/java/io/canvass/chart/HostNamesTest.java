@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** A node without authentication serves only the host names that it knows. */
-@Tag("gate")
+@Tag("full")
 class HostNamesTest {
     private static final String SETTING = "kv.security.trusted-origins";
 

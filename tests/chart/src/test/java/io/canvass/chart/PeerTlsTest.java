@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The certificate that the chart creates for TLS between nodes. */
-@Tag("gate")
+@Tag("full")
 class PeerTlsTest {
     private static final String PEERS = "kv-canvass-peers";
 

@@ -14,7 +14,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Invalid values are rejected with an error that names them, and valid values reach the manifests. */
-@Tag("gate")
+@Tag("full")
 class ValuesTest {
     static Stream<Arguments> wrong() {
         return Stream.of(

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Compares our definitions of etcd's API with jetcd's: the names, numbers and types of all methods, fields and constants. */
-@Tag("gate")
+@Tag("full")
 class DescriptorsIT {
     private final Map<String, String> ours = definitions(
             HeaderProto.getDescriptor(), MvccProto.getDescriptor(), KvProto.getDescriptor(), WatchProto.getDescriptor(),

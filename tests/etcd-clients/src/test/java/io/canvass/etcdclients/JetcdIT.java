@@ -55,7 +55,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** Uses each of jetcd's clients on one node. */
-@Tag("gate")
+@Tag("full")
 @Timeout(120)
 class JetcdIT {
     private static final Duration LIMIT = Duration.ofMinutes(1);

@@ -36,7 +36,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.InstanceOfAssertFactories.MAP;
 
 /** The generated client compiles and can read a node's responses. */
-@Tag("gate")
+@Tag("full")
 class GeneratedClientIT {
     @TempDir
     private static Path folder;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** An accepted file is checked again if anything changes that could cause a finding in it. */
-@Tag("gate")
+@Tag("full")
 class RepeatedLintTest {
     private static final String MARKED = "@org.jspecify.annotations.NullMarked package sample;";
     private static final String NULLABLE_NAME = "@org.jspecify.annotations.Nullable String name();";

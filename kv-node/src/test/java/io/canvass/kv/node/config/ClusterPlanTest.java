@@ -15,7 +15,7 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-@Tag("gate")
+@Tag("full")
 class ClusterPlanTest {
     /** The default from application.yaml. */
     private static final String LOOPBACK = "server.address=127.0.0.1";

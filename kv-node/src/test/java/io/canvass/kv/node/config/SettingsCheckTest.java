@@ -27,7 +27,7 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Settings are checked alike in the environment, in system properties, on the command line and in files. */
-@Tag("gate")
+@Tag("full")
 class SettingsCheckTest {
     private static final String VARIABLES = StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME;
     private final ApplicationContextRunner runner = new ApplicationContextRunner()

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** {@code -Dcheckpoint.seeds=N} sets the number of runs for each kind of change. Times are in milliseconds. */
-@Tag("gate")
+@Tag("full")
 class CheckpointRunsTest {
     private static final int SEEDS = Integer.getInteger("checkpoint.seeds", 1);
     private static final long MINUTE = 60_000;

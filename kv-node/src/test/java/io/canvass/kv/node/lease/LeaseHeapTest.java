@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Measures the heap of a {@link LeaseClock}, on which the budget for leases relies. */
-@Tag("gate")
+@Tag("full")
 class LeaseHeapTest {
     private static final int LEASES = 300_000;
     private static final Duration TTL = Duration.ofHours(1);

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-@Tag("gate")
+@Tag("full")
 class StallRunsTest {
     private static final int SEEDS = Integer.getInteger("stall.seeds", 100);
 

@@ -41,7 +41,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Which tokens are valid, and where their keys come from. */
-@Tag("gate")
+@Tag("full")
 class JwtVerifierTest {
     private final TestIssuer issuer = new TestIssuer();
     private volatile long now = Instant.now().getEpochSecond();

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A leader keeps the entries that a follower misses until its detour works, but only within limits. */
-@Tag("gate")
+@Tag("full")
 class CompactionOnDetoursTest {
     private static final long MILLI = 1_000_000;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);

@@ -37,7 +37,7 @@ class NodeRunsTest {
     }
 
     /** A delay and a queue on the leader's links, and both on a follower's. */
-    @Tag("gate")
+    @Tag("full")
     @ParameterizedTest
     @ValueSource(longs = {15, 87, 143})
     void aRoundTripAboveTheElectionTimeoutFailsNoRequest(long seed) {
@@ -54,19 +54,19 @@ class NodeRunsTest {
 
     /** Its pauses are too short for an election. */
     @Test
-    @Tag("gate")
+    @Tag("full")
     void aLeaderThatMostlyWaitsForTheCpuHandsOver() {
         assertThat(NodeRuns.requirePassing(2_701_030_195L, 0).counts()).containsKey("slow CPU");
     }
 
     /** The next leader dials it during a pause, and it never runs at the time of a heartbeat. */
     @Test
-    @Tag("gate")
+    @Tag("full")
     void aFollowerThatMostlyWaitsForTheCpuStillGetsEntries() {
         assertThat(NodeRuns.requirePassing(2_701_030_483L, 0).counts()).containsKey("slow CPU");
     }
 
-    @Tag("gate")
+    @Tag("full")
     @ParameterizedTest
     @ValueSource(longs = {29, 31, 733, 2_701_031_487L})
     void nodesServeAroundBrokenLinks(long seed) {
@@ -75,7 +75,7 @@ class NodeRunsTest {
 
     /** The node allows fewer pending reads than it has waiters for a lock, and they all retry together. */
     @Test
-    @Tag("gate")
+    @Tag("full")
     void lockWaitersThatOutnumberThePendingReadsAreServed() {
         assertThat(NodeRuns.requirePassing(930, 0).counts()).containsKey("lock held");
     }
@@ -91,7 +91,7 @@ class NodeRunsTest {
     /** Objects have other identity hashes in the second run, and RocksDB's threads another timing. */
     @ParameterizedTest
     @ValueSource(longs = {17, 22})
-    @Tag("gate")
+    @Tag("full")
     void aSeedGivesTheSameTraceTwice(long seed) {
         List<String> first = NodeRun.of(seed, true).trace();
 

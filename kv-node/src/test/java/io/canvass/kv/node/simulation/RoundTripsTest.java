@@ -42,7 +42,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * The round trips between three voters, and the syncs, for which each common call waits with the default settings. Node 0 leads. A
  * call that waits for a timer has a different cost.
  */
-@Tag("gate")
+@Tag("full")
 class RoundTripsTest {
     /** Enough to show a rule that slows only steady load. */
     private static final int CALLS = 40;

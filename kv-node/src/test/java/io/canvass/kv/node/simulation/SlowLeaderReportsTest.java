@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** What an operator sees of a slow leader that stays. */
-@Tag("gate")
+@Tag("full")
 class SlowLeaderReportsTest {
     @Test
     void healthAndTheConsoleSayWhyItStaysAndAnAlarmFollowsAfterAMinute() {

@@ -42,7 +42,7 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.withSettings;
 
 /** Counts the rows that resuming watchers read, and compares their events with the whole feed. */
-@Tag("gate")
+@Tag("full")
 class CatchUpCostTest {
     private static final int WATCHERS = 200;
     private static final int LARGE = 6000;

@@ -29,7 +29,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Watchers that start at a revision which the store has compacted by itself. */
-@Tag("gate")
+@Tag("full")
 class QuietWatchTest {
     private static final List<String> COMPACTED = List.of("compacted");
 

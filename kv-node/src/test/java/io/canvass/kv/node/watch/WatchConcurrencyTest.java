@@ -31,7 +31,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * revision of its range exactly once, complete and in order.
  */
 @Timeout(300)
-@Tag("gate")
+@Tag("full")
 class WatchConcurrencyTest {
     private static final int STREAMS = 24;
     private static final int REVISIONS = 4000;

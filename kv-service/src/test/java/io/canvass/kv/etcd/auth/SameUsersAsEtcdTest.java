@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-@Tag("gate")
+@Tag("full")
 class SameUsersAsEtcdTest {
     private static final String CALLS = """
             - AuthEnable

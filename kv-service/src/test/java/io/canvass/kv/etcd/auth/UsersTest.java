@@ -36,7 +36,7 @@ import static org.awaitility.Awaitility.await;
 /** What etcd 3.4 cannot judge, on a node with TLS and authentication. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init")
-@Tag("gate")
+@Tag("full")
 class UsersTest {
     private static final String ADMIN = "the-first-admin-of-this-test-is-0123456789";
     private static final String DENIED = "PERMISSION_DENIED: etcdserver: permission denied";

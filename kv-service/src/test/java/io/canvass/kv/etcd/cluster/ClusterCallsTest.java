@@ -61,7 +61,7 @@ import static org.awaitility.Awaitility.await;
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init")
-@Tag("gate")
+@Tag("full")
 class ClusterCallsTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final String ADMIN = "the-first-admin-of-this-test-0123456789";

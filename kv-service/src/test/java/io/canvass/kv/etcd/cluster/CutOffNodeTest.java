@@ -23,7 +23,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** A node without a majority cannot know which writes it lacks. */
-@Tag("gate")
+@Tag("full")
 @Timeout(600)
 class CutOffNodeTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);

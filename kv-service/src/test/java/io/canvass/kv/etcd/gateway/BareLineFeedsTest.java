@@ -24,7 +24,7 @@ import static org.awaitility.Awaitility.await;
  * elsewhere, so it is the last one of its connection. {@link MalformedHttpTest} shows that such a write is refused.
  */
 @Timeout(180)
-@Tag("gate")
+@Tag("full")
 class BareLineFeedsTest {
     private static EtcdNode node;
     private static int httpPort;

@@ -31,7 +31,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * are the body's length in decimal and hexadecimal digits.
  */
 @Timeout(180)
-@Tag("gate")
+@Tag("full")
 class MalformedHttpTest {
     private static final String LINE = "$M $T HTTP/1.1\r\n";
     private static final String HOST = "Host: localhost\r\n";

@@ -24,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Keys of the greatest length, which differ only at their ends. */
-@Tag("gate")
+@Tag("full")
 class LongKeysTest {
     private static final int LONGEST = 32 << 10;
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-@Tag("gate")
+@Tag("full")
 class KeepAliveStreamTest {
     /** Not the shared node, whose later watches would wait for the revisions that these tests invent. */
     @AutoClose

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-@Tag("gate")
+@Tag("full")
 class LeaseBudgetOnANodeTest {
     private static final LeaseGrantRequest GRANT = LeaseGrantRequest.newBuilder().setTTL(600).build();
 

@@ -29,7 +29,7 @@ import static org.awaitility.Awaitility.await;
 import static org.mockito.Mockito.mock;
 
 /** What the rule for slow clients needs from a real event loop, which here reads one small buffer in each round. */
-@Tag("gate")
+@Tag("full")
 class ConnectionTest {
     private static final int READ_BYTES = 64;
 

@@ -33,7 +33,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 /** The sizes and forms of messages that gRPC clients may send. */
 @Timeout(180)
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("gate")
+@Tag("full")
 class GrpcRequestsTest {
     private static final MethodDescriptor.Marshaller<byte[]> BYTES = new MethodDescriptor.Marshaller<>() {
         @Override

@@ -24,7 +24,7 @@ import org.springframework.core.env.Environment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The node remembers the headers that it has sent in an HPACK table, and sends a repeated one as a short index. */
-@Tag("gate")
+@Tag("full")
 class HeaderTableTest {
     private static final short HEADER_TABLE_SIZE = 1;
     private static final int NAME_BYTES = 400;

@@ -56,7 +56,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init")
-@Tag("gate")
+@Tag("full")
 class Http2ClientsTest {
     private final TestAuthority authority = new TestAuthority("ours");
     private EtcdNode node;

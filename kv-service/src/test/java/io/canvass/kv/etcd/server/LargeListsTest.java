@@ -49,7 +49,7 @@ import static org.awaitility.Awaitility.await;
 /** Lists as Kubernetes sends them: huge, or many at once. */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("gate")
+@Tag("full")
 class LargeListsTest {
     private static final int KEYS = 20;
 
@@ -150,7 +150,6 @@ class LargeListsTest {
     }
 
     @Test
-    @Tag("full")
     void watchersThatWaitForALargeRevisionDelayNoListAndFrozenOnesLeaveTheQueue() throws Exception {
         for (int i = 0; i < 4; i++) {
             kv.put(Clients.put("drained" + i, 1_000_000));

@@ -43,7 +43,7 @@ import static org.awaitility.Awaitility.await;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("gate")
+@Tag("full")
 class PortBudgetsTest {
     private static final int CONNECTIONS = 12;
 

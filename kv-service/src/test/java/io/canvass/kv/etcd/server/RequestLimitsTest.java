@@ -23,7 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** The settings under {@code kv.request} apply to the etcd port too. */
-@Tag("gate")
+@Tag("full")
 @Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RequestLimitsTest {

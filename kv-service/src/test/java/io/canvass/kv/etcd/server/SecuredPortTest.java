@@ -86,7 +86,7 @@ import static org.awaitility.Awaitility.await;
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init")
-@Tag("gate")
+@Tag("full")
 class SecuredPortTest {
     private static final String ADMIN = "the-first-admin-of-this-test-is-0123456789";
     private static final String PUT = "{\"key\":\"" + base64("app/json") + "\"}";

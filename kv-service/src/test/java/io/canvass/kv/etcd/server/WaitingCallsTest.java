@@ -47,7 +47,7 @@ import static org.awaitility.Awaitility.await;
 /** Calls that find a budget used up. The test itself holds the budget, so no result depends on speed. */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("gate")
+@Tag("full")
 class WaitingCallsTest {
     private static final int THREADS = 40;
 
@@ -163,7 +163,6 @@ class WaitingCallsTest {
     }
 
     @Test
-    @Tag("full")
     void aCancelledCallAndThoseOfAFrozenClientLeaveTheQueue() throws Exception {
         other.holdBody(capacity.bodyBytes());
         Future<?> patient = kv.put(put("patient", 100_000));
@@ -179,7 +178,6 @@ class WaitingCallsTest {
     }
 
     @Test
-    @Tag("full")
     void aBodyBehindOtherDataOfItsConnectionHasNotStalled() throws Exception {
         other.holdBody(capacity.bodyBytes() - 250_000);
         double held = Clients.gauge(node, "kv.capacity.used", "budget", "body_bytes");

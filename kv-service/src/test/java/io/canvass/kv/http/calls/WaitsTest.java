@@ -47,7 +47,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Every kind of wait ends within seconds once its result is no longer needed. */
 @Timeout(120)
-@Tag("gate")
+@Tag("full")
 class WaitsTest {
     /** No timeout or progress event can end a wait during a test. */
     private static final KvProperties PATIENT =

@@ -24,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests streaming a whole range as one JSON object per line. */
-@Tag("gate")
+@Tag("full")
 class RangeStreamsTest extends ApiTest {
     private static final String NDJSON = "Accept: application/x-ndjson";
     /** Enough data to fill the buffers of both sockets. */

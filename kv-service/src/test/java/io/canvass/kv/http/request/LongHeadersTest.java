@@ -13,7 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Parsers must handle long input without recursion per character and in linear time. */
 @Timeout(60)
-@Tag("gate")
+@Tag("full")
 class LongHeadersTest extends ApiTest {
     private static final int CHARACTERS = 6000;
     private static final List<String> PIECES = List.of("a", "1", "\"", "\\\"", ",", " ,", "; ", "=", "a=b;", "W/\"1\",", "a/b;q=1,", "%41", "+");

@@ -54,7 +54,7 @@ class CapacityReportTest {
     }
 
     @Test
-    @Tag("gate")
+    @Tag("full")
     void aRefusedWatchIsNotAdvisedToRaiseALoweredSetting() throws IOException, InterruptedException {
         try (EtcdNode node = EtcdNode.start("server.tomcat.max-connections=20"); HttpClient http = HttpClient.newHttpClient()) {
             HttpRequest watch = HttpRequest.newBuilder(URI.create(node.httpUrl() + "/v1/watch?prefix=a")).build();

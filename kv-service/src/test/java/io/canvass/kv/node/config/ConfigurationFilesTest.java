@@ -26,7 +26,7 @@ import org.springframework.core.env.Environment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-@Tag("gate")
+@Tag("full")
 class ConfigurationFilesTest {
     private static final String MAIN = CanvassApplication.class.getName().replace('.', '/') + ".class";
     private static final long LIMIT_SECONDS = 120;

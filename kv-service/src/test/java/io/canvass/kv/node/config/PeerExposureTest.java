@@ -18,7 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** No port is opened. */
-@Tag("gate")
+@Tag("full")
 class PeerExposureTest {
     private static final String THREE_HOSTS = "--kv.cluster.voters=kv-1@a:9080,kv-2@b:9080,kv-3@c:9080";
     private static final String LOCAL = "--kv.cluster.voters=kv-1@localhost:9081,kv-2@[::1]:9082";

@@ -42,7 +42,7 @@ import static org.awaitility.Awaitility.await;
 @Timeout(120)
 @ParameterizedClass
 @EnumSource(HttpPath.class)
-@Tag("gate")
+@Tag("full")
 class ParkedWaitsTest {
     private static final String JSON = "Content-Type: application/json\r\n";
     private static final Bytes LOCK = Bytes.ofUtf8("l");

@@ -36,7 +36,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Places without a waiting request, their heartbeat and their turns, on the wire and in the Java client. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-@Tag("gate")
+@Tag("full")
 class HeartbeatsTest {
     private static final TestServer SERVER = TestServer.guarded();
     private static final String JSON = "Content-Type: application/json";

@@ -50,7 +50,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Several watches share one stream, on the wire and in the Java client. */
 @Timeout(60)
-@Tag("gate")
+@Tag("full")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SharedStreamTest {
     private static final TestServer SERVER = TestServer.guarded();

@@ -43,7 +43,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Tests {@code GET /v1/watch} on a separate server, so that the store is not reset while streams are open. */
 @Timeout(120)
-@Tag("gate")
+@Tag("full")
 class WatchStreamsTest {
     /** The common pool may have only one thread. */
     private static final Executor OWN_THREAD = task -> Thread.ofVirtual().start(task);
@@ -368,7 +368,6 @@ class WatchStreamsTest {
 
     /** The clients keep their connections open but read nothing. */
     @Test
-    @Tag("full")
     void stalledClientsAreDisconnectedAndDoNotBlockOthers() throws IOException {
         byte[] value = new byte[32_000];
         Arrays.fill(value, (byte) 'v');

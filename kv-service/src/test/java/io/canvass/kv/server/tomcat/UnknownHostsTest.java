@@ -44,7 +44,7 @@ import static org.awaitility.Awaitility.await;
 
 /** A web page whose DNS name points at a node without authentication gets nothing from it. */
 @Timeout(180)
-@Tag("gate")
+@Tag("full")
 class UnknownHostsTest {
     private static final String PAGE = "page.example.org";
     private static final String KEY = "/v1/kv/a";

@@ -61,7 +61,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** Migrates a real etcd into a node without a cluster, whose hooks inject failures at exact steps. */
-@Tag("gate")
+@Tag("full")
 class MigrateCommandTest extends ApiTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final String AT_ONCE = "--quiet-period=0s";

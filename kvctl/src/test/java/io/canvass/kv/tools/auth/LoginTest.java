@@ -24,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** How kvctl gets a token from a provider, and what it does if the token is not renewed. */
-@Tag("gate")
+@Tag("full")
 class LoginTest {
     private static final String PAGE = "'verification_uri':'page','interval':1";
     private static final String TOKENS = "200 {'id_token':'t'}";

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-@Tag("gate")
+@Tag("full")
 class ClusterClientTest {
     private static final Duration PROBE = Duration.ofMillis(100);
     private static final Duration LONG = Duration.ofMinutes(2);

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-@Tag("gate")
+@Tag("full")
 class ConnectionTest {
     private final Map<String, String> environment = new HashMap<>();
 

@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Uses one fake server for all nodes. */
-@Tag("gate")
+@Tag("full")
 class PreflightTest {
     private static final String STATUS = "/v1/cluster/status";
     private static final int FLOOR = Commands.FLOOR;

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Checks the artifacts that are released with the libraries. */
-@Tag("gate")
+@Tag("full")
 class ReleasedLibrariesTest {
     private static final Path ROOT = Path.of("..", "..", "..");
     private static final Pattern MODULE = Pattern.compile("<module>([^<]+)</module>");

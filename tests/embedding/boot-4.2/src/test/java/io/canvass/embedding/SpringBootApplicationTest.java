@@ -21,7 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Spring Boot selects the protobuf runtime, which must not be older than the library's generated code. */
-@Tag("gate")
+@Tag("full")
 class SpringBootApplicationTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -18,7 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** The starter and the client are built with a newer Spring Boot than an application may have. */
-@Tag("gate")
+@Tag("full")
 @CanvassTest
 class StarterTest {
     @Test

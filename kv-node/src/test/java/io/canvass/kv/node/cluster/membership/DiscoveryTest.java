@@ -50,7 +50,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Nodes discover each other over loopback sockets. */
 @Timeout(60)
-@Tag("gate")
+@Tag("full")
 class DiscoveryTest {
     private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final UUID CLUSTER = new UUID(1, 1);

@@ -30,7 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The use of the disk for a state that exceeds the memory for sorting. WayBackTest checks the content. */
-@Tag("gate")
+@Tag("full")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init")
 class EtcdSnapshotTest {

@@ -51,7 +51,7 @@ import static org.awaitility.Awaitility.await;
 
 /** The leader kv-1 checks kv-0 and kv-2 over real sockets. */
 @Timeout(60)
-@Tag("gate")
+@Tag("full")
 class ReplicaChecksTest {
     private static final Duration INTERVAL = Duration.ofSeconds(5);
     private static final Command PUT = Command.newBuilder().setPut(Put.getDefaultInstance()).build();

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** etcd's {@code snapshot status} runs bbolt's check of all pages, and then reads every row. */
-@Tag("gate")
+@Tag("full")
 class BoltWriterTest {
     /** Each row fills a leaf. The counts are those around which a tree gets another branch or level. */
     @ParameterizedTest

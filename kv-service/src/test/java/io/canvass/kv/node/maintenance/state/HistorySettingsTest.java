@@ -13,7 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** The limit in bytes on a whole node. */
-@Tag("gate")
+@Tag("full")
 class HistorySettingsTest {
     @Test
     void aConfiguredSizeShortensAConfiguredRetentionWhateverTheInterval() throws Exception {

@@ -33,7 +33,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Healing fetches the state from a peer. It survives a crash at any step, and keeps the node's vote and log. */
 @Timeout(120)
-@Tag("gate")
+@Tag("full")
 class StateHealingTest {
     private static final long BEGIN = 20;
     private static final int IN_THE_MIDDLE = 4;
@@ -233,7 +233,6 @@ class StateHealingTest {
 
     /** The port accepts connections but never responds, like a paused process. */
     @Test
-    @Tag("full")
     void aPeerThatHangsDoesNotHoldUpTheNextOne() throws IOException {
         FakePeer peer = peer(Copy.WITHIN);
         try (ServerSocket hangs = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {

@@ -25,7 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Each port of a node offers exactly what its settings allow. */
-@Tag("gate")
+@Tag("full")
 class TlsLimitsTest {
     private static final String AES_256 = "TLS_AES_256_GCM_SHA384";
     private static final String AES_128 = "TLS_AES_128_GCM_SHA256";

@@ -27,7 +27,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 @Timeout(120)
-@Tag("gate")
+@Tag("full")
 class BurstTest {
     private static final int REQUESTS = 1000;
 

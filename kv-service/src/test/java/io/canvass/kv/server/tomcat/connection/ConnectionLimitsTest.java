@@ -33,7 +33,7 @@ import static org.awaitility.Awaitility.await;
 
 /** No connection times out during these tests, so only the limits can close one. */
 @Timeout(120)
-@Tag("gate")
+@Tag("full")
 class ConnectionLimitsTest {
     private static final int LIMIT = 40;
     private static final int MANY = 1000;

@@ -32,7 +32,7 @@ import static org.awaitility.Awaitility.await;
 
 /** What a port with TLS does while it is behind with its handshakes or requests. */
 @Timeout(120)
-@Tag("gate")
+@Tag("full")
 class HandshakesTest {
     private static final TestAuthority AUTHORITY = new TestAuthority("ours");
     private static final int THREADS = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);

@@ -30,7 +30,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Tomcat can report a cancelled HTTP/2 stream as the end of its body. No part of a body may pass for the whole. */
 @Timeout(120)
-@Tag("gate")
+@Tag("full")
 class Http2BodiesTest {
     private static final String JSON = "application/json";
     private static final String LINES = "application/x-ndjson";

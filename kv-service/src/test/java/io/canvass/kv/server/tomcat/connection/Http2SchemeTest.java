@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A proxy that ends TLS passes on its client's scheme, {@code https}, over a plain connection. */
-@Tag("gate")
+@Tag("full")
 class Http2SchemeTest {
     @ParameterizedTest
     @CsvSource({"none, http false", "native, https true"})

@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Each request here has a new connection. */
 @Timeout(120)
-@Tag("gate")
+@Tag("full")
 class OvertakingTest extends ApiTest {
     @Test
     void probesAndSmallWritesDoNotWaitForVirtualThreads() throws InterruptedException {

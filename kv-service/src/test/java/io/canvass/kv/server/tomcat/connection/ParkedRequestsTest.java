@@ -35,7 +35,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Requests that wait with servlet async. These tests fail if an upgrade of Tomcat changes what {@link TomcatFields} relies on. */
 @Timeout(120)
-@Tag("gate")
+@Tag("full")
 class ParkedRequestsTest {
     private static final int MANY = 100;
     /** Cached processors have their buffers, so parking them would free memory. */

@@ -33,7 +33,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Ordinary clients in the numbers that a node of {@code bin/cluster} states. None may be cut off as slow. */
 @Timeout(300)
-@Tag("gate")
+@Tag("full")
 class TlsCrowdTest {
     private static final TestAuthority AUTHORITY = new TestAuthority("ours");
     private static final Capacity CAPACITY = Clients.smallNode(TestServer.settings("watch.max-streams=5000"));

@@ -26,7 +26,7 @@ import org.springframework.boot.tomcat.TomcatContextCustomizer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The module tests/spring-security has the same test with the real jar and Spring Security. */
-@Tag("gate")
+@Tag("full")
 class AdditionsTest {
     static Stream<Named<Function<Runnable, Object>>> additions() {
         return Stream.of(

@@ -25,7 +25,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Responses of the fast path that take long, because the cluster or the client is slow. */
 @Timeout(120)
-@Tag("gate")
+@Tag("full")
 class SlowResponsesTest {
     private static final int VALUE_BYTES = 8 << 20;
     private static final CompletableFuture<LendingEndpoint> ENDPOINT = new CompletableFuture<>();

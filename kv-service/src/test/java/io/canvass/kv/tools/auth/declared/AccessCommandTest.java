@@ -45,7 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Declared access, from the file to the rights of a request. */
-@Tag("gate")
+@Tag("full")
 class AccessCommandTest {
     private static final String SECRET = "0123456789abcdef".repeat(2);
     private static final String LONGEST = "+/=~".repeat(128);

@@ -19,7 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** {@code push --ask}, {@code push --wait} and {@code instances}, with imitated instances. */
-@Tag("gate")
+@Tag("full")
 @Timeout(120)
 class FleetTest extends FolderCommands {
     private static final String COUNTS = "'uncheckedCount':0,'unreadCount':0";

@@ -17,7 +17,7 @@ import static io.canvass.kv.tools.cli.ExitStatus.DONE;
 import static io.canvass.kv.tools.cli.ExitStatus.REFUSED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-@Tag("gate")
+@Tag("full")
 class IgnoredFilesTest extends FolderCommands {
     @ParameterizedTest
     @ValueSource(strings = {".gitignore", "config/.gitignore", "config/eu/.gitignore", ".git/info/exclude"})

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-@Tag("gate")
+@Tag("full")
 @Timeout(300)
 class PrefixFollowerTest {
     private static final String VALID = Rights.ADMIN.substring("Authorization: Bearer ".length());

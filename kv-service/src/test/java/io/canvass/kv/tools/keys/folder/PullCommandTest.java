@@ -29,7 +29,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 import static org.awaitility.Awaitility.await;
 
-@Tag("gate")
+@Tag("full")
 class PullCommandTest extends FolderCommands {
     @Test
     void theFolderFollowsThePrefixAndKeepsOtherFiles() throws IOException {

@@ -29,7 +29,7 @@ import static io.canvass.kv.tools.cli.ExitStatus.USAGE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The records of pushes, and the undo that returns to them. */
-@Tag("gate")
+@Tag("full")
 class RecordedPushesTest extends FolderCommands {
     private String undo(int status, String... options) {
         return kvctl(status, Stream.concat(Stream.of("undo", "--yes"), Stream.of(options)));

@@ -39,7 +39,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Runs {@code kvctl export} through a proxy that changes the node's stream. */
-@Tag("gate")
+@Tag("full")
 @Timeout(120)
 class BrokenExportTest extends ApiTest {
     private static final int KEYS = 2200;
@@ -135,7 +135,6 @@ class BrokenExportTest extends ApiTest {
     @ParameterizedTest
     @CsvSource({"-o file, true", "> file, true", "'', false"})
     @EnabledOnOs(OS.LINUX)
-    @Tag("full")
     void aTerminalShowsTheProgressUnlessItShowsTheKeys(String output, boolean shown, @TempDir Path folder)
             throws IOException {
         fill("");

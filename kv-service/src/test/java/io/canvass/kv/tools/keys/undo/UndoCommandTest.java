@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Runs against the real API with the default limits, and prefixes that need conditions. */
-@Tag("gate")
+@Tag("full")
 class UndoCommandTest {
     private static TestServer server;
     private LocalStore store;

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-@Tag("gate")
+@Tag("full")
 class InitCommandTest {
     @TempDir
     private Path folder;

@@ -32,7 +32,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.contentOf;
 
-@Tag("gate")
+@Tag("full")
 class PulledFolderTest {
     private static final PullPlan.Options OPTIONS = new PullPlan.Options(false, false, false, List.of());
     private static final int FILES = 20;

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Transfers through a server that fails in the middle of a request. */
-@Tag("gate")
+@Tag("full")
 @Timeout(120)
 class BrokenTransferTest {
     private final StringWriter printed = new StringWriter();

@@ -27,7 +27,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Nothing reads the nodes' standard output, and writes to their JSON log file hang. */
 @Timeout(600)
-@Tag("gate")
+@Tag("full")
 class BlockedOutputIT {
     /** The audit lines of this many writes are more than the 64 KiB of a pipe. */
     private static final int WRITES = 300;

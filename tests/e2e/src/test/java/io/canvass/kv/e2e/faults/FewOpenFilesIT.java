@@ -21,7 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** A node with a low limit on open files, and more idle connections than that on each of its ports. */
 @Timeout(300)
-@Tag("gate")
+@Tag("full")
 class FewOpenFilesIT {
     private static final int OPEN_FILES = 1024;
     private static final int CONNECTIONS = 1100;

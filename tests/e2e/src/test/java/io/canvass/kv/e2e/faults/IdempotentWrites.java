@@ -19,7 +19,7 @@ import static org.awaitility.Awaitility.await;
 
 /** A write with an Idempotency-Key is applied once and keeps its first result, despite node failures. */
 @Timeout(600)
-@Tag("gate")
+@Tag("full")
 @ExtendWith(SharedCluster.class)
 public class IdempotentWrites {
     private static final Duration PATIENCE = Duration.ofMinutes(1);

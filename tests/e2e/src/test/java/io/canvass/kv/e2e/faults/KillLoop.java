@@ -21,7 +21,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Kills nodes under load. The cluster has low log limits, so the nodes restart from compacted logs. */
 @Timeout(1800)
-@Tag("gate")
+@Tag("full")
 @Order(Integer.MAX_VALUE)
 @ExtendWith(SharedCluster.class)
 public class KillLoop {

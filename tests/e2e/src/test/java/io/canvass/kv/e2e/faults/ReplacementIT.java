@@ -19,7 +19,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 @EnabledIf(
         value = "io.canvass.kv.e2e.harness.Namespaces#mayDelayLinks",
         disabledReason = "needs cc, network namespaces and TUN devices")
-@Tag("gate")
+@Tag("full")
 class ReplacementIT {
     @Test
     void aSnapshotThatFillsTheUplinkMovesNoLeaderAndFailsNoRequest() throws IOException, InterruptedException {

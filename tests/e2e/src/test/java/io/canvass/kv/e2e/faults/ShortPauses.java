@@ -14,7 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** The leader stays as long as no running node has to wait a whole election timeout for another. */
 @Timeout(600)
-@Tag("gate")
+@Tag("full")
 @ExtendWith(SharedCluster.class)
 public class ShortPauses {
     private static final Duration TIMEOUT = Duration.ofSeconds(SharedCluster.ELECTION_TIMEOUT_SECONDS);

@@ -19,7 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** A follower that catches up applies more at once than a stream's buffer holds. */
 @Timeout(300)
-@Tag("gate")
+@Tag("full")
 @ExtendWith(SharedCluster.class)
 public class WatchBursts {
     private static final int WRITES = 600;

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The budgets count a value at its size. That holds only if the collector does not round it up by much. */
-@Tag("gate")
+@Tag("full")
 class LargeValuesHeapTest {
     private static final int HEAP_MIB = 256;
 

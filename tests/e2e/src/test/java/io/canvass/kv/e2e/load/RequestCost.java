@@ -24,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Guards performance by counting the nodes' work under a fixed load. Nothing here is timed. */
 @EnabledOnOs(OS.LINUX)
-@Tag("gate")
+@Tag("full")
 @Order(1)
 @ExtendWith(SharedCluster.WithDefaultLog.class)
 public class RequestCost {

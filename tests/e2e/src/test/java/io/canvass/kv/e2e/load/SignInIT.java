@@ -34,7 +34,7 @@ import org.springframework.core.io.ByteArrayResource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** JWTs on three nodes with TLS. The provider goes down last, so that the tests can share the cluster. */
-@Tag("gate")
+@Tag("full")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SignInIT {
     @AutoClose

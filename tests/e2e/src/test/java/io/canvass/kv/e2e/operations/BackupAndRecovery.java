@@ -44,7 +44,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Takes a snapshot, restores it to a new cluster, and recovers one node of that cluster, with kvctl. */
 @Timeout(900)
-@Tag("gate")
+@Tag("full")
 @ExtendWith(SharedCluster.WithDefaultLog.class)
 public class BackupAndRecovery {
     private final LocalCluster cluster;

@@ -8,6 +8,7 @@ import java.util.List;
 
 import io.canvass.kv.Shell;
 import io.canvass.kv.e2e.harness.Repository;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** How {@code .ci/run} judges its steps, and shares the machine. */
+@Tag("full")
 class CiStepsTest {
     @TempDir
     private Path folder;

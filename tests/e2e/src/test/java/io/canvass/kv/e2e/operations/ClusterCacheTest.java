@@ -9,12 +9,14 @@ import java.util.List;
 
 import io.canvass.kv.Shell;
 import io.canvass.kv.e2e.harness.Repository;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** When {@code bin/cluster} trains an AOT cache, with a stand-in for {@code java}. */
+@Tag("full")
 class ClusterCacheTest {
     private static final String JAVA = """
             #!/bin/sh

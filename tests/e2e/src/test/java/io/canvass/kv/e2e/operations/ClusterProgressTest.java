@@ -9,6 +9,7 @@ import java.util.List;
 
 import io.canvass.kv.Shell;
 import io.canvass.kv.e2e.harness.Repository;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.util.FileSystemUtils;
@@ -16,6 +17,7 @@ import org.springframework.util.FileSystemUtils;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** What {@code bin/cluster up} prints during a build, with a stand-in for Maven. */
+@Tag("full")
 class ClusterProgressTest {
     @TempDir
     private Path checkout;

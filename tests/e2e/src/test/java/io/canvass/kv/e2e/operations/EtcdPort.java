@@ -26,7 +26,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** What etcd's clients see when nodes stop. */
-@Tag("gate")
+@Tag("full")
 @Timeout(600)
 @Order(Integer.MAX_VALUE)
 @ExtendWith(SharedCluster.WithDefaultLog.class)

@@ -24,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Sends SIGTERM to a leader with many clients, and checks their responses and that no shutdown step times out. */
 @Timeout(900)
-@Tag("gate")
+@Tag("full")
 @ExtendWith(SharedCluster.class)
 public class LeaderShutdown {
     private static final int WATCHES = 100;

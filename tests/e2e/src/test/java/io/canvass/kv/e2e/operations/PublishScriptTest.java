@@ -28,7 +28,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** Runs {@code .github/publish} against a mock of Maven Central, with stand-ins for Docker, Helm, gh and sleep. */
-@Tag("gate")
+@Tag("full")
 class PublishScriptTest {
     private static final String API = "/api/v1/publisher/";
     private static final String[] PUBLIC_STEPS = {"docker push", "docker buildx", "helm push", "gh release create"};

@@ -11,6 +11,7 @@ import io.canvass.kv.Shell;
 import io.canvass.kv.e2e.harness.Repository;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Bad input stops {@code bin/release} before it builds anything. {@code bin/test-release} tests a whole release. */
+@Tag("full")
 class ReleaseScriptTest {
     @TempDir
     private Path checkout;

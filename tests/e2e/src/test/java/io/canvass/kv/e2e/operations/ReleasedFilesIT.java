@@ -30,7 +30,7 @@ import static org.awaitility.Awaitility.await;
  * The last release sets up a secured node with scheduled backups, and the current code continues with all its files.
  * The same files of older builds come from {@link OldFiles}.
  */
-@Tag("gate")
+@Tag("full")
 @Timeout(1200)
 class ReleasedFilesIT {
     private static final Duration PATIENCE = LocalNode.START_LIMIT;
@@ -89,20 +89,17 @@ class ReleasedFilesIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"3022bded", "83dda8c7"})
-    @Tag("full")
     void aSavedTokenEndpointKeepsWorking(String build) throws Exception {
         continueAfterAnOldSignIn(build);
         requireConsoleAllows(OldFiles.PORT, OldFiles.TOKEN_ORIGIN);
     }
 
     @Test
-    @Tag("full")
     void aLoginAndSavedKeysWithoutATokenEndpointKeepWorking() throws Exception {
         continueAfterAnOldSignIn("10536fd5");
     }
 
     @Test
-    @Tag("full")
     void foldersContextsAccessFilesAndBackupsKeepWorking() throws Exception {
         String recipient = OldFiles.unpack("7f2bcf3d", folder);
 
@@ -110,7 +107,6 @@ class ReleasedFilesIT {
     }
 
     @Test
-    @Tag("full")
     void aChangeOfTheCaAPulledFolderAndTheAlarmOfAnEmptyStartAlsoContinue() throws Exception {
         String recipient = OldFiles.unpack("89f52ec7", folder);
         assertThat(folder.resolve("pulled/lost")).exists();

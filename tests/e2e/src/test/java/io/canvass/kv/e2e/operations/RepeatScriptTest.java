@@ -9,6 +9,7 @@ import java.util.List;
 import io.canvass.kv.Shell;
 import io.canvass.kv.e2e.harness.Repository;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** {@code bin/check --repeat} in a small repository, with a stand-in for Maven. */
+@Tag("full")
 class RepeatScriptTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final String REPOSITORY = """

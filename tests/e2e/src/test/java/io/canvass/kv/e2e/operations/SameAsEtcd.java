@@ -22,7 +22,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Compares a follower with a real etcd. It runs early, because etcd must first be brought to the cluster's revision. */
 @Timeout(7200)
-@Tag("gate")
+@Tag("full")
 @Order(1)
 @ExtendWith(SharedCluster.class)
 public class SameAsEtcd {

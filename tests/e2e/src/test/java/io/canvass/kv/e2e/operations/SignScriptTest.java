@@ -22,7 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** Runs {@code .github/sign} with a throw-away key, on folders like those of {@code bin/release --unsigned}. */
-@Tag("gate")
+@Tag("full")
 class SignScriptTest {
     private static final String LIBRARY = "io/canvass/canvass-raft/1.0.0/canvass-raft-1.0.0";
 

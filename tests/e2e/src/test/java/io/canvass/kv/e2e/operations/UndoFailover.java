@@ -24,7 +24,7 @@ import static org.awaitility.Awaitility.await;
 
 /** The leader is killed while a link holds an undo between its first and its last write. */
 @Timeout(600)
-@Tag("gate")
+@Tag("full")
 @ExtendWith(SharedCluster.class)
 public class UndoFailover {
     /** Four transactions, each of about 120 KB. */

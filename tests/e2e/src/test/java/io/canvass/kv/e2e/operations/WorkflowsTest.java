@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import io.canvass.kv.e2e.harness.Repository;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.yaml.snakeyaml.Yaml;
 import tools.jackson.databind.JsonNode;
@@ -20,6 +21,7 @@ import tools.jackson.databind.json.JsonMapper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Reads GitHub's workflows, and checks what may run beside a secret and what must pass before a release. */
+@Tag("full")
 class WorkflowsTest {
     private static final Path GITHUB = Repository.root().resolve(".github");
     private static final String SEARCH = "./.github/workflows/advisories.yml";

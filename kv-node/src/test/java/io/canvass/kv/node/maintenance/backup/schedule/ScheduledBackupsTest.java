@@ -50,7 +50,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Drives the schedule by hand, with a real store and folder. */
-@Tag("gate")
+@Tag("full")
 class ScheduledBackupsTest {
     private static final Duration HOUR = Duration.ofHours(1);
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-@Tag("gate")
+@Tag("full")
 class S3DestinationTest {
     @TempDir
     private static Path folder;
@@ -143,7 +143,6 @@ class S3DestinationTest {
     }
 
     @Test
-    @Tag("full")
     void aLockedBucketKeepsWhatIsDeletedAndThatIsNoticed() throws IOException {
         try (S3Connection admin = store.connect();
                 Destination locked = new S3Destination(new S3Address("locked", ""), new S3Access(store.settings(), ""));
