@@ -78,11 +78,18 @@ record Check(
             "io.canvass.kv.node.simulation.NodeRuns",
             fault -> List.of("2000"));
 
+    static final Check DETOURS = new Check(
+            "leases on a detour",
+            "detours",
+            Set.of("progress", "runtime", "lease"),
+            "io.canvass.kv.node.simulation.DetourRuns",
+            fault -> List.of("100"));
+
     /** All checks, in the order of the table's columns. A new kind of check needs a runner class and an entry here. */
     static final List<Check> ALL = List.of(UNIT_TESTS, SCRIPTS, SIMULATOR, EXPLORATION);
 
     static Check named(String word) {
-        return Stream.concat(ALL.stream(), Stream.of(PROGRESS, NODES, RUNS))
+        return Stream.concat(ALL.stream(), Stream.of(PROGRESS, NODES, DETOURS, RUNS))
                 .filter(check -> check.word().equals(word))
                 .findFirst()
                 .orElseThrow(() -> new PlantedFaultException("'" + word + "' is not a known check"));
