@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param target the path and the query
  * @param headers names and values, alternating
  * @param contentLength -1 if the header is absent
- * @param mayWait whether it is a watch, a long poll or a wait for a lock or an election
+ * @param mayWait whether it is a watch, a long poll, a PUT of a lock or an election, or the grant of a lease
  */
 record SimpleRequest(String method, String target, List<String> headers, int headBytes, int contentLength, boolean mayWait) {
     /** The request line, headers and body together must be smaller than Tomcat's read buffer. */
@@ -24,9 +24,13 @@ record SimpleRequest(String method, String target, List<String> headers, int hea
     /** A larger request would cost more memory while it waits than its budget counts. */
     private static final int MAX_WAITING_BYTES = 4000;
 
+    private static final String LEASES = "/v1/leases";
     private static final Pattern WAITING = Pattern.compile(String.join("|",
             "GET /v1(/(locks|elections|turns)(64)?/[^?]+)?/watch(\\?.+)?",
-            "(GET /v1/kv|PUT /v1/(locks|elections))(64)?/[^?]+\\?(.+&)?wait=.*"));
+            "GET /v1/kv(64)?/[^?]+\\?(.+&)?wait=.*",
+            // Tomcat would close a holder's connection after a refusal for overload.
+            "PUT /v1/(locks|elections)(64)?/[^?]+(\\?.+)?",
+            "POST " + LEASES));
 
     /** What each instance of a fleet sends. Other parameters may make a write block. */
     private static final Pattern OF_LEASE =
@@ -126,7 +130,7 @@ record SimpleRequest(String method, String target, List<String> headers, int hea
                 return null;
             }
         }
-        return hasHost && (contentLength <= 0 || method.equals("PUT"))
+        return hasHost && (contentLength <= 0 || method.equals("PUT") || target.equals(LEASES))
                 ? new SimpleRequest(method, target, headers, headBytes, contentLength, mayWait)
                 : null;
     }

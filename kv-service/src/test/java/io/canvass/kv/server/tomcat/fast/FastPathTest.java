@@ -128,6 +128,13 @@ class FastPathTest {
             200 | GET /v1/kv/large?wait=1s&format=json             | If-None-Match: "0"           | ''
             201 | PUT /v1/locks/l?wait=1s                          | Content-Type: application/json | {"owner":"a","ttl":"9m"}
             400 | PUT /v1/elections/e?wait=1s                      | Content-Type: application/json | {"owner":
+            201 | PUT /v1/locks/l                                  | Content-Type: application/json | {"owner":"a","ttl":"9m"}
+            201 | PUT /v1/elections64/ZQ?queue=true                | Content-Type: application/json | {"candidate":"a","ttl":"9m"}
+            400 | PUT /v1/locks/l?other=1                          | Content-Type: application/json | {"owner":"a","ttl":"9m"}
+            404 | PUT /v1/locks/l                                  | Content-Type: application/json | {"owner":"a","lease":"8"}
+            201 | POST /v1/leases                                  | Content-Type: application/json | {"ttl":"9m"}
+            415 | POST /v1/leases                   | Content-Type: application/x-www-form-urlencoded | {"ttl":"9m"}
+            400 | POST /v1/leases                                  | Content-Type: application/json | ''
             """)
     void aRequestThatMayWaitGetsTheSameBytesOnBothPaths(int status, String line, String header, String body) throws IOException {
         for (TestServer server : List.of(fast, tomcat)) {
@@ -237,6 +244,28 @@ class FastPathTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            PUT /v1/locks/l                   | {"owner":"a","ttl":"9m"}
+            PUT /v1/elections64/ZQ?queue=true | {"candidate":"a","ttl":"9m"}
+            PUT /v1/locks/l?wait=1s           | {"owner":"a","ttl":"9m"}
+            POST /v1/leases                   | {"ttl":"9m"}
+            """)
+    void aHolderThatIsRefusedForOverloadKeepsItsConnection(String line, String body) throws IOException {
+        try (Socket socket = new Wire(fast.port()).connect()) {
+            requireRetryOnSameConnection(fast, socket, line, body);
+        }
+    }
+
+    private static void requireRetryOnSameConnection(TestServer server, Socket socket, String line, String body) throws IOException {
+        String request = request(line, body).replace("Host:", "Content-Type: application/json\r\nHost:");
+        server.store().answerWritesBy(() -> CompletableFuture.failedFuture(
+                new ReplicationException(ReplicationException.Reason.OVERLOADED, "Refused")));
+        assertThat(call(socket, request).json().path("type").asString()).isEqualTo("/problems/overloaded");
+        server.store().answerWritesBy(() -> CompletableFuture.completedFuture(server.store().apply(server.store().commands().getLast())));
+        assertThat(call(socket, request).status()).isEqualTo(201);
+    }
+
     @Test
     void rightsAreCheckedForEachRequestOfAConnection() throws IOException {
         Rights rights = new Rights(fast.store());
@@ -270,6 +299,7 @@ class FastPathTest {
         Random random = new Random(1);
         try (Socket socket = new Wire(server.port(), HttpCertificates.sockets(authority)).connect()) {
             socket.setTcpNoDelay(true);
+            requireRetryOnSameConnection(server, socket, "PUT /v1/locks/l", "{\"owner\":\"a\",\"ttl\":\"9m\"}");
             // Tomcat serves a request itself if it arrives while a Tomcat thread is still on the connection. So count only the
             // requests that the fast path served.
             while (server.bean(FastPath.class).requests() < 100) {
