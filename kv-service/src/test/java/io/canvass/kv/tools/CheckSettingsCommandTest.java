@@ -172,7 +172,7 @@ class CheckSettingsCommandTest {
         Path key = folder.resolve("kv-1/tls/node.key");
         Files.writeString(key, Files.readString(key, StandardCharsets.UTF_16), StandardCharsets.UTF_16LE);
         assertThat(check(tls)).isEqualTo(ExitStatus.REFUSED);
-        assertThat(err.toString()).contains(key.toString(), "Save it as UTF-8");
+        assertThat(err.toString()).contains("kv.peer.tls.bundle", "cannot be read");
     }
 
     @Test
