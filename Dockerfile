@@ -55,12 +55,13 @@ COPY --from=build --chown=10001:10001 /build/data/ /data/
 
 # The data lives in a subdirectory of the volume, because a restore needs a new directory and a volume's root is rarely empty.
 # A tenth of the memory is left for kvctl and the health check. Without an arena limit, glibc holds on to much freed memory.
-# The health check reads the node's port from PORTFILE.
+# The health check reads the node's port from PORTFILE. The JVM decodes arguments and encodes file names by the locale.
 # The node listens on all addresses, so it needs authentication or KV_SECURITY_INSECURE=true (docs/operate/security.md).
 ENV SERVER_ADDRESS=0.0.0.0 \
     KV_DATADIR=/data/node \
     KV_MEMORY_TOTAL=90% \
     PORTFILE=/tmp/canvass.port \
+    LC_ALL=C.UTF-8 \
     MALLOC_ARENA_MAX=2
 USER 10001:10001
 WORKDIR /data

@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -28,9 +30,18 @@ import static org.awaitility.Awaitility.await;
 @EnabledOnOs(OS.LINUX)
 class KvctlProcessTest extends ApiTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
+    /** {@code kvctl} runs the checkout's launcher, whose {@code java} takes the class path in place of the jar. */
     private static final String KVCTL = """
-            kvctl() { exec "$JAVA" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED %s kvctl "$@"; }
-            """.formatted(CanvassApplication.class.getName());
+            mkdir -p jdk/bin && echo 'JAVA_VERSION="25"' > jdk/release
+            cat > jdk/bin/java <<'END'
+            #!/bin/sh
+            for word; do shift; case $word in -jar) ;; jdk/release) set -- "$@" %1$s ;; *) set -- "$@" "$word" ;; esac; done
+            exec "$JAVA" "$@"
+            END
+            chmod +x jdk/bin/java
+            kvctl() { exec env JAVA_HOME="$PWD/jdk" CANVASS_JAR=jdk/release '%2$s' "$@"; }
+            jar() { "$JAVA" -XX:TieredStopAtLevel=1 %1$s kvctl "$@"; }
+            """.formatted(CanvassApplication.class.getName(), Path.of("../bin/kvctl").toAbsolutePath());
     /** A command with a child whose parent has exited. On SIGTERM, the child records whether the lock is still held. */
     private static final String ORPHAN = """
             cat > child <<'END'
@@ -58,20 +69,33 @@ class KvctlProcessTest extends ApiTest {
     @Test
     void keysAndValuesKeepTheirBytes() throws Exception {
         run("""
+                export LC_ALL=C
                 key=$(printf 'gr\\303\\274n')
-                (kvctl put "$key" "$(printf '\\303\\274\\377')") && (kvctl get --raw "$key") | (kvctl put copy -f -)
+                printf '\\303\\274\\377' > "$key"
+                (kvctl put "$key" -f "$key") && (kvctl get --raw "$key") | (kvctl put copy -f -)
                 """);
         assertThat(http.get("/v1/kv/gr%C3%BCn").body().array()).containsExactly(0xc3, 0xbc, 0xff);
         assertThat(http.get("/v1/kv/copy").body().array()).containsExactly(0xc3, 0xbc, 0xff);
     }
 
     @Test
-    void theCommandOfALockGetsTheBytesOfItsArgumentsAndEnvironment() throws Exception {
+    void anArgumentThatTheJvmHasChangedIsRefused() throws Exception {
         run("""
-                odd=$(printf '%s\\303\\274\\377 $x "\\\\c\\n\\n.' -); odd=${odd%.}
-                export odd
-                printf '<%s>' "$odd" "$odd" '' '$HOME *' > expected
-                kvctl lock "/$(printf '\\303\\274')" -- sh -c 'printf "<%s>" "$odd" "$@"' sh "$odd" '' '$HOME *' > actual
+                (kvctl put k "$(printf '\\377')"); test $? = 2 || exit 1
+                jar put k "$(printf '\\303\\274')"; test $? = 2
+                """);
+        assertThat(folder.resolve("log")).content().hasLineCount(2).contains("cannot be read as UTF-8", "LC_ALL=C.UTF-8");
+        assertThat(http.get("/v1/kv/k").status()).isEqualTo(404);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"LANG=C", "LC_ALL=POSIX"})
+    void theCommandOfALockGetsItsArgumentsAndTheCallersEnvironment(String locale) throws Exception {
+        run("export " + locale + "\n" + """
+                odd=$(printf '%s\\303\\274 $x "\\\\c\\n\\n.' -); odd=${odd%.}
+                export binary="$(printf '\\377')"
+                printf '<%s>' "${LC_ALL-unset}" "$binary" "$odd" '' '$HOME *' > expected
+                kvctl lock "/$(printf '\\303\\274')" -- sh -c 'printf "<%s>" "${LC_ALL-unset}" "$binary" "$@"' sh "$odd" '' '$HOME *' > actual
                 """);
         assertThat(folder.resolve("actual")).hasSameBinaryContentAs(folder.resolve("expected"));
     }

@@ -6,9 +6,11 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 
 import io.canvass.kv.Shell;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,7 +29,7 @@ class LaunchersTest {
 
     @BeforeEach
     void install() throws IOException {
-        Path java = script("runtime/bin/java", "#!/bin/sh\necho \"$@\"\n");
+        Path java = script("runtime/bin/java", "#!/bin/sh\necho \"$LC_ALL\" \"$@\"\n");
         Files.copy(Path.of(System.getProperty("java.home"), "release"), home.resolve("runtime/release"));
         script("app/canvass.jar", "");
         script("bin/kvctl", Files.readString(ROOT.resolve("distribution/bin/kvctl")));
@@ -48,13 +50,21 @@ class LaunchersTest {
         "import -, 4", "migrate-etcd copy, 4", "undo app/, 4", "get snapshots/import, 1", "status, 1", "--help, 1"
     })
     void onlyCommandsThatMoveMuchDataGetTheOptimizingCompiler(String command, int level) {
-        for (Path launcher : List.of(ROOT.resolve("bin/kvctl"), home.resolve("bin/kvctl"), home.resolve("image"))) {
-            Shell.Result result = Shell.run(home, Duration.ofMinutes(1), List.of(
-                    "env", "JAVA_HOME=" + home.resolve("runtime"), "CANVASS_JAR=app/canvass.jar",
-                    "KVCTL_URL=http://127.0.0.1:1", "sh", "-c", "\"$0\" " + command, launcher.toString()));
-            assertThat(result.out()).as("%s: %s", launcher, result)
-                    .contains("/kvctl.options -XX:TieredStopAtLevel=" + level + " ")
-                    .endsWith(" kvctl " + command + "\n");
-        }
+        assertThat(launch(command)).allSatisfy(out -> assertThat(out)
+                .contains("/kvctl.options -XX:TieredStopAtLevel=" + level + " ")
+                .endsWith(" kvctl " + command + "\n"));
+    }
+
+    @Test
+    void theJvmGetsAUtf8LocaleAndLearnsTheCallers() {
+        assertThat(launch("status")).allSatisfy(out -> assertThat(out).startsWith("C.UTF-8 ").contains(" -Dcanvass.caller.lc-all=POSIX "));
+    }
+
+    private List<String> launch(String command) {
+        return Stream.of(ROOT.resolve("bin/kvctl"), home.resolve("bin/kvctl"), home.resolve("image"))
+                .map(launcher -> Shell.run(home, Duration.ofMinutes(1), List.of(
+                        "env", "LC_ALL=POSIX", "JAVA_HOME=" + home.resolve("runtime"), "CANVASS_JAR=app/canvass.jar",
+                        "KVCTL_URL=http://127.0.0.1:1", "sh", "-c", "\"$0\" " + command, launcher.toString())).out())
+                .toList();
     }
 }

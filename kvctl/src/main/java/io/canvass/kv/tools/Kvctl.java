@@ -2,7 +2,6 @@ package io.canvass.kv.tools;
 
 import java.io.PrintWriter;
 import java.nio.file.InvalidPathException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -15,7 +14,6 @@ import io.canvass.kv.tools.auth.RoleCommand;
 import io.canvass.kv.tools.auth.TokenCommand;
 import io.canvass.kv.tools.auth.WhoAmICommand;
 import io.canvass.kv.tools.auth.declared.AccessCommand;
-import io.canvass.kv.tools.cli.Arguments;
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.tools.cli.Output;
 import io.canvass.kv.tools.cli.Printable;
@@ -49,7 +47,6 @@ import org.springframework.boot.logging.LoggingSystem;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
-import picocli.CommandLine.TypeConversionException;
 
 import static java.util.Map.entry;
 
@@ -71,6 +68,7 @@ import static java.util.Map.entry;
         })
 public final class Kvctl {
     static final String NAME = Output.PROGRAM;
+    private static final String SET_LOCALE = "Use UTF-8. If you run the jar directly, set LC_ALL=C.UTF-8.";
     private static final Set<String> ASKS_FOR_HELP = Set.of("-h", "--help", "-V", "--version");
     /** Suppliers, so that only the command that runs is loaded. */
     private static final Map<String, Supplier<Class<?>>> SUBCOMMANDS = Map.ofEntries(
@@ -139,11 +137,20 @@ public final class Kvctl {
             LoggingSystem.get(Kvctl.class.getClassLoader()).setLogLevel(LoggingSystem.ROOT_LOGGER_NAME, LogLevel.WARN);
         }
         PrintWriter err = new Output(System.err);
-        try {
-            return run(new Output(System.out), err, Arguments.restore(args));
-        } catch (ToolException e) {
-            return failed(e, err);
+        for (int i = 0; i < args.length; i++) {
+            if (!isIntact(args[i])) {
+                err.println(NAME + ": Argument " + (i + 1) + " cannot be read as UTF-8. Nothing was done. " + SET_LOCALE);
+                return ExitStatus.USAGE;
+            }
         }
+        return run(new Output(System.out), err, args);
+    }
+
+    /** The JVM decodes arguments by the locale. It replaces invalid bytes with U+FFFD, but ISO 8859-1 has none. */
+    private static boolean isIntact(String argument) {
+        return "UTF-8".equals(System.getProperty("sun.jnu.encoding"))
+                ? argument.indexOf('\ufffd') < 0
+                : argument.chars().allMatch(c -> c < 0x80);
     }
 
     public static int run(PrintWriter out, PrintWriter err, String... args) {
@@ -168,19 +175,7 @@ public final class Kvctl {
     private static CommandLine commands(Set<String> names) {
         CommandLine root = new CommandLine(new Kvctl());
         names.stream().sorted().forEach(name -> root.addSubcommand(name, Objects.requireNonNull(SUBCOMMANDS.get(name)).get()));
-        return root.setExpandAtFiles(false).registerConverter(Path.class, Kvctl::path);
-    }
-
-    private static Path path(String argument) {
-        try {
-            return Path.of(argument);
-        } catch (InvalidPathException e) {
-            throw new TypeConversionException(unusable(e));
-        }
-    }
-
-    private static String unusable(InvalidPathException path) {
-        return "The file name '" + path.getInput() + "' cannot be used in this locale. " + Arguments.SET_LOCALE;
+        return root.setExpandAtFiles(false);
     }
 
     private static List<String> words(String... args) {
@@ -194,7 +189,7 @@ public final class Kvctl {
             return foreseen.exitStatus();
         }
         if (failure instanceof InvalidPathException path) {
-            err.println(NAME + ": " + unusable(path));
+            err.println(NAME + ": The file name '" + path.getInput() + "' cannot be used in this locale. " + SET_LOCALE);
             return ExitStatus.USAGE;
         }
         failure.printStackTrace(err);

@@ -29,8 +29,8 @@ class KvctlReferenceTest {
                 `bin/cluster`, then for a local node on ports 8080 to 8083.
                 `kvctl COMMAND --help` prints the same text as this page.
 
-                Arguments keep their bytes in every locale, and `--` ends the options. Keys to read or write and lock names must be UTF-8, and a file name must be
-                valid in the locale. Otherwise the command fails with status 2. Messages are always UTF-8.
+                Arguments must be UTF-8 without U+FFFD, or the command fails with status 2. Pass a binary value with `put -f`. If you run the jar directly,
+                arguments beyond ASCII need a UTF-8 locale, such as `LC_ALL=C.UTF-8`. `--` ends the options. Messages are always UTF-8.
 
                 | Exit status | Meaning |
                 |---|---|

@@ -35,7 +35,7 @@ class ToolJavaTest {
     @Test
     void theImageUsesTheCommandForKvctlAndTheHealthCheck() throws IOException {
         assertThat(ROOT.resolve("Dockerfile")).content().contains("CMD [\"/app/bin/tool-java\", \"@/app/probe.options\"]");
-        assertThat(ROOT.resolve("docker/kvctl")).content().contains("exec /app/bin/tool-java ");
+        assertThat(ROOT.resolve("docker/kvctl")).content().contains(" /app/bin/tool-java @");
     }
 
     /** Returns the output of a JVM with the health check's flags, and fails if it does not start. */

@@ -114,11 +114,9 @@ class StoreCommandsTest extends ApiTest {
     }
 
     @Test
-    void whatCannotBeReadWrittenOrEncodedIsReportedInOneLine() {
+    void whatCannotBeReadOrWrittenIsReportedInOneLine() {
         http.put("/v1/kv/k", "v");
-        for (String command : List.of(
-                "get k -o " + folder, "put k -f /dev/zero", "get \udcff", "del --prefix \udcff", "watch \udcff", "lock \udcff true",
-                "get k --token-file \udcff")) {
+        for (String command : List.of("get k -o " + folder, "put k -f /dev/zero")) {
             assertThat(run(command.split(" ", -1))).as(command).isIn(ExitStatus.REFUSED, ExitStatus.USAGE);
             assertThat(err.toString()).as(command).startsWith("kvctl: ").hasLineCount(1);
         }

@@ -1,5 +1,6 @@
 package io.canvass.kv.tools.auth;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -9,7 +10,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.canvass.kv.tools.cli.ApiJson;
-import io.canvass.kv.tools.cli.Arguments;
 import io.canvass.kv.tools.cli.Printable;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
@@ -71,7 +71,7 @@ final class Rights {
     }
 
     private static void add(Set<JsonNode> rights, String name, Stream<String> prefixes) {
-        prefixes.forEach(prefix -> rights.add(ApiJson.put(right(name), "prefix", Arguments.bytes(prefix))));
+        prefixes.forEach(prefix -> rights.add(ApiJson.put(right(name), "prefix", prefix.getBytes(StandardCharsets.UTF_8))));
     }
 
     private static ObjectNode right(String name) {

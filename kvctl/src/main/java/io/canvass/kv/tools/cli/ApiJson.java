@@ -30,7 +30,7 @@ public final class ApiJson {
     }
 
     public static ObjectNode put(ObjectNode json, String name, byte[] bytes) {
-        Optional<String> text = Arguments.utf8(bytes);
+        Optional<String> text = Printable.utf8(bytes);
         return text.isPresent()
                 ? json.put(name, text.get())
                 : json.put(name + "64", name.equals(VALUE) ? Base64.getEncoder().encodeToString(bytes) : base64url(bytes));

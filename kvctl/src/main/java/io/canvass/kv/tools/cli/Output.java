@@ -61,12 +61,6 @@ public final class Output extends PrintWriter {
         }
     }
 
-    @Override
-    public void write(String text, int offset, int length) {
-        String printable = Arguments.printable(text.substring(offset, offset + length));
-        super.write(printable, 0, printable.length());
-    }
-
     /** Like text, a failure shows in {@link #checkError}. */
     public void writeBytes(byte[] bytes) {
         flush();

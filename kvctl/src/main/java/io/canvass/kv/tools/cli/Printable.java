@@ -1,7 +1,10 @@
 package io.canvass.kv.tools.cli;
 
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.Optional;
 
 /** Shows stored text on one line, without characters that a terminal would act on or hide. */
 public final class Printable {
@@ -54,7 +57,7 @@ public final class Printable {
 
     /** Like {@link #key(String)}. A key that is not UTF-8 shows its bytes as {@code \xff}. */
     public static String key(byte[] key) {
-        return Arguments.utf8(key).map(Printable::key).orElseGet(() -> {
+        return utf8(key).map(Printable::key).orElseGet(() -> {
             StringBuilder shown = new StringBuilder("\"");
             quotable(new String(key, StandardCharsets.ISO_8859_1)).chars().forEach(
                     c -> shown.append(c >= ' ' && c < 0x7f ? Character.toString(c) : "\\x" + HexFormat.of().toHexDigits((byte) c)));
@@ -68,10 +71,19 @@ public final class Printable {
 
     /** The first 60 characters of a value, or its size if it is not text. */
     public static String preview(byte[] value) {
-        return Arguments.utf8(value)
+        return utf8(value)
                 .map(text -> text.codePointCount(0, text.length()) <= PREVIEW_CHARACTERS
                         ? key(text)
                         : key(text.substring(0, text.offsetByCodePoints(0, PREVIEW_CHARACTERS))) + "... (" + value.length + " bytes)")
                 .orElseGet(() -> "(binary, " + value.length + " bytes)");
+    }
+
+    /** Empty if the bytes are not UTF-8. */
+    public static Optional<String> utf8(byte[] bytes) {
+        try {
+            return Optional.of(StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString());
+        } catch (CharacterCodingException _) {
+            return Optional.empty();
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.canvass.kv.tools.cli;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 import picocli.CommandLine.Option;
@@ -20,7 +21,7 @@ public final class RangeOptions {
     private String consistency = "linearizable";
 
     public byte[] prefix() {
-        return Arguments.bytes(prefix);
+        return prefix.getBytes(StandardCharsets.UTF_8);
     }
 
     /** The path and query that read the range. */

@@ -11,7 +11,6 @@ import io.canvass.client.Change;
 import io.canvass.client.Entry;
 import io.canvass.client.WatchListener;
 import io.canvass.kv.tools.cli.ApiJson;
-import io.canvass.kv.tools.cli.Arguments;
 import io.canvass.kv.tools.cli.Output;
 import io.canvass.kv.tools.cli.Printable;
 import io.canvass.raft.core.Bytes;
@@ -55,7 +54,7 @@ final class ChangePrinter implements WatchListener {
 
     /** The client reports a deleted key only as text, in which invalid bytes are replaced. */
     private Bytes bytesOf(String key) {
-        List<Bytes> matching = key.indexOf(Arguments.REPLACEMENT) < 0
+        List<Bytes> matching = key.indexOf('\ufffd') < 0
                 ? List.of()
                 : keys.stream().filter(known -> known.toUtf8().equals(key)).toList();
         return matching.size() == 1 ? matching.getFirst() : Bytes.ofUtf8(key);
@@ -63,7 +62,7 @@ final class ChangePrinter implements WatchListener {
 
     private void put(long revision, Entry entry) {
         Bytes key = Bytes.wrap(entry.keyBytes());
-        if (hasInitial || Arguments.utf8(key.array()).isEmpty()) {
+        if (hasInitial || Printable.utf8(key.array()).isEmpty()) {
             keys.add(key);
         }
         print(ApiJson.put(line(revision, key), "value", entry.value()));

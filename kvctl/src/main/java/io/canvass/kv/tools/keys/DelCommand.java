@@ -12,7 +12,6 @@ import io.canvass.client.KeyRange;
 import io.canvass.client.ReadOption;
 import io.canvass.kv.store.model.FolderKeys;
 import io.canvass.kv.store.model.ShedLockKeys;
-import io.canvass.kv.tools.cli.Arguments;
 import io.canvass.kv.tools.cli.ClusterOptions;
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.tools.cli.JsonOutput;
@@ -57,8 +56,7 @@ public final class DelCommand extends StoreCommand {
 
     @Override
     int run(CanvassClient client) {
-        String text = Arguments.text("KEY", key);
-        long deleted = prefix ? deletePrefix(client, text) : count(client.delete(text));
+        long deleted = prefix ? deletePrefix(client, key) : count(client.delete(key));
         print(json ? JsonOutput.text(Map.of("deleted", deleted)) : "deleted " + deleted);
         return deleted > 0 ? ExitStatus.DONE : ExitStatus.REFUSED;
     }

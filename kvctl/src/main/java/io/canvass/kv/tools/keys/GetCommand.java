@@ -13,11 +13,11 @@ import io.canvass.client.ReadOption;
 import io.canvass.kv.node.support.files.PrivateFiles;
 import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.kv.tools.cli.ApiJson;
-import io.canvass.kv.tools.cli.Arguments;
 import io.canvass.kv.tools.cli.ClusterOptions;
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.tools.cli.JsonOutput;
 import io.canvass.kv.tools.cli.Output;
+import io.canvass.kv.tools.cli.Printable;
 import io.canvass.kv.tools.cli.ToolException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -57,7 +57,7 @@ public final class GetCommand extends StoreCommand {
 
     @Override
     int run(CanvassClient client) {
-        Entry entry = read(client, Arguments.text("KEY", key))
+        Entry entry = read(client, key)
                 .orElseThrow(() -> new ToolException(ExitStatus.REFUSED, "The key '" + key + "' does not exist."));
         byte[] value = entry.value();
         if (json) {
@@ -67,7 +67,7 @@ public final class GetCommand extends StoreCommand {
         } else if ((raw || output.isPresent()) && out() instanceof Output process) {
             process.writeBytes(value);
         } else {
-            print(Arguments.utf8(value).orElseThrow(
+            print(Printable.utf8(value).orElseThrow(
                     () -> new ToolException(ExitStatus.REFUSED, "The value is not text. Write it to a file with -o FILE, or use --raw.")));
         }
         return ExitStatus.DONE;

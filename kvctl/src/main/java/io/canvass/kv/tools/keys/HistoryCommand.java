@@ -1,9 +1,9 @@
 package io.canvass.kv.tools.keys;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 import io.canvass.kv.tools.cli.ApiJson;
-import io.canvass.kv.tools.cli.Arguments;
 import io.canvass.kv.tools.cli.ClusterOptions;
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.tools.cli.Listing;
@@ -38,7 +38,7 @@ public final class HistoryCommand implements Runnable {
         if (key.isEmpty()) {
             throw new ToolException(ExitStatus.USAGE, "KEY is empty.");
         }
-        String path = "/v1/kv64/" + ApiJson.base64url(Arguments.bytes(key)) + "?history=true" + limit.parameter();
+        String path = "/v1/kv64/" + ApiJson.base64url(key.getBytes(StandardCharsets.UTF_8)) + "?history=true" + limit.parameter();
         try (Session session = cluster.session()) {
             limit.print(
                     session.pages(path, page -> "before=" + ApiJson.ofLast(page, "revision")),

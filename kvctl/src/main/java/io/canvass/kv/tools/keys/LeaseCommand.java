@@ -7,7 +7,6 @@ import java.util.concurrent.TimeUnit;
 
 import io.canvass.kv.node.service.DurationText;
 import io.canvass.kv.tools.cli.ApiJson;
-import io.canvass.kv.tools.cli.Arguments;
 import io.canvass.kv.tools.cli.ClusterClient;
 import io.canvass.kv.tools.cli.ClusterOptions;
 import io.canvass.kv.tools.cli.ExitStatus;
@@ -87,7 +86,7 @@ public final class LeaseCommand {
         if (id != null && owner == null) {
             revokeOne(cluster, id);
         } else if (id == null && owner != null && !owner.isEmpty()) {
-            revokeAll(cluster, Arguments.text("--owner", owner));
+            revokeAll(cluster, owner);
         } else {
             throw new ToolException(ExitStatus.USAGE, "Give either the ID of a lease, or --owner and a name.");
         }

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Optional;
 
 import io.canvass.kv.tools.cli.ApiJson;
-import io.canvass.kv.tools.cli.Arguments;
 import io.canvass.kv.tools.cli.ClusterClient;
 import io.canvass.kv.tools.cli.ClusterOptions;
 import io.canvass.kv.tools.cli.ExitStatus;
@@ -57,7 +56,7 @@ public final class ListCommand implements Runnable {
             throw new ToolException(ExitStatus.USAGE, "--count cannot be used with --keys-only, --separator or --limit.");
         }
         String query = limit.parameter() + (keysOnly ? "&keys-only=true" : "")
-                + separator.map(text -> "&separator=" + ClusterClient.segment(Arguments.text("--separator", text))).orElse("");
+                + separator.map(text -> "&separator=" + ClusterClient.segment(text)).orElse("");
         PrintWriter out = Output.of(spec);
         try (Session session = cluster.session()) {
             if (count) {

@@ -9,7 +9,6 @@ import java.util.concurrent.CompletableFuture;
 import io.canvass.client.CanvassClient;
 import io.canvass.client.CanvassException;
 import io.canvass.client.HeldLock;
-import io.canvass.kv.tools.cli.Arguments;
 import io.canvass.kv.tools.cli.ClientFailures;
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.tools.cli.Output;
@@ -65,7 +64,7 @@ public final class LockCommand extends StoreCommand {
         Thread hook = new Thread(client::close);
         Runtime.getRuntime().addShutdownHook(hook);
         try {
-            return client.lock(Arguments.text("NAME", name)).ttl(ttl).acquire(wait);
+            return client.lock(name).ttl(ttl).acquire(wait);
         } finally {
             boolean _ = isStopping(hook);
         }
@@ -73,7 +72,7 @@ public final class LockCommand extends StoreCommand {
 
     @Override
     int run(CanvassClient client) throws InterruptedException {
-        ProcessBuilder builder = new ProcessBuilder(NativeCommand.of(command)).inheritIO();
+        ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
         HeldLock lock = acquire(client)
                 .orElseThrow(() -> new ToolException(
                         ExitStatus.REFUSED, "Another owner holds the lock '" + name + "'. Use --wait to set how long to wait for it."));

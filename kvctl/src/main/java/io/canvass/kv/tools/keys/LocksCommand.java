@@ -1,9 +1,9 @@
 package io.canvass.kv.tools.keys;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 import io.canvass.kv.tools.cli.ApiJson;
-import io.canvass.kv.tools.cli.Arguments;
 import io.canvass.kv.tools.cli.ClusterOptions;
 import io.canvass.kv.tools.cli.Listing;
 import io.canvass.kv.tools.cli.Output;
@@ -30,7 +30,7 @@ public final class LocksCommand implements Runnable {
     @Override
     public void run() {
         String path = "/v1/locks?limit=" + Session.PAGE_ITEMS
-                + (prefix.isEmpty() ? "" : "&prefix64=" + ApiJson.base64url(Arguments.bytes(prefix)));
+                + (prefix.isEmpty() ? "" : "&prefix64=" + ApiJson.base64url(prefix.getBytes(StandardCharsets.UTF_8)));
         try (Session session = cluster.session()) {
             new Listing(Output.of(spec), cluster,
                     lock -> List.of(Printable.key(ApiJson.bytes(lock, "name")), ApiJson.cell(lock, "owner"),

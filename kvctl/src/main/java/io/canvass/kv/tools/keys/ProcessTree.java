@@ -37,6 +37,9 @@ public final class ProcessTree {
     public ProcessTree(ProcessBuilder builder) {
         this.builder = builder;
         builder.environment().put(marker, "1");
+        // The launchers replace LC_ALL for the JVM. An empty value counts as unset.
+        Optional.ofNullable(System.getProperty("canvass.caller.lc-all"))
+                .ifPresent(locale -> builder.environment().compute("LC_ALL", (_, _) -> locale.isEmpty() ? null : locale));
     }
 
     /**

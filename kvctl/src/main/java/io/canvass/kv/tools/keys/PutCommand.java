@@ -2,6 +2,7 @@ package io.canvass.kv.tools.keys;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,7 +13,6 @@ import java.util.Optional;
 
 import io.canvass.client.CanvassClient;
 import io.canvass.client.WriteOption;
-import io.canvass.kv.tools.cli.Arguments;
 import io.canvass.kv.tools.cli.ClusterOptions;
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.tools.cli.JsonOutput;
@@ -76,7 +76,7 @@ public final class PutCommand extends StoreCommand {
 
     @Override
     int run(CanvassClient client) {
-        byte[] bytes = value.isPresent() ? Arguments.bytes(value.get()) : read(file.orElseThrow());
+        byte[] bytes = value.isPresent() ? value.get().getBytes(StandardCharsets.UTF_8) : read(file.orElseThrow());
         List<WriteOption> options = new ArrayList<>();
         ttl.ifPresent(time -> options.add(WriteOption.ttl(time)));
         lease.ifPresent(id -> options.add(WriteOption.leaseId(LeaseCommand.requireId(id))));
@@ -84,7 +84,7 @@ public final class PutCommand extends StoreCommand {
         if (ifAbsent) {
             options.add(WriteOption.ifAbsent());
         }
-        long revision = client.put(Arguments.text("KEY", key), bytes, options.toArray(WriteOption[]::new)).revision();
+        long revision = client.put(key, bytes, options.toArray(WriteOption[]::new)).revision();
         print(json ? JsonOutput.text(Map.of("revision", revision)) : "revision " + revision);
         return ExitStatus.DONE;
     }

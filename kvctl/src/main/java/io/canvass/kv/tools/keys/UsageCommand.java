@@ -1,12 +1,12 @@
 package io.canvass.kv.tools.keys;
 
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 
 import io.canvass.kv.store.Usage;
 import io.canvass.kv.tools.cli.ApiJson;
-import io.canvass.kv.tools.cli.Arguments;
 import io.canvass.kv.tools.cli.ClusterClient;
 import io.canvass.kv.tools.cli.ClusterOptions;
 import io.canvass.kv.tools.cli.ExitStatus;
@@ -75,9 +75,9 @@ public final class UsageCommand implements Runnable {
             return;
         }
         String path = "/v1/usage?depth=" + depth + "&limit=" + limit
-                + "&separator=" + ClusterClient.segment(Arguments.text("--separator", separator))
+                + "&separator=" + ClusterClient.segment(separator)
                 + "&consistency=" + ClusterClient.segment(consistency)
-                + (prefix.isEmpty() ? "" : "&prefix64=" + ApiJson.base64url(Arguments.bytes(prefix)));
+                + (prefix.isEmpty() ? "" : "&prefix64=" + ApiJson.base64url(prefix.getBytes(StandardCharsets.UTF_8)));
         try (Session session = cluster.session()) {
             JsonNode usage = session.get(path);
             if (cluster.json()) {

@@ -4,7 +4,6 @@ import java.util.concurrent.CompletableFuture;
 
 import io.canvass.client.CanvassClient;
 import io.canvass.client.Watch;
-import io.canvass.kv.tools.cli.Arguments;
 import io.canvass.kv.tools.cli.Output;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -31,13 +30,12 @@ public final class WatchCommand extends StoreCommand {
 
     @Override
     int run(CanvassClient client) {
-        String text = Arguments.text("PREFIX", prefix);
         CompletableFuture<RuntimeException> end = new CompletableFuture<>();
         ChangePrinter printer = new ChangePrinter(out(), end::complete);
         if (out() instanceof Output) {
             StandardOutput.whenClosed(() -> end.complete(Output.failure()));
         }
-        try (Watch _ = initial ? client.watchWithInitial(text, printer) : client.watch(text, printer)) {
+        try (Watch _ = initial ? client.watchWithInitial(prefix, printer) : client.watch(prefix, printer)) {
             throw end.join();
         }
     }

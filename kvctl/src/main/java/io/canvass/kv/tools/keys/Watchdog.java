@@ -12,6 +12,7 @@ import java.util.Optional;
  * from the JVM. On a system without a shell, it does nothing.
  */
 final class Watchdog implements AutoCloseable {
+    private static final String SHELL = "/bin/sh";
     private static final String SCRIPT = """
             trap '' HUP INT QUIT TERM
             read -r command
@@ -23,8 +24,8 @@ final class Watchdog implements AutoCloseable {
 
     /** @param marker text in the environment of the tree's processes, and of no others */
     Watchdog(String marker) throws IOException {
-        shell = Files.isExecutable(Path.of(NativeCommand.SHELL))
-                ? Optional.of(new ProcessBuilder(NativeCommand.SHELL, "-c", SCRIPT, marker)
+        shell = Files.isExecutable(Path.of(SHELL))
+                ? Optional.of(new ProcessBuilder(SHELL, "-c", SCRIPT, marker)
                         .redirectOutput(Redirect.DISCARD)
                         .redirectError(Redirect.DISCARD)
                         .start())

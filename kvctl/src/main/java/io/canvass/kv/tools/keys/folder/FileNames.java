@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import io.canvass.kv.tools.cli.Arguments;
 import io.canvass.kv.tools.cli.ClusterClient;
+import io.canvass.kv.tools.cli.Printable;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -66,7 +66,7 @@ final class FileNames {
 
     /** The name of a file below the folder. Empty if it is not UTF-8. */
     static Optional<String> of(Path folder, Path file) {
-        return Arguments.utf8(bytes(folder, file));
+        return Printable.utf8(bytes(folder, file));
     }
 
     /** On macOS, Git has a name in this form, whichever form the file has. */

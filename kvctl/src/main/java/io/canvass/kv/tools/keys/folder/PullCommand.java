@@ -21,7 +21,6 @@ import io.canvass.kv.tools.cli.Output;
 import io.canvass.kv.tools.cli.Printable;
 import io.canvass.kv.tools.cli.TimeSpan;
 import io.canvass.kv.tools.cli.ToolException;
-import io.canvass.kv.tools.keys.NativeCommand;
 import io.canvass.kv.tools.keys.ProcessTree;
 import io.canvass.raft.core.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -227,7 +226,7 @@ public final class PullCommand implements Callable<Integer> {
 
     /** Returns whether the command has accepted the files. */
     private boolean runCommand(PulledFolder open, String revision) throws IOException, InterruptedException {
-        ProcessBuilder builder = new ProcessBuilder(NativeCommand.of(command)).inheritIO();
+        ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
         builder.environment().put("CANVASS_REVISION", revision);
         ProcessTree tree = new ProcessTree(builder);
         CompletableFuture<Boolean> overdue = new CompletableFuture<Boolean>()

@@ -21,7 +21,6 @@ import io.canvass.client.KeyRange;
 import io.canvass.client.Transaction;
 import io.canvass.client.TransactionResult;
 import io.canvass.client.UnavailableException;
-import io.canvass.kv.tools.cli.Arguments;
 import io.canvass.kv.tools.cli.ClientFailures;
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.tools.cli.Printable;
@@ -93,7 +92,7 @@ final class PushPlan {
     }
 
     private Optional<String> name(Entry entry) {
-        return Arguments.utf8(entry.keyBytes()).map(key -> key.substring(stored.prefix().length()));
+        return Printable.utf8(entry.keyBytes()).map(key -> key.substring(stored.prefix().length()));
     }
 
     /** The names of the {@link #extra} keys that could be files. */
@@ -223,7 +222,7 @@ final class PushPlan {
     /** The prefix without ShedLock's folders, which each run of a job writes to. A zero sorts right after a slash. */
     private List<KeyRange> comparedRanges() {
         List<String> folders = stored.spared().stream()
-                .flatMap(entry -> Arguments.utf8(entry.keyBytes()).flatMap(StoredFiles::shedLockFolder).stream())
+                .flatMap(entry -> Printable.utf8(entry.keyBytes()).flatMap(StoredFiles::shedLockFolder).stream())
                 .distinct()
                 .toList();
         List<KeyRange> ranges = new ArrayList<>();

@@ -16,7 +16,6 @@ import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.ShedLockKeys;
 import io.canvass.kv.store.model.StoredValue;
 import io.canvass.kv.tools.cli.ApiJson;
-import io.canvass.kv.tools.cli.Arguments;
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.tools.cli.Printable;
 import io.canvass.kv.tools.cli.ToolException;
@@ -70,7 +69,7 @@ public final class RecordedFolder {
     /** The keys at a revision, if the nearest folder above them that has records has one of that state. */
     public static Optional<RecordedFolder> at(CanvassClient client, KeySpan span, long revision, boolean dryRun,
             Consumer<String> notes) {
-        String start = Arguments.utf8(span.start().array()).orElse("");
+        String start = Printable.utf8(span.start().array()).orElse("");
         for (String parent : FileNames.parents(start + "x").reversed()) {
             String folder = parent + "/";
             Pushes pushes = new Pushes(client, folder, notes);

@@ -15,7 +15,6 @@ import io.canvass.client.Entry;
 import io.canvass.client.Page;
 import io.canvass.kv.store.model.FolderKeys;
 import io.canvass.kv.store.model.ShedLockKeys;
-import io.canvass.kv.tools.cli.Arguments;
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.tools.cli.Printable;
 import io.canvass.kv.tools.cli.ToolException;
@@ -39,7 +38,7 @@ record StoredFiles(String prefix, List<String> hidden, long revision, List<Entry
         // An unset shell variable must not select the whole store.
         Problems.requireUsage(!argument.isEmpty(), "PREFIX is empty.");
         Problems.requireUsage(!(argument + "/").startsWith(FolderKeys.PREFIX), FolderKeys.PREFIX + " is reserved.");
-        return Arguments.text("PREFIX", argument) + (argument.endsWith("/") ? "" : "/");
+        return argument + (argument.endsWith("/") ? "" : "/");
     }
 
     /** @throws ToolException if the prefix exceeds the limits */
@@ -109,7 +108,7 @@ record StoredFiles(String prefix, List<String> hidden, long revision, List<Entry
         NavigableMap<String, Bytes> files = new TreeMap<>();
         for (Entry entry : managed) {
             String name = entry.key().substring(prefix.length());
-            Optional<String> problem = Arguments.utf8(entry.keyBytes()).isEmpty()
+            Optional<String> problem = Printable.utf8(entry.keyBytes()).isEmpty()
                     ? Optional.of("the key is not UTF-8")
                     : FileNames.problem(prefix, name).or(() -> FileNames.parents(name).stream()
                             .filter(files::containsKey)

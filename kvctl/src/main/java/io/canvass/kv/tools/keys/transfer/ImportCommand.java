@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -20,7 +21,6 @@ import io.canvass.kv.node.support.files.TextFile;
 import io.canvass.kv.node.support.tasks.Progress;
 import io.canvass.kv.store.ScratchFile;
 import io.canvass.kv.tools.cli.ApiJson;
-import io.canvass.kv.tools.cli.Arguments;
 import io.canvass.kv.tools.cli.ClusterOptions;
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.tools.cli.Output;
@@ -147,7 +147,7 @@ public final class ImportCommand implements Runnable {
     }
 
     private void read(InputStream content, Consumer<Item> items) throws IOException {
-        new ExportReader(consul ? ExportReader.Format.CONSUL : ExportReader.Format.DETECT, Arguments.bytes(prefix), items)
+        new ExportReader(consul ? ExportReader.Format.CONSUL : ExportReader.Format.DETECT, prefix.getBytes(StandardCharsets.UTF_8), items)
                 .read(content);
     }
 

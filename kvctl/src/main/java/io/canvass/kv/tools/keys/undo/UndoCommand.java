@@ -3,6 +3,7 @@ package io.canvass.kv.tools.keys.undo;
 import java.io.Console;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +27,6 @@ import io.canvass.kv.store.model.FolderKeys;
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.StoredValue;
 import io.canvass.kv.tools.backup.BackupOptions;
-import io.canvass.kv.tools.cli.Arguments;
 import io.canvass.kv.tools.cli.ClientFailures;
 import io.canvass.kv.tools.cli.ClusterOptions;
 import io.canvass.kv.tools.cli.ExitStatus;
@@ -166,7 +166,7 @@ public final class UndoCommand implements Callable<Integer> {
         require(key.isEmpty() == all, "Give either a KEY that is not empty, or --all.");
         Bytes bytes;
         try {
-            bytes = Bytes.wrap(base64 ? Base64.getUrlDecoder().decode(key) : Arguments.bytes(key));
+            bytes = Bytes.wrap(base64 ? Base64.getUrlDecoder().decode(key) : key.getBytes(StandardCharsets.UTF_8));
         } catch (IllegalArgumentException _) {
             throw new ToolException(ExitStatus.USAGE, "KEY is not base64url.");
         }

@@ -11,7 +11,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.canvass.kv.tools.cli.ApiJson;
-import io.canvass.kv.tools.cli.Arguments;
 import io.canvass.kv.tools.cli.JsonOutput;
 import io.canvass.kv.tools.cli.Output;
 import io.canvass.kv.tools.cli.Printable;
@@ -74,7 +73,7 @@ abstract sealed class UndoReport {
             List<byte[]> values = Stream.concat(difference.current().stream(), difference.earlier().stream())
                     .map(entry -> entry.value().array())
                     .toList();
-            int start = values.stream().allMatch(value -> Arguments.utf8(value).isPresent()) ? shownFrom(values.getFirst(), values.getLast()) : 0;
+            int start = values.stream().allMatch(value -> Printable.utf8(value).isPresent()) ? shownFrom(values.getFirst(), values.getLast()) : 0;
             return values.stream()
                     .map(value -> (start > 0 ? "..." : "") + Printable.preview(Arrays.copyOfRange(value, start, value.length)))
                     .collect(Collectors.joining(" -> "));
@@ -133,7 +132,7 @@ abstract sealed class UndoReport {
         }
 
         private static void put(ObjectNode line, String name, Bytes bytes, Base64.Encoder encoder) {
-            Arguments.utf8(bytes.array())
+            Printable.utf8(bytes.array())
                     .ifPresentOrElse(text -> line.put(name, text), () -> line.put(name + "64", encoder.encodeToString(bytes.array())));
         }
 
