@@ -123,6 +123,7 @@ class EveryProblemTest extends ApiTest {
             case LOCK_HELD -> lockedBy("job-7", "job-8");
             case QUEUE_FULL -> refused(Refused.Reason.QUEUE_FULL, "PUT", LOCK + "?wait=1s", "{\"owner\":\"job-8\",\"ttl\":\"15s\"}");
             case TOO_MANY_LEASES -> refused(Refused.Reason.TOO_MANY_LEASES, "POST", "/v1/leases", "{\"ttl\":\"1s\"}");
+            case TOO_MANY_REPORTS -> refused(Refused.Reason.TOO_MANY_REPORTS, "PUT", "/v1/kv/k", "v");
             case IDEMPOTENCY_IN_FLIGHT -> twiceAtOnce();
             case NOT_A_NUMBER -> after(http.put(KEY, "x"), http.json("/v1/counters/a", "{\"add\":1}"));
             case OUT_OF_RANGE -> http.json("/v1/counters/a", "{\"add\":2,\"max\":1}");

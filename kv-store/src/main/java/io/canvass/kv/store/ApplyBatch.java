@@ -53,6 +53,7 @@ final class ApplyBatch implements AutoCloseable {
     /** The changes of the revision being built. */
     private final List<byte[]> changes = new ArrayList<>();
 
+    private final FolderUsage folderUsage = new FolderUsage(this);
     private final BatchChanges feed = new BatchChanges();
     private final List<DeletedKeys.Deletion> deletions = new ArrayList<>();
     private final List<CountTable.Change> counted = new ArrayList<>();
@@ -103,6 +104,10 @@ final class ApplyBatch implements AutoCloseable {
         return database;
     }
 
+    FolderUsage folderUsage() {
+        return folderUsage;
+    }
+
     SystemState system() {
         return system;
     }
@@ -151,6 +156,7 @@ final class ApplyBatch implements AutoCloseable {
     /** The following versions are this command's. */
     void writeAs(Command command) {
         authorship = command.hasAuthorship() ? KeyLayout.authorship(command.getAuthorship()) : NO_AUTHORSHIP;
+        folderUsage.writeAs(command);
     }
 
     /** Advances log time. It never goes back, even if a leader's clock does. */
@@ -198,6 +204,7 @@ final class ApplyBatch implements AutoCloseable {
         if (!before.exists()) {
             counted.add(new CountTable.Change(key, revision, 1));
         }
+        folderUsage.written(key, value.size());
         load(key, before, after, value);
     }
 
@@ -221,6 +228,7 @@ final class ApplyBatch implements AutoCloseable {
         change(KeyLayout.DELETE, key);
         deletions.add(new DeletedKeys.Deletion(key, before, revision));
         counted.add(new CountTable.Change(key, revision, -1));
+        folderUsage.deleted(key);
         deleteAt(key, revision);
     }
 

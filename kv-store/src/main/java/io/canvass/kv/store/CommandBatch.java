@@ -255,7 +255,8 @@ final class CommandBatch implements AutoCloseable {
         if (!before.satisfies(put.getPrecondition())) {
             return unmet(put.getKey(), key, before, put.getReturnPrevious());
         }
-        Optional<Refused> refused = keys.whyNot(put).or(() -> Keys.whyNotKept(put, before));
+        Optional<Refused> refused = keys.whyNot(put).or(() -> Keys.whyNotKept(put, before))
+                .or(() -> keys.whyNoSpace(put, key, before));
         if (refused.isPresent()) {
             return Result.newBuilder().setRefused(refused.get());
         }

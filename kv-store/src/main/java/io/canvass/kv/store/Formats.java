@@ -65,7 +65,7 @@ public final class Formats {
     /** Protocol 15: the declaration that manages a role or principal, an empty start, and the lease reserve. */
     static final long DECLARATIONS = 12;
 
-    /** Protocol 16: the rights {@code report} and {@code propose}, and the rules of {@link FolderKeys}. */
+    /** Protocol 16: the rights {@code report} and {@code propose}, {@link FolderKeys} and {@link FolderUsage}. */
     static final long FOLDERS = 13;
 
     static final long NEWEST = FOLDERS;

@@ -42,6 +42,12 @@ final class Keys {
                 : Optional.of(CommandRefusals.of(Refused.Reason.KEY_NOT_FOUND, "The key does not exist.").build());
     }
 
+    /** Why a single put that passed {@link #whyNotKept} exceeds the {@link FolderUsage}; empty if it does not. */
+    Optional<Refused> whyNoSpace(Put put, byte[] key, KeyState before) {
+        int valueBytes = (put.getKeepValue() ? value(key, before) : put.getValue()).size();
+        return batch.folderUsage().whyNot(batch.folderUsage().growth(key, valueBytes), valueBytes);
+    }
+
     /** @param put a put that passed {@link #whyNot} and {@link #whyNotKept} */
     KeyState put(Put put, byte[] key, KeyState before) throws RocksDBException {
         long lease = switch (put.getLifeCase()) {

@@ -41,6 +41,8 @@ import io.canvass.raft.core.Bytes;
  *   <tr><td>24 automatic compaction</td><td>none</td><td>{@link QuietCheck}: first and last revision, from format 8</td></tr>
  *   <tr><td>26 lease time</td><td>none</td><td>{@link CheckpointTime}, from format 9</td></tr>
  *   <tr><td>28 empty start</td><td>none</td><td>0 if it is held and 1 if it is confirmed, from format 12</td></tr>
+ *   <tr><td>30 counted key</td><td>a report's or proposal's key</td><td>{@link FolderUsage}: size, principal, from format 13</td></tr>
+ *   <tr><td>31 folder usage</td><td>principal</td><td>the total size of its counted keys, from format 13</td></tr>
  * </table>
  */
 final class SystemLayout {
@@ -63,6 +65,8 @@ final class SystemLayout {
     static final byte AUTOMATIC_COMPACTION = 24;
     static final byte CHECKPOINT_TIME = 26;
     static final byte EMPTY_START = 28;
+    static final byte COUNTED_KEY = 30;
+    static final byte FOLDER_USAGE = 31;
 
     static final byte ATTACHED_KEY = 1;
     static final byte ATTACHED_TICKET = 2;
@@ -106,6 +110,14 @@ final class SystemLayout {
 
     static byte[] emptyStart() {
         return new byte[] {EMPTY_START};
+    }
+
+    static byte[] countedKey(byte[] key) {
+        return ByteBuffer.allocate(1 + key.length).put(COUNTED_KEY).put(key).array();
+    }
+
+    static byte[] folderUsage(byte[] principal) {
+        return ByteBuffer.allocate(1 + principal.length).put(FOLDER_USAGE).put(principal).array();
     }
 
     static byte[] checkpointTime() {

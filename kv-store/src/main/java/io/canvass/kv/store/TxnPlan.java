@@ -74,6 +74,7 @@ final class TxnPlan {
     private long resultBytes;
     private long scannedKeys;
     private long scannedBytes;
+    private long folderGrowth;
 
     TxnPlan(ApplyBatch batch, Keys keys, int maxDeleted) {
         this.maxDeleted = maxDeleted;
@@ -120,6 +121,12 @@ final class TxnPlan {
             get(key);
         }
         ByteString value = put.getKeepValue() ? scannedValue(key) : put.getValue();
+        long growth = batch.folderUsage().growth(key, value.size());
+        folderGrowth += growth;
+        Optional<Refused> full = growth == 0 ? Optional.empty() : batch.folderUsage().whyNot(folderGrowth, value.size());
+        if (full.isPresent()) {
+            throw new RefusedException(full.get());
+        }
         written.put(key, new Planned(before.written(batch.revisionOfChange(), 0), value));
         return new Step(List.of(), Ranged.getDefaultInstance(), before);
     }

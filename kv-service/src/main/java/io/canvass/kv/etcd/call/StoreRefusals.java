@@ -39,6 +39,7 @@ public final class StoreRefusals {
             case RESULT_TOO_LARGE -> tooLarge("transaction result", refused);
             case SCAN_TOO_LARGE -> tooLarge("transaction reads", refused);
             case TOO_MANY_LEASES -> own(Status.RESOURCE_EXHAUSTED.withCause(new LimitReached("leases")), refused.getDetail());
+            case TOO_MANY_REPORTS -> own(Status.RESOURCE_EXHAUSTED.withCause(new LimitReached("reports")), refused.getDetail());
             default -> own(Status.FAILED_PRECONDITION, refused.getDetail());
         };
     }

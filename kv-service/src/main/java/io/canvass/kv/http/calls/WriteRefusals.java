@@ -49,6 +49,8 @@ public final class WriteRefusals {
             case TOO_MANY_LEASES -> Problem.of(ProblemType.TOO_MANY_LEASES, detail + " Revoke unused leases, or attach"
                     + " several keys to one lease.")
                     .withMembers(json -> bound(json, refused));
+            case TOO_MANY_REPORTS -> Problem.of(ProblemType.TOO_MANY_REPORTS, detail + " Give each application its own token.")
+                    .withMembers(json -> bound(json, refused));
             case MIGRATING -> Problem.of(ProblemType.MIGRATING, detail);
             case MIGRATION_CONFLICT -> Problem.of(ProblemType.MIGRATION_CONFLICT, detail);
             case ROLE_NOT_FOUND -> Problem.of(ProblemType.ROLE_NOT_FOUND, detail);

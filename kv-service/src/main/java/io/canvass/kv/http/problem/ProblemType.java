@@ -89,6 +89,9 @@ public enum ProblemType {
     TOO_MANY_LEASES("too-many-leases", 409, "Too many leases", Outcome.NOT_APPLIED, true,
             "The cluster has the maximum number of leases, given in 'limit'. Each key or lock with its own TTL counts as one lease.",
             "Revoke unused leases, or attach several keys to one lease."),
+    TOO_MANY_REPORTS("too-many-reports", 409, "Too many reports and proposals", Outcome.NOT_APPLIED, true,
+            "The principal's reports and proposals under .canvass-folders/ would take more bytes than 'limit'.",
+            "Give each application its own token, or delete the reports that no instance needs."),
     ROLE_IN_USE("role-in-use", 409, "The role is in use", Outcome.NOT_APPLIED, false,
             "A token or certificate still has this role, and would lose rights if the role were deleted.",
             "Revoke the token or certificate first, or change the role with PUT."),
@@ -345,7 +348,7 @@ public enum ProblemType {
         return switch (this) {
             case QUEUE_FULL, TOO_MANY_LEASES, TOO_MANY_MEMBERS, SNAPSHOT_RUNNING, VALUE_TOO_LARGE, TOO_MANY_OPERATIONS,
                     BODY_TOO_LARGE, SNAPSHOT_TOO_LARGE, RATE_LIMITED, TOO_MANY_WATCHES, OVERLOADED, QUOTA_EXCEEDED,
-                    READ_ONLY_ALARM, LEASE_BUDGET_EXCEEDED -> true;
+                    READ_ONLY_ALARM, LEASE_BUDGET_EXCEEDED, TOO_MANY_REPORTS -> true;
             default -> false;
         };
     }

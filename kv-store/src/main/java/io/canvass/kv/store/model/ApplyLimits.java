@@ -51,6 +51,12 @@ public final class ApplyLimits {
     public static final long MAX_LEASES = 1_000_000;
     /** Further leases, for commands with {@code uses_lease_reserve}. */
     public static final long RESERVED_LEASES = 100_000;
+    /** Maximum total size of one principal's reports and proposals. */
+    public static final long MAX_FOLDER_BYTES = 256L << 20;
+    /** Further bytes, for keys with an empty value. */
+    public static final long RESERVED_FOLDER_BYTES = 1L << 20;
+    /** What each of these keys counts besides its name and value. It limits their number. */
+    public static final long FOLDER_KEY_OVERHEAD_BYTES = 1024;
     /** About ten years. */
     public static final long MAX_TTL_MILLIS = 10L * 365 * 24 * 60 * 60 * 1000;
     /** Maximum number of waiters per lock. */
