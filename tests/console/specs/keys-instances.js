@@ -53,6 +53,21 @@ test('an instance is behind exactly when kvctl says so', async ({ cluster, open,
         listed.flatMap(({ instance, state }) => [instance, state]));
 });
 
+test('an instance that still has a deleted file is behind', async ({ cluster, open, prefix }) => {
+    const folder = `${prefix}config/`;
+    const report = await reporter(cluster, folder);
+    await put(cluster, `${folder}gone.yml`, 'a: 1');
+    const { revision } = await put(cluster, `${folder}same.yml`, 'a: 1');
+    for (const name of ['gone', 'same']) {
+        await report(name, { revision, reads: [`${folder}${name}.yml`], found: { [`${folder}${name}.yml`]: 1 } });
+    }
+    const page = await open(`#/keys/${folder}`);
+    await expectTexts(page.locator(STATES), ['current', 'current']);
+    await cluster.call('DELETE', `/v1/kv/${folder}gone.yml`);
+    await expectTexts(page.locator(STATES), ['behind', 'current']);
+    assert.deepEqual((await kvctlJson(cluster, 'instances', folder)).map(({ state }) => state), ['behind', 'current']);
+});
+
 test('a value shows that its instances refuse it, lack it or need a restart', async ({ cluster, open, prefix }) => {
     const key = `${prefix}config/shop/app.yml`;
     const report = await reporter(cluster, `${prefix}config/`);

@@ -13,10 +13,13 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 import io.canvass.client.Auth;
 import io.canvass.client.CanvassAdmin;
 import io.canvass.client.CanvassClient;
+import io.canvass.client.Entry;
+import io.canvass.client.WriteOption;
 import io.canvass.test.CanvassServer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -163,6 +166,42 @@ class SecureStoreIT {
                             + operator.admin().createToken("web", List.of("app"), Optional.empty()).secret())) {
                 await().atMost(Duration.ofMinutes(1)).until(() -> StoredFolder.health(app).startsWith("UP")
                         && operator.list(".canvass-folders/app/instances/web/").findAny().isPresent());
+            }
+        }
+    }
+
+    @Test
+    void anInstanceWhoseReportIsRefusedRunsAndLeavesANoteForPush(@TempDir Path folder) throws Exception {
+        String token = UUID.randomUUID().toString();
+        try (CanvassServer server = CanvassServer.start("kv.security.authentication=true",
+                "kv.security.admin-token-file=" + Files.writeString(folder.resolve("token"), token));
+                CanvassClient operator = CanvassClient.builder().nodes(server.url()).token(token).build()) {
+            operator.put("app/color", "red");
+            operator.admin().putRole("app", List.of(Auth.Right.report("app/")));
+            String secret = operator.admin().createToken("web", List.of("app"), Optional.empty()).secret();
+            Supplier<ConfigurableApplicationContext> start = () -> Applications.start(App.class,
+                    "spring.config.import=canvass:app/", "canvass.config.report=true", "canvass.nodes=" + server.url(),
+                    "canvass.token=" + secret);
+            String reports = ".canvass-folders/app/instances/web/";
+            try (var early = start.get(); var leak = CanvassClient.builder().nodes(server.url()).token(secret).build()) {
+                Entry report = await().atMost(Duration.ofMinutes(1)).until(() -> operator.list(reports)
+                        .filter(one -> one.text().contains("\"found\":{\"app/\":1}")).findAny(), Optional::isPresent).get();
+                long left = (256L << 20) - 1024 - report.key().length() - report.value().length;
+                for (int i = 0; left > 0; i++) {
+                    String key = ".canvass-folders/app%2F" + i + "/instances/web/a";
+                    int size = (int) Math.min(left, 256 << 10);
+                    leak.put(key, new byte[size - 1024 - key.length()], WriteOption.ttl(Duration.ofHours(1)));
+                    left -= size;
+                }
+                try (var late = start.get()) {
+                    StoredFolder.awaitStale(late, "would take more than 256 MiB");
+                    await().atMost(Duration.ofMinutes(1)).until(() -> operator.get(reports + "refused").isPresent());
+                    operator.put("app/color", "green");
+                    await().forever().until(() -> "green".equals(late.getEnvironment().getProperty("color")));
+                }
+                // The note has taken the space that the first instance needs to write its report again.
+                operator.delete(report.key());
+                StoredFolder.awaitStale(early, "would take more than 256 MiB");
             }
         }
     }

@@ -8,6 +8,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -24,9 +25,11 @@ import io.canvass.client.UnavailableException;
 import io.canvass.client.Watch;
 import io.canvass.client.WatchListener;
 import io.canvass.client.WatchTarget;
+import io.canvass.client.WriteOption;
 import io.canvass.spring.internal.ConfigStatus;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.Binder;
 
 /**
@@ -63,6 +66,7 @@ final class Reporter implements Runnable {
     private Optional<Proposals.Answer> answer = Optional.empty();
     private long nextWatchNanos = System.nanoTime();
     private long nextCheckNanos = System.nanoTime();
+    private long nextUpdateNanos = System.nanoTime();
     private String warned = "";
 
     Reporter(CanvassClient client, Imports imports, Reloader reloader, Proposals proposals, StartReport start,
@@ -109,7 +113,7 @@ final class Reporter implements Runnable {
                 try {
                     byte[] first = report("");
                     String key = start.key(folder, application, client.admin().principalId());
-                    follow(client.register(key, first, TTL), first);
+                    follow(register(key, first), first);
                 } catch (CanvassException e) {
                     Thread.sleep(warn("report on " + folder, e));
                 }
@@ -121,9 +125,46 @@ final class Reporter implements Runnable {
         }
     }
 
+    private RegisteredKey register(String key, byte[] first) {
+        try {
+            return client.register(key, first, TTL);
+        } catch (CanvassException e) {
+            noteRefusal(client, key, e);
+            throw e;
+        }
+    }
+
+    private CompletableFuture<Boolean> update(RegisteredKey key, byte[] report) {
+        CompletableFuture<Boolean> update = key.updateAsync(report);
+        var unused = update.whenComplete((done, failure) -> {
+            if (noteRefusal(client, key.key(), failure)) {
+                reloader.reportProblems().put(folder, describe("report on " + folder, failure));
+            }
+        });
+        return update;
+    }
+
+    /**
+     * If the principal has too many reports, this tells a push that some are missing. The store has a reserve for that
+     * empty key.
+     */
+    static boolean noteRefusal(CanvassClient client, String key, @Nullable Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        if (!(cause instanceof CanvassException refusal && refusal.type().equals("too-many-reports"))) {
+            return false;
+        }
+        var unused = client.async().put(key.replaceFirst("(?s)^((?:[^/]*/){4}).*", "$1refused"), new byte[0],
+                WriteOption.ttl(Duration.ofMillis(DENIED_PAUSE_MILLIS * 3 / 2)));
+        return true;
+    }
+
+    private static String describe(String action, Throwable failure) {
+        return "Cannot " + action + " (" + SETTING + "), trying again. " + failure.getMessage();
+    }
+
     /** Returns the time until the next attempt, in milliseconds. */
     private long warn(String action, CanvassException failure) {
-        String text = "Cannot " + action + " (" + SETTING + "), trying again. " + failure.getMessage();
+        String text = describe(action, failure);
         if (!warned.equals(failure.type()) && !Thread.currentThread().isInterrupted()) {
             LOG.warn(text);
         }
@@ -151,9 +192,11 @@ final class Reporter implements Runnable {
                 }
                 answerProposal();
                 byte[] report = report("");
-                if (!Arrays.equals(report, written)) {
-                    // The key repeats a write that fails.
-                    update = key.updateAsync(report);
+                // The key repeats a write that fails, but only an update returns the reason.
+                if (!Arrays.equals(report, written)
+                        || (!key.isRegistered() && update.isDone() && System.nanoTime() - nextUpdateNanos >= 0)) {
+                    update = update(key, report);
+                    nextUpdateNanos = System.nanoTime() + TTL.toNanos();
                     written = report;
                 }
                 var unused = wakeUps.tryAcquire(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
@@ -232,13 +275,21 @@ final class Reporter implements Runnable {
                 progress.latest().stream().flatMap(latest -> latest.snapshot().texts().keySet().stream()));
         return report(imports, application, ",\"revision\":" + progress.applied()
                 + ",\"refusedRevision\":" + progress.refused() + ",\"problem\":" + json(reloader.problem().orElse(""))
-                + ",\"reads\":" + keys(read, folder) + names("restart", reloader.restart())
+                + ",\"reads\":" + keys(read, folder) + found(progress) + names("restart", reloader.restart())
                 + answer.filter(given -> !given.files().isEmpty()).map(Reporter::json).orElse("") + end);
     }
 
     private static byte[] report(Imports imports, String application, String fields) {
         return ("{\"format\":1,\"application\":" + json(application) + ",\"profiles\":"
                 + json(imports.activation().profiles()) + fields + "}").getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** The number of keys in each place. Only this shows that the instance still has a deleted key. */
+    private String found(Reloader.Progress progress) {
+        return progress.latest().stream().flatMap(latest -> latest.snapshot().texts().entrySet().stream())
+                .filter(place -> place.getKey().key().startsWith(folder) && !place.getValue().isEmpty())
+                .map(place -> json(place.getKey().key()) + ":" + place.getValue().size()).distinct().sorted()
+                .collect(Collectors.joining(",", ",\"found\":{", "}"));
     }
 
     private static String keys(Stream<Location> read, String folder) {

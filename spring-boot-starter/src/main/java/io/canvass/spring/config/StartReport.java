@@ -87,8 +87,10 @@ final class StartReport implements ApplicationListener<SpringApplicationEvent> {
         client = Optional.of(own);
         var unused = own.async().lease(Reporter.TTL).thenAcceptBoth(own.async().admin().principalId(),
                 (lease, principal) -> folders.forEach(folder -> {
-                    var unusedWrite = own.async().put(key(folder, application, principal),
-                            Reporter.starting(imports, application, folder, ""), WriteOption.lease(lease));
+                    String key = key(folder, application, principal);
+                    var unusedWrite = own.async()
+                            .put(key, Reporter.starting(imports, application, folder, ""), WriteOption.lease(lease))
+                            .whenComplete((done, failure) -> Reporter.noteRefusal(own, key, failure));
                 }));
     }
 

@@ -10,7 +10,7 @@ const PER_READ = 1000;
 const MAX_FILES = 10_000;
 
 /** @typedef {import('../core/bytes.js').Bytes} Bytes */
-/** @typedef {{key: Bytes, revision: number}} File */
+/** @typedef {{key: Bytes, revision: number, managed: boolean}} File */
 /** @typedef {'refused' | 'behind' | 'stale' | 'unknown' | 'needs a restart' | 'starting' | 'current'} InstanceState */
 
 /**
@@ -24,6 +24,7 @@ const MAX_FILES = 10_000;
  * @property {number} refused
  * @property {string} problem
  * @property {Bytes[]} reads keys, and prefixes that end with a slash
+ * @property {[Bytes, number][]} found how many keys the instance has of each of these places
  * @property {string[]} restart some of the properties that take effect only after a restart
  * @property {number} restartCount
  * @property {boolean} counted without the count, a report does not show that all values are in use
@@ -58,7 +59,15 @@ export async function readInstances(folder, signal) {
  * @param {Bytes} key
  */
 export function reads(report, key) {
-    return report.reads.some((place) => place.endsWith('/') ? key.startsWith(place) : key === place);
+    return report.reads.some((place) => covers(place, key));
+}
+
+/**
+ * @param {Bytes} place
+ * @param {Bytes} key
+ */
+function covers(place, key) {
+    return place.endsWith('/') ? key.startsWith(place) : key === place;
 }
 
 /**
@@ -79,7 +88,10 @@ function stateOf(report, files) {
         return report.starting ? 'starting' : 'refused';
     }
     // An instance hears only of the revisions of its own files.
-    if (!report.revision || files?.some(({ key, revision }) => revision > report.revision && reads(report, key))) {
+    const changed = files?.some(({ key, revision, managed }) => managed && revision > report.revision && reads(report, key));
+    // A deleted key has no revision, but the instance has then found more keys than there are.
+    const deleted = files && report.found.some(([place, size]) => size > files.filter(({ key }) => covers(place, key)).length);
+    if (!report.revision || changed || deleted) {
         return 'behind';
     }
     if (!files || !report.counted) {
@@ -103,14 +115,14 @@ function commitOf(report, state, files, pushes) {
         return '';
     }
     const edited = files
-        .some(({ key, revision }) => revision > push.revision && revision <= reached && reads(report, key));
+        .some(({ key, revision, managed }) => managed && revision > push.revision && revision <= reached && reads(report, key));
     return push.commit.label + (edited ? ' (edited since)' : '');
 }
 
 /**
  * @param {Bytes} folder
  * @param {AbortSignal} signal
- * @returns {Promise<File[] | undefined>} the keys that push manages, or nothing if the folder has too many
+ * @returns {Promise<File[] | undefined>} the keys, or nothing if the folder has too many
  */
 async function readFiles(folder, signal) {
     /** @type {File[]} */
@@ -120,8 +132,12 @@ async function readFiles(folder, signal) {
         /** @type {import('./store.js').Items & {next?: string}} */
         const { items, next } = await read('v1/kv', { ...query, cursor }, signal);
         files.push(...items.map((item) => ({ ...item, key: fromJson(item.key, item.key64) }))
-            .filter(({ key, lease, size }) => !lease && (size || !key.endsWith('/'))
-                && !/(^|\/)shedlock\//.test(key) && !/(^|\/)\./.test(key.slice(folder.length))));
+            .map(({ key, revision, lease, size }) => ({
+                key,
+                revision,
+                managed: !lease && Boolean(size || !key.endsWith('/'))
+                    && !/(^|\/)shedlock\//.test(key) && !/(^|\/)\./.test(key.slice(folder.length)),
+            })));
         if (next === undefined) {
             return files;
         }
@@ -138,7 +154,10 @@ async function readFiles(folder, signal) {
  * @returns {Report}
  */
 function parse(key, value, folder) {
-    const json = jsonOf(value, 1) ?? { problem: 'The console cannot read this report' };
+    const json = jsonOf(value, 1) ?? {
+        problem: !value && key.endsWith('/refused') ? 'This principal has too many reports, so some instances are missing'
+            : 'The console cannot read this report',
+    };
     const texts = (/** @type {unknown} */ list) =>
         Array.isArray(list) ? list.filter((one) => typeof one === 'string') : [];
     const path = key.slice(reservedPrefix(folder, 'instances').length);
@@ -154,6 +173,7 @@ function parse(key, value, folder) {
         refused: wholeOf(json.refusedRevision),
         problem: textOf(json.problem),
         reads: json.format ? texts(json.starting ? json.willRead : json.reads).map(fromText) : [folder],
+        found: Object.entries(json.found ?? {}).map(([place, size]) => [fromText(place), wholeOf(size)]),
         restart: texts(json.restart),
         restartCount: wholeOf(json.restartCount),
         counted: 'restartCount' in json,

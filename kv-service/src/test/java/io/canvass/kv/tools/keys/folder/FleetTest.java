@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.canvass.client.CanvassClient;
@@ -98,6 +99,37 @@ class FleetTest extends FolderCommands {
         var push = start(0, "--ask", "--dry-run", PATIENT);
         answer("shop1", awaitValue(PROPOSED, "a: 2"), "");
         assertThat(push.join()).contains("but not everything was checked", "an older starter: shop@old");
+    }
+
+    @Test
+    void refusedReportsAndAFloodOfOthersQualifyAYesButDoNotPreventIt() {
+        client.put(RESERVED + "instances/full/refused", "", WriteOption.ttl(Duration.ofMinutes(10)));
+        // The names and values of "fits" take exactly 8 MiB.
+        Map.of("fits", 0, "leak", 1).forEach((principal, more) -> IntStream.range(10, 42).forEach(i -> {
+            String value = "{\"format\":1,\"revision\":" + i + "}";
+            int size = (256 << 10) - "fits/10".length() + (i == 41 ? more : 0);
+            client.put(RESERVED + "instances/" + principal + "/" + i, value + " ".repeat(size - value.length()),
+                    WriteOption.ttl(Duration.ofMinutes(10)));
+        }));
+        report("shop1", "'revision':1");
+        var push = start(0, "--ask", "--dry-run", PATIENT);
+        answer("shop1", awaitValue(PROPOSED, "a: 2"), "");
+        assertThat(push.join()).contains("but not everything was checked", "left out, of: full, leak\n");
+        assertThat(kvctl(0, Stream.of("instances", "app"))).contains("41 of fits", "40 of leak", "of: full, leak.")
+                .doesNotContain("41 of leak");
+    }
+
+    @Test
+    void anInstanceThatStillHasADeletedKeyIsBehind() {
+        put("", "app/application.yml", "app/keys/a", "app/keys/b");
+        String reached = "'revision':" + store.revision() + ",'found':";
+        report("shop1", reached + "{'app/shop.yml':1}");
+        report("shop2", reached + "{'app/shop.yml':1,'app/application.yml':1}");
+        report("shop3", reached + "{'app/keys/':2}");
+        assertThat(kvctl(0, Stream.of("instances", "app"))).doesNotContain("behind");
+        Stream.of("app/application.yml", "app/keys/b").forEach(store::remove);
+        assertThat(kvctl(0, Stream.of("instances", "app")).lines().skip(1).map(line -> line.strip().replaceFirst(".* ", "")))
+                .containsExactly("current", "behind", "behind");
     }
 
     @Test

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -14,10 +15,13 @@ import io.canvass.client.DeniedException;
 import io.canvass.client.KeyRange;
 import io.canvass.client.Lease;
 import io.canvass.client.WriteOption;
+import io.canvass.kv.node.replication.ReplicationException;
+import io.canvass.kv.node.replication.ReplicationException.Reason;
 import io.canvass.kv.store.model.FolderKeys;
 import io.canvass.kv.tools.SecuredNode;
 import io.canvass.kv.tools.cli.ClusterOptions;
 import io.canvass.kv.tools.cli.ExitStatus;
+import io.canvass.proto.kv.v1.Command;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -121,14 +125,36 @@ class FolderRightsTest extends SecuredNode {
     }
 
     @Test
-    void aPushIsRecordedOnlyByATokenThatMayWriteTheWholeFolder() throws IOException {
+    void aPushThatMayNotBeRecordedChangesNothingUnlessAnUpgradeHasNotEnded() throws IOException {
         Path files = Files.createDirectories(folder.resolve("config"));
-        for (String token : List.of("deploy", "partial")) {
-            Files.writeString(files.resolve("shop.yml"), "by: " + token);
-            run("--token-file", folder.resolve(token), "push", files, "app/config/");
+        Files.writeString(files.resolve("shop.yml"), "by: deploy");
+        Object[] push = {"--token-file", folder.resolve("deploy"), "push", files, "app/config/"};
+        run(push);
+        long revision = server.store().revision();
+        // With 511 new files, the record does not fit into the transaction.
+        for (int size : new int[] {1, 511}) {
+            Path more = Files.createDirectories(folder.resolve("more"));
+            for (int i = 0; i < size; i++) {
+                Files.writeString(more.resolve("shop." + i), "");
+            }
+            assertThat(exits(REFUSED, "--token-file", folder.resolve("partial"), "push", more, "app/config/"))
+                    .contains("records the whole folder", "'write' on all keys with the prefix 'app/config/'");
+            assertThat(server.store().revision()).isEqualTo(revision);
         }
-        assertThat(err).contains("not recorded", "'write' on all keys with the prefix 'app/config/'");
-        assertThat(run("get", "app/config/shop.yml")).isEqualTo("by: partial\n");
+        Files.writeString(files.resolve("shop.yml"), "by: upgrade");
+        server.store().answerWritesBy(() -> {
+            Command command = server.store().commands().getLast();
+            return command.getAuthority().getFollowsFolders()
+                    ? CompletableFuture.failedFuture(new ReplicationException(Reason.UNSUPPORTED, "A member is older."))
+                    : CompletableFuture.completedFuture(server.store().apply(command));
+        });
+        try {
+            assertThat(exits(ExitStatus.DONE, push)).contains("not all nodes are upgraded");
+        } finally {
+            server.store().answerWritesBy(
+                    () -> CompletableFuture.completedFuture(server.store().apply(server.store().commands().getLast())));
+        }
+        assertThat(run("get", "app/config/shop.yml")).isEqualTo("by: upgrade\n");
         assertThat(column("by", "--token-file", folder.resolve("reader"), "pushes", "app/config/"))
                 .containsExactly("deploy");
         Files.writeString(files.resolve("shop.yml"), "by: reader");

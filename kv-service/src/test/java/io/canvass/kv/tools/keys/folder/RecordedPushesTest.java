@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 import io.canvass.client.CanvassClient;
@@ -16,6 +17,8 @@ import io.canvass.client.Transaction;
 import io.canvass.client.WriteOption;
 import io.canvass.kv.store.model.FolderKeys;
 import io.canvass.kv.tools.cli.ApiJson;
+import io.canvass.proto.kv.v1.Refused;
+import io.canvass.proto.kv.v1.Result;
 import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -188,6 +191,39 @@ class RecordedPushesTest extends FolderCommands {
                 .allMatch(lease -> lease.getTtlMillis() == Duration.ofHours(1).toMillis());
         kvctl(DONE, Stream.of("del", "--prefix", "--in-steps", FolderKeys.PREFIX));
         assertThat(store.contents()).isEqualTo(Map.of("app/a", "good"));
+    }
+
+    /** The store refuses all writes after the next one. */
+    private void acceptOneWrite() {
+        long revision = store.revision();
+        store.answerWritesBy(() -> CompletableFuture.completedFuture(store.revision() == revision
+                ? store.apply(store.commands().getLast())
+                : Result.newBuilder().setRefused(Refused.newBuilder().setReason(Refused.Reason.TOO_MANY_LEASES)).build()));
+    }
+
+    @Test
+    void aPushOrUndoWhoseCopiesAreRefusedFails() throws IOException {
+        put("1", "app/a");
+        write("a", "2");
+        pushed();
+        acceptOneWrite();
+        assertThat(undo(8, "app", "--last")).contains("The store has the files", "are not kept");
+        acceptOneWrite();
+        assertThat(push(8)).contains("To undo it: kvctl undo --revision", "are not kept");
+        assertThat(withoutKept()).isEqualTo(Map.of("app/a", "2"));
+    }
+
+    @Test
+    void aPushThatCannotDeleteAReplacedSecretFailsAndNamesTheCommandThatDoes() throws IOException {
+        write("a", "old secret");
+        pushed();
+        write("a", "new secret");
+        acceptOneWrite();
+        String command = push(8, "--keep=0s").replaceFirst("(?s).*may still be stored.*run: kvctl (.*?)\n.*", "$1");
+        assertThat(store.contents().values()).contains("old secret");
+        store.answerWritesBy(() -> CompletableFuture.completedFuture(store.apply(store.commands().getLast())));
+        kvctl(DONE, Stream.of(command.split(" ", -1)));
+        assertThat(store.contents().values()).contains("new secret").doesNotContain("old secret");
     }
 
     @Test

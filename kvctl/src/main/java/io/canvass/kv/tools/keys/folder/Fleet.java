@@ -19,10 +19,10 @@ import io.canvass.client.CanvassClient;
 import io.canvass.client.Condition;
 import io.canvass.client.KeyRange;
 import io.canvass.client.Lease;
-import io.canvass.client.PrefixCache;
 import io.canvass.client.ReadOption;
 import io.canvass.client.Transaction;
 import io.canvass.client.TransactionResult;
+import io.canvass.client.Watch;
 import io.canvass.kv.store.model.FolderKeys;
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.tools.cli.Printable;
@@ -30,6 +30,7 @@ import io.canvass.kv.tools.cli.TimeSpan;
 import io.canvass.kv.tools.cli.ToolException;
 import io.canvass.kv.tools.keys.folder.PushPlan.Action;
 import io.canvass.kv.tools.keys.folder.PushPlan.Change;
+import io.canvass.kv.tools.keys.folder.Reports.Instance;
 import org.springframework.util.PatternMatchUtils;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
@@ -50,9 +51,8 @@ final class Fleet implements AutoCloseable {
     private final List<Change> changes;
     private final List<String> keys;
     private final Options options;
-    private final PrefixCache cache;
-    /** By key. It also keeps the last report of an instance whose key is gone. */
-    private final Map<String, Instance> instances = new HashMap<>();
+    private final Reports reports;
+    private final Watch watch;
     /** The reports before the push has written anything. */
     private final List<Report> initial;
 
@@ -87,25 +87,15 @@ final class Fleet implements AutoCloseable {
     /** @param refusal empty for a yes */
     private record Answer(Report report, String refusal, List<String> files) {}
 
-    private record Instance(Report report, boolean gone) {
-        String name() {
-            return report.name();
-        }
-
-        boolean starting() {
-            return report.isStarting();
-        }
-    }
-
     Fleet(CanvassClient client, StoredFiles stored, List<Change> changes, Options options) {
         this.client = client;
         this.stored = stored;
         this.changes = changes;
         this.keys = changes.stream().map(change -> change.key().toUtf8()).toList();
         this.options = options;
-        this.cache = client.cache(Report.prefix(stored.prefix()));
-        cache.addListener((_, reports) -> note(reports));
-        this.initial = instances().stream().map(Instance::report).toList();
+        this.reports = new Reports(client, stored.prefix());
+        this.initial = reports.instances().stream().map(Instance::report).toList();
+        this.watch = reports.follow();
     }
 
     /**
@@ -162,7 +152,7 @@ final class Fleet implements AutoCloseable {
             }
             if (isOver(began)) {
                 throw new ToolException(PushPlan.CONFLICT, "Another push is asking the instances, and holds "
-                        + Printable.key(key) + ". Nothing was pushed. Try again.");
+                        + Printable.key(key) + ". Nothing was pushed. Try again, or delete that key if no push runs.");
             }
         }
     }
@@ -190,7 +180,7 @@ final class Fleet implements AutoCloseable {
         Map<String, Long> seen = new HashMap<>();
         List<Instance> silent;
         for (long began = System.nanoTime(); ; pause(20)) {
-            List<Instance> all = instances();
+            List<Instance> all = reports.instances();
             for (Instance instance : all) {
                 Report report = instance.report();
                 if (!Objects.equals(seen.put(report.name(), report.written()), report.written())
@@ -201,7 +191,7 @@ final class Fleet implements AutoCloseable {
             }
             silent = all.stream().filter(instance -> (!instance.report().isStopping() || instance.starting())
                     && concerned.containsKey(instance.name()) && !answers.containsKey(instance.name())).toList();
-            if ((!mayAnswer(silent) && cache.isCurrent()) || isOver(began)) {
+            if ((!mayAnswer(silent) && reports.isCurrent()) || isOver(began)) {
                 break;
             }
         }
@@ -213,12 +203,16 @@ final class Fleet implements AutoCloseable {
         if (problems.isEmpty()) {
             problems = absences(concerned, answers, unread);
         }
+        List<String> incomplete = reports.incomplete();
         if (!problems.isEmpty()) {
+            if (!incomplete.isEmpty()) {
+                problems.add(Reports.INCOMPLETE + ": " + list(incomplete) + ".");
+            }
             throw new ToolException(status,
                     problems.stream().map(Printable::text).collect(Collectors.joining("\n")) + "\n" + conclusion);
         }
         return new Verdict(answers.values().stream().map(Answer::report).toList(), unread, starting,
-                olderStarters());
+                olderStarters(), incomplete);
     }
 
     /** The starter of 238c4bf9 reports beside the folder. It is not asked, and its silence is no yes. */
@@ -248,7 +242,7 @@ final class Fleet implements AutoCloseable {
                 .tailMap("", false)
                 .forEach((refusal, names) -> problems.add("Refused by " + list(names) + ": " + refusal));
         List<String> late = silent.stream().filter(instance -> !instance.gone()).map(Instance::name).sorted().toList();
-        if (!late.isEmpty() || !cache.isCurrent()) {
+        if (!late.isEmpty() || !reports.isCurrent()) {
             problems.add("No answer in time (--max-wait) from " + (late.isEmpty() ? "the store" : list(late)) + ".");
         }
         List<String> lost = silent.stream().filter(Instance::gone).map(Instance::name).sorted().toList();
@@ -271,8 +265,8 @@ final class Fleet implements AutoCloseable {
     private List<String> absences(Map<String, Report> concerned, Map<String, Answer> answers, List<String> unread) {
         List<String> problems = new ArrayList<>();
         concerned.values().stream().collect(Collectors.groupingBy(Report::kind, TreeMap::new, Collectors.toList()))
-                .forEach((kind, reports) -> {
-                    if (reports.stream().map(Report::name).noneMatch(answers::containsKey)) {
+                .forEach((kind, ofKind) -> {
+                    if (ofKind.stream().map(Report::name).noneMatch(answers::containsKey)) {
                         problems.add("Every instance of " + kind + " has stopped without an answer.");
                     }
                 });
@@ -280,7 +274,7 @@ final class Fleet implements AutoCloseable {
             // No application can start before the first push.
             return problems;
         }
-        List<Report> running = instances().stream()
+        List<Report> running = reports.instances().stream()
                 .filter(one -> answers.containsKey(one.name()) || (!one.gone() && !one.starting()))
                 .map(Instance::report).toList();
         List<String> missing = options.expected.stream()
@@ -303,18 +297,6 @@ final class Fleet implements AutoCloseable {
         return problems;
     }
 
-    private synchronized void note(List<io.canvass.client.Change> reports) {
-        for (var change : reports) {
-            change.value().filter(entry -> entry.lease().isPresent()).ifPresentOrElse(
-                    entry -> instances.put(entry.key(), new Instance(Report.of(stored.prefix(), entry), false)),
-                    () -> instances.computeIfPresent(change.key(), (_, last) -> new Instance(last.report(), true)));
-        }
-    }
-
-    private synchronized List<Instance> instances() {
-        return List.copyOf(instances.values());
-    }
-
     private static String list(List<String> names) {
         return Problems.list(names, MAX_NAMES);
     }
@@ -334,6 +316,6 @@ final class Fleet implements AutoCloseable {
 
     @Override
     public void close() {
-        cache.close();
+        watch.close();
     }
 }

@@ -46,9 +46,14 @@ public final class InstancesCommand implements Callable<Integer> {
     public Integer call() {
         String folder = StoredFiles.prefix(prefixArgument);
         try (CanvassClient client = cluster.keyClient()) {
-            print(StoredFiles.read(client, folder, List.of()), client.list(Report.prefix(folder))
-                    .filter(entry -> entry.lease().isPresent()).map(entry -> Report.of(folder, entry)).toList(),
+            StoredFiles stored = StoredFiles.read(client, folder, List.of());
+            Reports reports = new Reports(client, folder);
+            print(stored, reports.instances().stream().map(Reports.Instance::report).toList(),
                     new Pushes(client, folder, _ -> {}).list());
+            if (!reports.incomplete().isEmpty()) {
+                spec.commandLine().getErr().println(
+                        Printable.text(Reports.INCOMPLETE + ": " + Problems.list(reports.incomplete(), MAX_NAMES) + "."));
+            }
             return ExitStatus.DONE;
         } catch (CanvassException e) {
             throw ClientFailures.explain(e);

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -127,6 +128,16 @@ final class KeptFiles {
             }
             batch.commit();
         }
+    }
+
+    /** Deletes the copies of these contents, even if another push has just written them. */
+    void purge(Collection<Bytes> contents) {
+        Set<String> keys = contents.stream().map(content -> prefix + hash(content)).collect(Collectors.toSet());
+        copies().map(Entry::key).filter(keys::contains).gather(Gatherers.windowFixed(BATCH_KEYS)).forEach(copies -> {
+            Transaction batch = client.transaction();
+            copies.forEach(batch::delete);
+            batch.commit();
+        });
     }
 
     /** Spares the copies that were written after the revision, because the next push may need them. */

@@ -164,21 +164,21 @@ public final class PushCommand implements Callable<Integer> {
             if (!dryRun && !check) {
                 pushes.withOldCopies(false);
             }
-            long revision = stored.revision();
-            String undo = "";
+            Pushes.Stored push = new Pushes.Stored(stored.revision(), false, List.of());
             if (writes) {
                 ObjectNode record = ApiJson.object();
                 GitCommit.of(folder, files.keySet(), hidden).ifPresent(commit -> record.set("commit", commit));
-                Pushes.Stored push = pushes.commit(plan, stored, record, keep);
-                revision = push.revision();
-                undo = undoCommand(stored.prefix(), push);
+                push = pushes.commit(plan, stored, record, keep);
             }
+            long revision = push.revision();
+            String undo = writes ? undoCommand(stored.prefix(), push) : "";
             ObjectNode totals = ApiJson.object().put("revision", revision).put("pushed", writes).put("undo", undo);
             List.of(Action.values()).forEach(action -> totals.put(action.word(), plan.count(action)));
             cluster.print(out, totals.put("unchanged", unchanged), !writes ? "Nothing was changed."
                     : "Pushed as revision " + revision + "." + (undo.isEmpty() ? "" : " To undo it: " + undo));
+            out.flush();
+            push.requireFinished();
             if (fleet != null && instances.await) {
-                out.flush();
                 fleet.await(revision).print(out, cluster.json());
             }
         }
@@ -187,7 +187,7 @@ public final class PushCommand implements Callable<Integer> {
 
     /** Empty for the first revision of a store, if its files are not kept. */
     private static String undoCommand(String prefix, Pushes.Stored push) {
-        String word = prefix.matches("[\\w./][\\w./-]*") ? prefix : "-- '" + prefix.replace("'", "'\\''") + "'";
+        String word = Pushes.shellWord(prefix);
         return push.undoable() ? "kvctl undo --push " + push.revision() + " " + word
                 : push.revision() > 1 ? "kvctl undo --revision " + (push.revision() - 1) + " --prefix " + word : "";
     }

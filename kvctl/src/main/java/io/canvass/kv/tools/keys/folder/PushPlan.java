@@ -16,6 +16,7 @@ import io.canvass.client.CanvassClient;
 import io.canvass.client.CanvassException;
 import io.canvass.client.Condition;
 import io.canvass.client.Condition.Is;
+import io.canvass.client.DeniedException;
 import io.canvass.client.Entry;
 import io.canvass.client.KeyRange;
 import io.canvass.client.Transaction;
@@ -60,7 +61,8 @@ final class PushPlan {
     /** A value that does not exist is empty. The revision is that of the version that is replaced, or 0. */
     record Change(Action action, Bytes key, long revision, Bytes before, Bytes after) {}
 
-    record Commit(long revision, boolean recorded) {}
+    /** @param upgrading whether the cluster cannot store the record yet */
+    record Commit(long revision, boolean recorded, boolean upgrading) {}
 
     /**
      * @param files the contents by key
@@ -152,26 +154,30 @@ final class PushPlan {
     }
 
     /**
-     * Writes the files, and the record unless the node refuses only that.
+     * Writes the files together with their record. If the record does not fit too, or an upgrade has not ended, it
+     * writes only the files.
      *
-     * @throws ToolException if a managed key has changed since the read, or the push exceeds a limit
+     * @throws ToolException if a managed key has changed since the read, the push exceeds a limit, or the record is
+     *     refused
      */
     Commit commit(CanvassClient client, String recordKey, String record) {
         Map<Bytes, Long> read = stored.revisions();
         List<Bytes> existing = List.copyOf(read.keySet());
         long revision = stored.revision();
         boolean recorded = true;
+        boolean upgrading = false;
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             try {
                 Transaction files = transaction(client, existing, Is.LESS_OR_EQUAL, revision);
                 TransactionResult result = (recorded ? files.put(recordKey, record) : files).commit();
                 if (result.succeeded()) {
-                    return new Commit(result.revision(), recorded);
+                    return new Commit(result.revision(), recorded, upgrading);
                 }
             } catch (CanvassException e) {
                 if (isTooLarge(e) && existing.size() > updated().size()) {
                     existing = updated();
                 } else if (recorded && isRefusal(e)) {
+                    upgrading = !mayRecord(client, recordKey, record, e);
                     recorded = false;
                 } else {
                     throw explain(e);
@@ -235,10 +241,44 @@ final class PushPlan {
         return ranges;
     }
 
-    /** Whether a smaller request could succeed. During an upgrade, the cluster refuses the newer rules for rights. */
+    /** Whether a smaller request could succeed. */
     private static boolean isRefusal(CanvassException failure) {
         return failure.outcome() == CanvassException.Outcome.NOT_APPLIED
                 && (!(failure instanceof UnavailableException) || failure.type().equals("not-implemented"));
+    }
+
+    /**
+     * Returns false during an upgrade, and true if only the size of the transaction keeps the record out of it. To learn
+     * that, it sends the record alone, with a condition that cannot hold.
+     *
+     * @throws ToolException after any other refusal
+     */
+    private boolean mayRecord(CanvassClient client, String recordKey, String record, CanvassException refusal) {
+        CanvassException reason = refusal;
+        try {
+            if (isTooLarge(refusal)) {
+                client.transaction().when(Condition.revision(stored.prefix(), Is.LESS, 0)).put(recordKey, record).commit();
+                return true;
+            }
+        } catch (CanvassException e) {
+            reason = e;
+        }
+        if (isUpgrading(client, reason)) {
+            return false;
+        }
+        throw reason instanceof DeniedException
+                ? new ToolException(ExitStatus.REFUSED, ClientFailures.explain(reason).getMessage() + " A push records the"
+                        + " whole folder, so it needs the right to write all of " + Printable.key(stored.prefix()) + ".")
+                : ClientFailures.explain(reason);
+    }
+
+    /**
+     * Whether the cluster has no reserved prefix yet. An upgraded node then says so, and a node of 238c4bf9 denies the
+     * record although the token may write the whole folder.
+     */
+    private boolean isUpgrading(CanvassClient client, CanvassException failure) {
+        return failure.type().equals("not-implemented")
+                || (failure instanceof DeniedException && StoredFiles.mayWrite(client, stored.prefix()));
     }
 
     private static boolean isTooLarge(CanvassException failure) {

@@ -200,7 +200,7 @@ public final class RecordedFolder {
         sourceOf(push, recorded).map(Push::commit).filter(JsonNode::isObject)
                 .ifPresent(commit -> record.set("commit", commit));
         if (!plan.changes.isEmpty()) {
-            pushes.commit(plan, stored, record, recorded.getLast().keep());
+            pushes.commit(plan, stored, record, recorded.getLast().keep()).requireFinished();
         }
         return plan.changes.size();
     }

@@ -1,6 +1,7 @@
 package io.canvass.kv.tools.keys.folder;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 import io.canvass.client.Entry;
 import io.canvass.kv.store.model.FolderKeys;
@@ -22,12 +23,10 @@ record Report(String instance, String principal, long written, JsonNode json) {
     }
 
     /** A report that cannot be read stands for an instance that reads every file and never answers. */
-    static Report of(String folder, Entry entry) {
-        String name = entry.key().substring(prefix(folder).length());
-        int slash = name.indexOf('/');
+    static JsonNode parse(String folder, byte[] value) {
         JsonNode json = ApiJson.object();
         try {
-            json = JsonMapper.shared().readTree(entry.value());
+            json = JsonMapper.shared().readTree(value);
         } catch (JacksonException _) {
             // The same as an unknown format.
         }
@@ -36,9 +35,12 @@ record Report(String instance, String principal, long written, JsonNode json) {
             unknown.putArray("reads").add(folder);
             json = unknown;
         }
-        String principal = name.substring(0, Math.max(0, slash));
-        return new Report(name.substring(slash + 1), principal.equals("-") ? "" : FolderKeys.unescape(principal),
-                entry.revision(), json);
+        return json;
+    }
+
+    /** @param id the part of a report's key that names its writer */
+    static String principal(String id) {
+        return id.equals("-") ? "" : FolderKeys.unescape(id);
     }
 
     /** Differs between principals, so that none can answer for another's instance. */
@@ -96,12 +98,25 @@ record Report(String instance, String principal, long written, JsonNode json) {
 
     boolean reads(String key) {
         return json.path(isStarting() ? "willRead" : "reads").valueStream().map(place -> place.asString(""))
-                .anyMatch(place -> place.endsWith("/") ? key.startsWith(place) : key.equals(place));
+                .anyMatch(place -> covers(place, key));
     }
 
-    /** The last write of a stored file that the instance reads. It hears of no other revisions. */
+    private static boolean covers(String place, String key) {
+        return place.endsWith("/") ? key.startsWith(place) : key.equals(place);
+    }
+
+    /** The last change of a stored file that the instance reads. It hears of no other revisions. */
     long needed(StoredFiles stored) {
-        return stored.managed().stream().filter(file -> reads(file.key())).mapToLong(Entry::revision).max().orElse(1);
+        long lastWrite = stored.managed().stream().filter(file -> reads(file.key())).mapToLong(Entry::revision).max()
+                .orElse(1);
+        return hasDeletedKey(stored) ? Math.max(lastWrite, revision() + 1) : lastWrite;
+    }
+
+    /** A deleted key has no revision, but the instance has then found more keys than there are. */
+    private boolean hasDeletedKey(StoredFiles stored) {
+        return Math.max(revision(), refused()) < stored.revision() && json.path("found").propertyStream()
+                .anyMatch(found -> found.getValue().asLong(0) > Stream.concat(stored.managed().stream(),
+                        stored.spared().stream()).filter(entry -> covers(found.getKey(), entry.key())).count());
     }
 
     enum State { CURRENT, BEHIND, REFUSED }

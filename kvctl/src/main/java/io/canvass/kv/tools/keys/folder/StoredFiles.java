@@ -7,8 +7,10 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
+import io.canvass.client.Auth;
 import io.canvass.client.CanvassClient;
 import io.canvass.client.CanvassException;
 import io.canvass.client.Entry;
@@ -63,11 +65,19 @@ record StoredFiles(String prefix, List<String> hidden, long revision, List<Entry
 
     /** Asks for the rights, because a refused read would be audited. */
     static boolean mayRead(CanvassClient client, String prefix) {
-        return client.admin().whoAmI().rights().stream().anyMatch(right -> right.name().equals("admin")
-                || (right.reads() && right.prefix().filter(prefix::startsWith).isPresent()));
+        return may(client, Auth.Right::reads, prefix);
     }
 
-    private static Page page(CanvassClient client, String prefix, Optional<String> cursor) {
+    static boolean mayWrite(CanvassClient client, String prefix) {
+        return may(client, right -> right.name().equals("write"), prefix);
+    }
+
+    private static boolean may(CanvassClient client, Predicate<Auth.Right> kind, String prefix) {
+        return client.admin().whoAmI().rights().stream().anyMatch(right -> right.name().equals("admin")
+                || (kind.test(right) && right.prefix().filter(prefix::startsWith).isPresent()));
+    }
+
+    static Page page(CanvassClient client, String prefix, Optional<String> cursor) {
         try {
             return client.async().page(prefix, cursor).join();
         } catch (CompletionException e) {

@@ -30,11 +30,17 @@ final class Verdict {
     private final List<String> unreadFiles;
     private final List<String> starting;
     private final List<String> olderStarters;
+    private final List<String> incomplete;
     private final ObjectNode json = ApiJson.object();
     private final List<String> lines = new ArrayList<>();
 
-    /** @param starting the instances that read a changed file, but have not started in time to answer */
-    Verdict(List<Report> agreed, List<String> unreadFiles, List<String> starting, List<String> olderStarters) {
+    /**
+     * @param starting the instances that read a changed file, but have not started in time to answer
+     * @param incomplete see {@link Reports#incomplete}
+     */
+    Verdict(List<Report> agreed, List<String> unreadFiles, List<String> starting, List<String> olderStarters,
+            List<String> incomplete) {
+        this.incomplete = incomplete;
         this.olderStarters = olderStarters;
         this.agreed = agreed;
         this.unreadFiles = unreadFiles;
@@ -124,7 +130,8 @@ final class Verdict {
 
     private boolean addSilent() {
         boolean older = add("olderStarter", "Left out, because they have an older starter", olderStarters);
-        return add("starting", "Still starting, or failed to start", starting) || older;
+        boolean tooMany = add("tooManyReports", Reports.INCOMPLETE, incomplete);
+        return add("starting", "Still starting, or failed to start", starting) || older || tooMany;
     }
 
     /** Returns whether there are any names. */
