@@ -31,7 +31,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyP
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
-/** The rules for the APIs, and those that span the modules. They share one class, because the import takes seconds. */
+/** The rules for the APIs and kvctl, and those that span the modules. They share one import, which takes seconds. */
 @AnalyzeClasses(
         packages = "io.canvass",
         importOptions = {ImportOption.DoNotIncludeTests.class, ArchitectureTest.WrittenByHand.class},
@@ -95,6 +95,10 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule ETCD_PACKAGES_HAVE_NO_CYCLES = slices().matching("io.canvass.kv.etcd.(*)..").should().beFreeOfCycles();
+
+    @ArchTest
+    static final ArchRule KVCTL_PACKAGES_HAVE_NO_CYCLES =
+            slices().matching("io.canvass.kv.tool(**)").should().beFreeOfCycles();
 
     @ArchTest
     static final ArchRule ETCD_HANDLERS_KNOW_NO_TRANSPORT = noClasses()

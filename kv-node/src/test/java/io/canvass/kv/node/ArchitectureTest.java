@@ -16,6 +16,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPac
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+/** The rules for the store and the node. They share one class, because the import takes seconds. */
 @AnalyzeClasses(
         packages = {"io.canvass.kv.store", "io.canvass.kv.node"},
         importOptions = {ImportOption.DoNotIncludeTests.class, ArchitectureTest.NoTestJars.class},
@@ -23,6 +24,12 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 class ArchitectureTest {
     private static final String SETTINGS = "io.canvass.kv.node.config..";
     private static final String SERVICE = "io.canvass.kv.node.service..";
+
+    /** The Raft library brings gRPC onto the class path. */
+    @ArchTest
+    static final ArchRule THE_STORE_USES_NO_NETWORK = noClasses()
+            .that().resideInAPackage("io.canvass.kv.store..")
+            .should().dependOnClassesThat().resideInAnyPackage("java.net..", "io.grpc..");
 
     @ArchTest
     static final ArchRule PACKAGES_HAVE_NO_CYCLES =
