@@ -20,7 +20,14 @@ import org.junit.jupiter.api.condition.EnabledIf;
 class FaultTableIT {
     @Test
     void aFailingNodeFailsNoRequestToTheOthers() throws IOException, InterruptedException {
-        run(System.getProperty("canvass.rows", "leader:broken-link,leader:killed,leader:congested-links"));
+        run(System.getProperty("canvass.rows", "leader:broken-link,leader:killed"));
+    }
+
+    @Test
+    @Tag("full")
+    @DisabledIfSystemProperty(named = "canvass.rows", matches = ".+")
+    void neitherDoesALeaderWithCongestedLinks() throws IOException, InterruptedException {
+        run("leader:congested-links");
     }
 
     @Test

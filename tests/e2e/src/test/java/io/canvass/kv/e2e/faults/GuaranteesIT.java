@@ -10,7 +10,6 @@ import io.canvass.kv.e2e.harness.EtcdConnection;
 import io.canvass.kv.e2e.harness.LocalCluster;
 import io.canvass.kv.e2e.harness.LocalNode;
 import io.canvass.kv.e2e.harness.Secured;
-import io.canvass.kv.e2e.harness.SharedCluster;
 import io.canvass.kv.e2e.load.MixedLoad;
 import io.canvass.proto.etcd.RangeRequest;
 import org.junit.jupiter.api.Tag;
@@ -40,13 +39,17 @@ class GuaranteesIT {
             MixedLoad.QUICK_PROGRESS).withEtcdPorts();
 
     @Test
-    void allGuaranteesHoldUnderKillsAndPauses(@TempDir Path folder) throws Exception {
+    @Tag("full")
+    void peersNeedACertificateAndAllCredentialsChangeUnderLoad(@TempDir Path folder) throws Exception {
         PeerCertificates certificates = new PeerCertificates(cluster, secured);
         certificates.requireRefusalOfStrangers();
         certificates.rotateUnderLoad(folder.resolve("token"));
         certificates.requireAlarmAtExpiry();
-        SharedCluster.empty(cluster.awaitLeader());
+        crashAllNodes();
+    }
 
+    @Test
+    void allGuaranteesHoldUnderKillsAndPauses() throws Exception {
         RestrictedToken token = new RestrictedToken(cluster);
         token.requireItsRights();
         try (MixedLoad load = new MixedLoad(cluster, Secured.application(cluster))) {
@@ -54,7 +57,8 @@ class GuaranteesIT {
             pauseAndRestartFollowers(load);
             replaceLeader(load, LocalNode::pause, LocalNode::resume);
             replaceLeader(load, LocalNode::kill, LocalNode::start);
-            crashAllNodes(load);
+            crashAllNodes();
+            load.awaitProgress();
             token.requireItsRights();
             token.revoke();
             requireAuthenticationOfEtcdClients();
@@ -89,11 +93,10 @@ class GuaranteesIT {
         requireUndisturbed(next, epoch, load);
     }
 
-    private void crashAllNodes(MixedLoad load) {
+    private void crashAllNodes() {
         cluster.nodes().parallelStream().forEach(LocalNode::kill);
         cluster.nodes().forEach(LocalNode::start);
         cluster.nodes().forEach(LocalNode::awaitReady);
-        load.awaitProgress();
     }
 
     private void requireUndisturbed(LocalNode leader, long epoch, MixedLoad load) {

@@ -9,7 +9,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 
+import io.canvass.kv.Shell;
 import io.canvass.kv.e2e.harness.Access;
 import io.canvass.kv.e2e.harness.EtcdConnection;
 import io.canvass.kv.e2e.harness.Http;
@@ -35,8 +37,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Upgrades a cluster with TLS and tokens under {@link MixedLoad}, with a rollback halfway. Rollback works because new
- * features stay off until all nodes support them. It begins with the last release, or {@code -Dcanvass.previous.jar}.
+ * Upgrades a cluster with TLS and tokens under {@link MixedLoad}. A rollback halfway works because new features stay
+ * off until all nodes support them. The cluster begins with the last release, or {@code -Dcanvass.previous.jar}.
  */
 @Tag("gate")
 @Timeout(1800)
@@ -64,7 +66,29 @@ class RollingUpgradeIT {
     }
 
     @Test
+    void aClusterUpgradesNodeByNodeUnderLoadAndServesTheReleasedKvctl(@TempDir Path folder) throws IOException {
+        upgradeUnderLoad(folder, load -> become(cluster.nodes().getLast(), Repository.application(), load));
+    }
+
+    @Test
+    @Tag("full")
     void aRollingUpgradeUnderLoadCanBeRolledBackBeforeNewFeaturesAreUsed(@TempDir Path folder) throws IOException {
+        List<String> newer = Repository.application();
+        LocalNode first = cluster.nodes().get(0);
+        LocalNode second = cluster.nodes().get(1);
+        LocalNode third = cluster.nodes().get(2);
+        upgradeUnderLoad(folder, load -> {
+            crashAsLeader(first, older, load);
+            become(second, older, load);
+
+            become(third, newer, load);
+            crashAsLeader(second, newer, load);
+            become(first, newer, load);
+        });
+    }
+
+    /** @param rest completes the upgrade. It begins when only the third node has the older release, and leads */
+    private void upgradeUnderLoad(Path folder, Consumer<MixedLoad> rest) throws IOException {
         List<String> newer = Repository.application();
         LocalNode first = cluster.nodes().get(0);
         LocalNode second = cluster.nodes().get(1);
@@ -72,7 +96,8 @@ class RollingUpgradeIT {
         Access access = Secured.application(cluster);
         JavaClientOfRelease.checkCalls(cluster.urls(), access);
         JavaClientOfRelease.checkWatches(cluster.urls(), access);
-        requirePreflightPasses(first, folder);
+        List<String> connection = kvctlOptions(first, folder);
+        requirePreflightPasses(connection);
         try (Http http = new Http(PATIENCE, access); MixedLoad load = new MixedLoad(cluster, access)) {
             String lease = succeed(() -> http.send("POST", first.url() + "/v1/leases", "{\"ttl\":\"1h\"}")).path("id").asString();
             succeed(() -> http.put(first.url() + "/v1/kv/leased?lease=" + lease, "v"));
@@ -84,12 +109,7 @@ class RollingUpgradeIT {
             // Both releases lead a mixed cluster.
             cluster.transferTo(third);
             load.awaitProgress();
-            crashAsLeader(first, older, load);
-            become(second, older, load);
-
-            become(third, newer, load);
-            crashAsLeader(second, newer, load);
-            become(first, newer, load);
+            rest.accept(load);
             awaitNewestProtocol();
             load.awaitProgress();
 
@@ -97,11 +117,13 @@ class RollingUpgradeIT {
             succeed(() -> http.post(second.url() + "/v1/leases/" + lease + "/keepalive"));
             assertThat(succeed(() -> http.get(third.url() + "/v1/kv/leased?format=json")).path("lease").asString()).isEqualTo(lease);
             requireAuthors(http, first);
+            requireReleasedKvctlWorks(connection, folder);
             load.verify();
         }
     }
 
     @Test
+    @Tag("full")
     void aNodeRollsBackAfterTheNewRocksDbHasFlushedAndCompactedBothDatabases() throws Exception {
         LocalNode node = cluster.nodes().getFirst();
         List<String> newer = new ArrayList<>(List.of("-Dkv.raft.protocol-version=" + newestProtocol(node),
@@ -146,17 +168,40 @@ class RollingUpgradeIT {
         System.out.println(node + " has rolled back, leads, and has all " + written + " keys");
     }
 
-    /** Waits, because a new cluster first records its members' versions, which counts as a membership change. */
-    private void requirePreflightPasses(LocalNode node, Path folder) throws IOException {
+    private List<String> kvctlOptions(LocalNode node, Path folder) throws IOException {
         Path ca = Files.writeString(folder.resolve("ca.crt"), secured.authority.pem());
         Path token = Files.writeString(folder.resolve("token"), node.access().token());
+        return List.of("--url=" + node.url(), "--ca=" + ca, "--token-file=" + token);
+    }
+
+    /** Waits, because a new cluster first records its members' versions, which counts as a membership change. */
+    private static void requirePreflightPasses(List<String> connection) {
+        List<String> arguments = new ArrayList<>(List.of("preflight", "--replicas=3", "--version=1.0.0"));
+        arguments.addAll(connection);
         await().atMost(PATIENCE).pollDelay(Duration.ZERO).untilAsserted(() -> {
             StringWriter output = new StringWriter();
             PrintWriter out = new PrintWriter(output, true);
-            Kvctl.run(out, out, "preflight", "--url=" + node.url(), "--ca=" + ca, "--token-file=" + token,
-                    "--replicas=3", "--version=1.0.0");
+            Kvctl.run(out, out, arguments.toArray(String[]::new));
             assertThat(output.toString()).containsPattern("OK +protocol").contains("The rollout may begin.");
         });
+    }
+
+    /** The release's kvctl contains the release's Java client. */
+    private void requireReleasedKvctlWorks(List<String> connection, Path folder) {
+        releasedKvctl(connection, folder, "put", "released", "kvctl");
+        assertThat(releasedKvctl(connection, folder, "get", "released").strip()).isEqualTo("kvctl");
+        assertThat(releasedKvctl(connection, folder, "lock", "job", "--ttl=2m", "--", "echo", "held")).contains("held");
+    }
+
+    private String releasedKvctl(List<String> connection, Path folder, String name, String... arguments) {
+        List<String> command = new ArrayList<>(List.of("env", "KVCTL_HOME=" + folder, Repository.java()));
+        command.addAll(older);
+        command.addAll(List.of("kvctl", name));
+        command.addAll(connection);
+        command.addAll(List.of(arguments));
+        Shell.Result result = Shell.run(folder, PATIENCE, command);
+        assertThat(result.exitValue()).as("%s: %s", name, result).isZero();
+        return result.out();
     }
 
     /** Both releases record the author and time of a write. */
