@@ -462,11 +462,6 @@
       <id>gate</id>
       <modules>
         <module>tests/chart</module>
-        <module>tests/embedding</module>
-        <module>tests/etcd-clients</module>
-        <module>tests/generated-client</module>
-        <module>tests/lint</module>
-        <module>tests/spring-security</module>
       </modules>
       <properties>
         <groups>gate</groups>

@@ -27,7 +27,7 @@ summarize_tests() {
     skipped_tests "$1"
 }
 
-# Prints the classes above the gate's ceiling, except those that a table under "Guarantees" in testing.md names.
+# Prints the classes above the gate's ceiling, except those in the column "In the gate" of testing.md.
 # A suite reports the time of its classes again, but no tests.
 slow_tests() {
     local promised

@@ -35,7 +35,8 @@ step() {
     RESULTS+=$(printf '%-7s %14s  %s\n%s' "$result" "$(minutes $((SECONDS - begun)))" "$*" "$skipped")$'\n'
 }
 
-# gate_step COMMAND...: a slow class fails nothing, because its time depends on the machine.
+# gate_step COMMAND...: a slow class fails nothing, because its time depends on the machine. TiersTest checks the
+# recorded times instead.
 gate_step() {
     local slow
     step "$@"
@@ -129,7 +130,12 @@ tier() { with_reports "${MAVEN[@]}" verify "$@"; }
 verify() { tier ${RAM_DISK:+"-Dunit.tmpdir=$RAM_DISK"} "$@"; }
 
 # module_tests TIER: the tests outside tests/e2e. Its clusters would compete with them for the cores.
-module_tests() { verify --fail-at-end "-P$1,all-modules,compiled" -pl '!tests/e2e'; }
+module_tests() {
+    local profiles=$1,compiled
+    # The gate's own profile adds the modules that have a test for it.
+    [ "$1" = gate ] || profiles+=,all-modules
+    verify --fail-at-end "-P$profiles" -pl '!tests/e2e'
+}
 
 # e2e_tests TIER
 e2e_tests() {

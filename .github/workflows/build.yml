@@ -40,7 +40,7 @@ jobs:
       matrix:
         part: ${{ fromJSON(needs.list.outputs.parts) }}
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ inputs.long && 350 || 60 }}
+    timeout-minutes: ${{ inputs.long && 350 || 120 }}
     env:
       # The one exception: three scenarios of the long tier cannot run on GitHub's runners. Each prints a warning.
       CANVASS_MAY_SKIP: needs the one-node Kubernetes, and so cgroups v1

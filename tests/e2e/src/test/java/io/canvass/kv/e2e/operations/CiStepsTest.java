@@ -44,7 +44,7 @@ class CiStepsTest {
     @ParameterizedTest
     @CsvSource({
         "OtherTest, 15.0, false", "OtherTest, 15.1, true", "OtherTest, 1200, true", "GuaranteesIT, 99, false",
-        "GuaranteesIT$Nested, 99, false", "ReleasedNamesTest, 99, false", "SignInIT, 99, false", "NamesTest, 99, true"
+        "GuaranteesIT$Nested, 99, false", "ReleasedNamesTest, 99, false", "SignInIT, 99, true", "NamesTest, 99, true"
     })
     void aSlowClassThatTestsNoPromiseIsNamedAndFailsNothing(String name, String seconds, boolean named)
             throws IOException {
