@@ -23,6 +23,8 @@ import static java.nio.file.StandardOpenOption.WRITE;
  */
 public final class ScratchFile extends OutputStream {
     static final int BLOCK_BYTES = 64 << 10;
+    /** Otherwise the kernel would write the whole file at once, and the log's syncs on the same disk would wait behind it. */
+    static final int SYNC_BYTES = 64 * BLOCK_BYTES;
 
     private final Path path;
     private final FileChannel file;
@@ -75,6 +77,9 @@ public final class ScratchFile extends OutputStream {
             checksums[number] = (int) lastChecksum.getValue();
             rest.position(rest.position() + written);
             size += written;
+            if (size % SYNC_BYTES == 0) {
+                file.force(false);
+            }
         }
     }
 

@@ -3,14 +3,18 @@ package io.canvass.kv.store;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Random;
 
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.canvass.kv.store.ScratchFile.BLOCK_BYTES;
+import static io.canvass.kv.store.ScratchFile.SYNC_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -36,6 +40,24 @@ class ScratchFileTest {
             assertThat(file.size()).isEqualTo(size);
         }
         assertThat(folder).isEmptyDirectory();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1001, BLOCK_BYTES, SYNC_BYTES - 1, 3 * SYNC_BYTES + 1})
+    void theFileIsSyncedInStepsWhateverTheSizeOfAWrite(int writeBytes) throws IOException {
+        Path path = folder.resolve("scratch");
+        byte[] bytes = new byte[writeBytes];
+        try (Recording syncs = new Recording(); ScratchFile file = ScratchFile.at(path)) {
+            syncs.enable("jdk.FileForce").withThreshold(Duration.ZERO);
+            syncs.start();
+            while (file.size() < 3 * SYNC_BYTES) {
+                file.write(bytes);
+            }
+            syncs.dump(folder.resolve("syncs.jfr"));
+        }
+        assertThat(RecordingFile.readAllEvents(folder.resolve("syncs.jfr")))
+                .filteredOn(event -> event.hasField("path") && path.toString().equals(event.getString("path")))
+                .hasSize(3);
     }
 
     @ParameterizedTest
