@@ -25,20 +25,25 @@ final class FleetLoad implements AutoCloseable {
     /** A cold node misses some of these TTLs, which would fill the terminal of an install with warnings. */
     private static final Logger KEY_WARNINGS = Logger.getLogger(RegisteredKey.class.getName());
 
-    private final String url;
+    private final List<String> urls;
     private final SslBundle trust;
     private final String token;
     private final List<CanvassClient> instances = new ArrayList<>();
 
-    /** Renews registrations, locks and places in queues until it is closed. */
-    FleetLoad(String url, SslBundle trust, String token) {
-        this.url = url;
+    /**
+     * Watches, and renews registrations, locks and places in queues until it is closed.
+     *
+     * @param urls the recording node first. Some instances use the last node, until it fails
+     */
+    FleetLoad(List<String> urls, SslBundle trust, String token) {
+        this.urls = urls;
         this.trust = trust;
         this.token = token;
         KEY_WARNINGS.setLevel(Level.SEVERE);
         for (int i = 0; i < INSTANCES; i++) {
-            CanvassClient client = connect();
+            CanvassClient client = i < INSTANCES / 2 ? connect(urls.getFirst()) : connect(urls.getLast(), urls.getFirst());
             instances.add(client);
+            Watch _ = client.watchWithInitial("train/holders/", (_, _) -> {});
             RegisteredKey _ = client.register("train/holders/" + i, "0", BUSY_TTL);
             if (i % 2 == 0) {
                 CompletableFuture<?> _ =
@@ -48,18 +53,24 @@ final class FleetLoad implements AutoCloseable {
     }
 
     /** A new TLS context has no session to resume, so each connection needs a full handshake. */
-    private CanvassClient connect() {
-        return CanvassClient.builder().nodes(url).token(token).sslContext(trust.createSslContext())
+    private CanvassClient connect(String... nodes) {
+        return CanvassClient.builder().nodes(nodes).token(token).sslContext(trust.createSslContext())
                 .timeout(Duration.ofMinutes(1)).build();
     }
 
     void startAndStopAnInstance() {
-        try (CanvassClient client = connect();
+        try (CanvassClient client = connect(urls.getFirst());
                 Watch _ = client.watchWithInitial("train/config/", (_, _) -> {});
                 RegisteredKey key = client.register("train/instances/" + UUID.randomUUID(), "0", TTL)) {
             client.put("train/config/app", "1");
             boolean _ = key.update("1");
         }
+    }
+
+    /** Returns when each instance has reached a node, and has had the time to renew its lease there. */
+    void awaitReconnects() throws InterruptedException {
+        instances.forEach(client -> client.get("train/config/app"));
+        Thread.sleep(BUSY_TTL);
     }
 
     @Override

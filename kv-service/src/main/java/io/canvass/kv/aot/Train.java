@@ -8,8 +8,8 @@ import java.util.List;
 
 /**
  * Creates an AOT cache for the jar that it runs from. One node of a temporary cluster records its classes and method
- * profiles under load, as follower and as leader, and through a failover. A cache works only with the same JVM, jar and
- * garbage collector, but on any processor of the same architecture.
+ * profiles under load, as follower and as leader, and through handovers and a failover. A cache works only with the same
+ * JVM, jar and garbage collector, but on any processor of the same architecture.
  */
 public final class Train {
     private static final String USAGE = """
@@ -40,16 +40,17 @@ public final class Train {
             List<String> urls = cluster.start(time.isZero() ? 2 : 3, flags);
             TrainingLoad load = new TrainingLoad(urls, cluster.trust(), cluster.adminToken());
             load.touchCommonRoutes();
-            load.touchEtcdCalls(cluster.etcdPort());
+            load.touchEtcdCalls(cluster.etcdPort(0));
             if (!time.isZero()) {
                 String token = load.createToken();
                 Duration loaded = time.minus(FAILOVER_TIME);
-                try (EtcdLoad etcd = new EtcdLoad(cluster.etcdPort(), cluster.trust(), token);
-                        FleetLoad fleet = new FleetLoad(urls.getFirst(), cluster.trust(), token)) {
+                try (EtcdLoad etcd = new EtcdLoad(List.of(cluster.etcdPort(0), cluster.etcdPort(1)), cluster.trust(), token);
+                        FleetLoad fleet = new FleetLoad(urls, cluster.trust(), token)) {
                     load.run(loaded.dividedBy(3), 1, token, etcd, fleet);
                     load.run(loaded.multipliedBy(2).dividedBy(3), 0, token, etcd, fleet);
+                    load.failOver(cluster, etcd);
+                    fleet.awaitReconnects();
                 }
-                load.failOver(cluster);
             }
             cluster.writeCache();
         }

@@ -47,8 +47,8 @@ final class TrainingCluster implements AutoCloseable {
     private final Path cache;
     private final Path folder;
     private final List<Process> nodes = new CopyOnWriteArrayList<>();
-    /** The recording node's etcd port, and then the peer ports. */
-    private final List<Integer> ports = freePorts(1 + MAX_NODES);
+    /** The etcd ports, and then the peer ports. */
+    private final List<Integer> ports = freePorts(2 * MAX_NODES);
 
     TrainingCluster(Path cache) throws IOException {
         this.cache = cache;
@@ -79,15 +79,14 @@ final class TrainingCluster implements AutoCloseable {
         }
     }
 
-    /** The recording node's etcd port. */
-    int etcdPort() {
-        return ports.getFirst();
+    int etcdPort(int node) {
+        return ports.get(node);
     }
 
     /** @return the URLs of the nodes */
     List<String> start(int count, List<String> flags) throws IOException, InterruptedException {
         String voters = IntStream.range(0, count)
-                .mapToObj(node -> nodeId(node) + "@127.0.0.1:" + ports.get(1 + node))
+                .mapToObj(node -> nodeId(node) + "@127.0.0.1:" + ports.get(MAX_NODES + node))
                 .collect(Collectors.joining(","));
         init(folder, IntStream.range(0, count).mapToObj(node -> nodeId(node) + "=127.0.0.1"));
         Path directives = Files.writeString(folder.resolve("directives.json"), START_UP_CODE);
@@ -104,9 +103,7 @@ final class TrainingCluster implements AutoCloseable {
                     "--spring.config.location=classpath:/application.yaml,file:" + home.resolve("application.yaml"),
                     "--canvass.beside-jar=", "--server.port=0", "--kv.cluster.voters=" + voters));
             command.addAll(pathsIn(home));
-            if (node == 0) {
-                command.add("--kv.etcd.port=" + etcdPort());
-            }
+            command.add("--kv.etcd.port=" + etcdPort(node));
             nodes.add(isolated(command, logFile(node)).start());
         }
         List<String> urls = new ArrayList<>();

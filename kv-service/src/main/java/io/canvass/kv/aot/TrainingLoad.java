@@ -91,9 +91,9 @@ final class TrainingLoad {
     }
 
     /**
-     * Moves the leadership to the given node and sends most of the requests to that node. Some writes have the admin token or an
-     * idempotency key. The JVM would otherwise compile the write path without these cases, and compile it again when they
-     * occur. Some requests go to the recording node's etcd port.
+     * Moves the leadership to one of the first two nodes, and sends most of the requests to that node. The other one forwards the
+     * rest. Some writes have the admin token or an idempotency key. The JVM would otherwise compile the write path without these
+     * cases, and compile it again when they occur. Some requests go to the etcd ports.
      */
     void run(Duration time, int leader, String token, EtcdLoad etcd, FleetLoad fleet)
             throws IOException, InterruptedException {
@@ -104,12 +104,12 @@ final class TrainingLoad {
             ThreadLocalRandom random = ThreadLocalRandom.current();
             while (deadline - System.nanoTime() > 0) {
                 String key = "train/" + random.nextInt(KEYS);
+                int node = random.nextInt(4) == 0 ? 1 - leader : leader;
                 if (random.nextInt(4) == 0) {
-                    etcd.readAndWrite(key, VALUE);
+                    etcd.readAndWrite(random.nextBoolean() ? 0 : node, key, VALUE);
                     continue;
                 }
-                String path = "/v1/kv/" + key;
-                String url = urls.get(random.nextInt(4) == 0 ? 0 : leader) + path;
+                String url = urls.get(node) + "/v1/kv/" + key;
                 switch (random.nextInt(16)) {
                     case 0 -> send("PUT", url, VALUE);
                     case 1 -> send("PUT", url, VALUE, Map.of("Idempotency-Key", "\"" + UUID.randomUUID() + "\""));
@@ -123,6 +123,7 @@ final class TrainingLoad {
         tasks.addAll(Collections.nCopies(STARTING_INSTANCES, () -> {
             while (deadline - System.nanoTime() > 0) {
                 fleet.startAndStopAnInstance();
+                etcd.startAndStopAnInstance();
             }
             return true;
         }));
@@ -130,22 +131,25 @@ final class TrainingLoad {
     }
 
     /**
-     * Under load, lets the recording node hand over and vote, and then kills the leader. The recording node comes
+     * Under load, lets the recording node hand over, take over and vote, and then kills the leader. The recording node comes
      * next in the order of voters, so it normally wins the election. Requests in flight fail in their own ways. If the cache
      * lacked those classes, loading them would discard compiled code in the middle of a real failover.
      */
-    void failOver(TrainingCluster cluster) throws IOException, InterruptedException {
+    void failOver(TrainingCluster cluster, EtcdLoad etcd) throws IOException, InterruptedException {
         int last = urls.size() - 1;
-        String url = urls.getFirst() + "/v1/kv/train/failover";
+        String key = "train/failover";
         AtomicBoolean recovered = new AtomicBoolean();
         List<Callable<Boolean>> tasks = new ArrayList<>();
         for (int i = 0; i < CONNECTIONS; i++) {
             int kind = i % 4;
+            int node = i / 4 % last;
+            String url = urls.get(node) + "/v1/kv/" + key;
             tasks.add(() -> {
                 while (!recovered.get()) {
                     switch (kind) {
                         case 0 -> send("GET", url, "");
                         case 1 -> send("PUT", url, VALUE, Map.of("Idempotency-Key", "\"" + UUID.randomUUID() + "\""));
+                        case 2 -> etcd.readAndWrite(node, key, VALUE);
                         default -> send("PUT", url, VALUE);
                     }
                 }
@@ -155,9 +159,12 @@ final class TrainingLoad {
         tasks.add(() -> {
             try {
                 makeLeader(last - 1);
+                makeLeader(0);
+                makeLeader(last - 1);
                 makeLeader(last);
                 Thread.sleep(LOAD_BEFORE_CRASH);
                 cluster.kill(last);
+                String url = urls.getFirst() + "/v1/kv/" + key;
                 // A read waits for the next leader.
                 send("GET", url, "");
                 send("PUT", url, VALUE);

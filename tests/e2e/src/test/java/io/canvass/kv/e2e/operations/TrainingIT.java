@@ -24,15 +24,16 @@ class TrainingIT {
     private Path folder;
 
     @Test
-    void theCacheKnowsRenewalsAndWatches() {
+    void theCacheKnowsForwardedWritesAndTheRenewalsAndWatchesOfBothPorts() {
         String jar = Repository.application().getLast();
         String cache = folder.resolve("canvass.aot").toString();
         java("-XX:TieredStopAtLevel=1", "-cp", jar, "io.canvass.kv.aot.Train", cache, "4", Repository.sharedFlags());
 
         String classes = java(Repository.sharedFlags(), "-XX:AOTCache=" + cache, "-XX:+PrintSharedArchiveAndExit",
                 "-cp", jar, "-version");
-        for (String name : List.of("replication.RenewalAttempts$Renewal", "service.streams.KeyStream")) {
-            assertThat(classes.contains("io.canvass.kv.node." + name + " ")).as("the cache has %s", name).isTrue();
+        for (String name : List.of("node.replication.RenewalAttempts$Renewal ", "node.service.streams.KeyStream ",
+                "node.replication.VersionGate$Refusal ", "etcd.lease.KeepAliveStream$Started ", "etcd.watch.WatchProtocol ")) {
+            assertThat(classes.contains("io.canvass.kv." + name)).as("the cache has %s", name).isTrue();
         }
     }
 
