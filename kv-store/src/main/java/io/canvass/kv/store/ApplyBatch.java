@@ -36,9 +36,10 @@ final class ApplyBatch implements AutoCloseable {
     /**
      * A key's pending state and value. The value is empty for a deleted key.
      *
+     * @param storedBytes the length of its record in {@code versions}
      * @param earlier what an earlier revision of this batch wrote to the key
      */
-    record PendingKey(KeyState state, ByteString value, long revision, @Nullable PendingKey earlier) {
+    record PendingKey(KeyState state, ByteString value, int storedBytes, long revision, @Nullable PendingKey earlier) {
         boolean exists() {
             return state.exists();
         }
@@ -54,6 +55,7 @@ final class ApplyBatch implements AutoCloseable {
     private final List<byte[]> changes = new ArrayList<>();
 
     private final FolderUsage folderUsage = new FolderUsage(this);
+    private final List<ChangeQueue.Change> queued = new ArrayList<>();
     private final BatchChanges feed = new BatchChanges();
     private final List<DeletedKeys.Deletion> deletions = new ArrayList<>();
     private final List<CountTable.Change> counted = new ArrayList<>();
@@ -216,7 +218,7 @@ final class ApplyBatch implements AutoCloseable {
         feed.add(after.modRevision(), KeyLayout.PUT, key, record);
         keyCount += before.exists() ? 0 : 1;
         stateHash = HashChain.put(stateHash, key, after, record, record.length - value.size());
-        keys.compute(key, (_, earlier) -> new PendingKey(after, value, after.modRevision(), earlier));
+        keys.compute(key, (_, earlier) -> new PendingKey(after, value, record.length, after.modRevision(), earlier));
     }
 
     /** @param key must exist */
@@ -240,7 +242,7 @@ final class ApplyBatch implements AutoCloseable {
         feed.add(at, KeyLayout.DELETE, key, record);
         keyCount--;
         stateHash = HashChain.delete(stateHash, key, at);
-        keys.compute(key, (_, earlier) -> new PendingKey(KeyState.ABSENT, ByteString.EMPTY, at, earlier));
+        keys.compute(key, (_, earlier) -> new PendingKey(KeyState.ABSENT, ByteString.EMPTY, record.length, at, earlier));
     }
 
     void putChanges(long at, byte[] row) throws RocksDBException {
@@ -302,6 +304,12 @@ final class ApplyBatch implements AutoCloseable {
     private void change(byte kind, byte[] key) {
         revision = revisionOfChange();
         changes.add(KeyLayout.change(kind, key));
+        queued.add(new ChangeQueue.Change(revision, new KeyLayout.Changed(kind, key), kind == KeyLayout.LOCK ? 0 : storedBytes(key)));
+    }
+
+    private int storedBytes(byte[] key) {
+        PendingKey pending = keys.get(key);
+        return pending != null ? pending.storedBytes() : database.recent().storedBytes(key, compactRevision);
     }
 
     void fold(HashChain.Event event, byte[] name, long one, long other) {
@@ -441,6 +449,11 @@ final class ApplyBatch implements AutoCloseable {
             database.deleted().beforeWrite(revisionBefore, deletions);
         }
         database.countTable().beforeWrite(stateBefore, after, counted);
+        if (migrating || wasMigrating || endsMigration) {
+            database.changeQueue().clear();
+        } else {
+            database.changeQueue().add(revisionBefore, queued);
+        }
         if (discards) {
             database.writeBetweenReclaims(writes);
         } else {

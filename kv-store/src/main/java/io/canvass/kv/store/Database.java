@@ -56,6 +56,7 @@ final class Database implements AutoCloseable {
     private final WriteOptions withoutWal = new WriteOptions().setDisableWAL(true);
     private final ReadOptions latest = new ReadOptions();
     private final RecentKeys recent = new RecentKeys(RecentKeys.MAX_BYTES);
+    private final ChangeQueue changeQueue = new ChangeQueue();
     private final ResultSummaries resultSummaries = new ResultSummaries();
     private final KnownCounts counts = new KnownCounts(KnownCounts.MAX_BYTES);
     private final CountTable countTable = new CountTable();
@@ -421,6 +422,10 @@ final class Database implements AutoCloseable {
 
     RecentKeys recent() {
         return recent;
+    }
+
+    ChangeQueue changeQueue() {
+        return changeQueue;
     }
 
     KeyState keyState(ReadOptions options, byte[] key) {

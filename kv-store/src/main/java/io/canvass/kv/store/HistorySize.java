@@ -4,9 +4,12 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 
+import io.canvass.kv.store.ChangeQueue.Change;
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.raft.core.Bytes;
 import org.rocksdb.ReadOptions;
@@ -16,10 +19,11 @@ import org.rocksdb.ReadOptions;
  * compression. Creating a key adds nothing, and deleting one adds its whole value. Thread-safe, except that calls of
  * {@link #measure} must not overlap.
  *
- * <p>The size is derived from the change feed, and nothing is stored. It is therefore the same after a restart or a
+ * <p>The size is derived from the changes, and nothing is stored. It is therefore the same after a restart or a
  * snapshot, and for data of any release.
  *
- * <p>Finding the version that a change replaced takes a seek. If a step has more than {@value #STEP_SEEKS} changes, it
+ * <p>New changes come through the {@link ChangeQueue}, with the size of what they replaced if their key was cached. For
+ * any other change, finding that version takes a seek. If a step has more than {@value #STEP_SEEKS} such changes, it
  * looks up one of each few, and the result is an estimate. While such changes create keys, it asks the index first,
  * which is many times smaller than the versions and has filters.
  *
@@ -66,11 +70,9 @@ public final class HistorySize {
     /**
      * A compaction to {@code revision} deletes these bytes, and those of all earlier parts.
      *
-     * @param row the key of a typical row among them, or its beginning
+     * @param row a seek key for a typical row among them, or its beginning
      */
     private record Part(long revision, long bytes, Bytes row) {}
-
-    private record Change(long revision, KeyLayout.Changed changed) {}
 
     public HistorySize(KvStore store) {
         this.store = store;
@@ -170,13 +172,22 @@ public final class HistorySize {
     /** @return the last revision of this step */
     private long step(Database database, ReadView view) {
         long first = Math.max(measuredRevision, view.state().compactRevision()) + 1;
+        Optional<List<Change>> queued = database.changeQueue().take(first, view.state().revision());
         try (ReadOptions options = new ReadOptions(view.options()).setFillCache(false)) {
-            List<Change> changes = changes(database, options, first, view.state().revision());
-            if (!complete && changesSinceFreed >= LOADING_CHANGES && seemsToLoad(database, options, changes)) {
+            List<Change> all = queued.orElseGet(() -> changes(database, options, first, view.state().revision()));
+            List<Part> found = new ArrayList<>();
+            List<Change> changes = new ArrayList<>();
+            for (Change change : all) {
+                if (change.replacedBytes() == RecentKeys.UNKNOWN) {
+                    changes.add(change);
+                } else {
+                    found.add(freedBy(change, change.replacedBytes()));
+                }
+            }
+            if (queued.isEmpty() && !complete && changesSinceFreed >= LOADING_CHANGES && seemsToLoad(database, options, changes)) {
                 return changes.getLast().revision();
             }
             int stride = Math.min(MAX_STRIDE, Math.ceilDiv(changes.size(), STEP_SEEKS));
-            List<Part> found = new ArrayList<>();
             boolean creating = false;
             for (int from = 0; from < changes.size(); from += stride) {
                 List<Change> group = changes.subList(from, Math.min(from + stride, changes.size()));
@@ -189,10 +200,10 @@ public final class HistorySize {
                 found.add(new Part(group.getLast().revision(), group.size() * freed.bytes(), freed.row()));
             }
             // Only now, because a step that fails is repeated.
-            found.stream().filter(part -> part.bytes() > 0).forEach(this::add);
+            found.stream().filter(part -> part.bytes() > 0).sorted(Comparator.comparingLong(Part::revision)).forEach(this::add);
             boolean freedAny = found.stream().anyMatch(part -> part.bytes() > 0);
             changesSinceFreed = freedAny ? 0 : changesSinceFreed + changes.size();
-            return changes.isEmpty() ? view.state().revision() : changes.getLast().revision();
+            return queued.isPresent() || all.isEmpty() ? view.state().revision() : all.getLast().revision();
         }
     }
 
@@ -204,7 +215,7 @@ public final class HistorySize {
             for (; rows.isValid() && changes.size() < STEP_CHANGES && keyBytes < STEP_KEY_BYTES; rows.next()) {
                 long revision = KeyLayout.number(rows.key());
                 for (KeyLayout.Changed changed : KeyLayout.changed(rows.value())) {
-                    changes.add(new Change(revision, changed));
+                    changes.add(new Change(revision, changed, RecentKeys.UNKNOWN));
                     keyBytes += changed.key().length;
                 }
             }
@@ -241,23 +252,25 @@ public final class HistorySize {
                 && database.keyState(options, change.changed().key()).createRevision() == change.revision();
     }
 
-    /** The row that the change replaced, and the change's own copy of the key. */
     private static Part freedBy(Database database, ReadOptions options, Change change) {
         byte kind = change.changed().kind();
         byte[] key = change.changed().key();
         if (kind != KeyLayout.PUT && kind != KeyLayout.DELETE) {
-            return new Part(change.revision(), key.length, Bytes.EMPTY);
+            return freedBy(change, 0);
         }
         KeySpan before = KeyLayout.versionsUpTo(key, change.revision() - 1);
         try (Cursor older = database.cursor(database.versions(), options, before)) {
             older.first();
-            if (!older.isValid()) {
-                return new Part(change.revision(), 0, Bytes.EMPTY);
-            }
-            byte[] row = older.key();
-            return new Part(change.revision(), (long) key.length + row.length + older.value(new byte[1]),
-                    Bytes.wrap(Arrays.copyOf(row, Math.min(row.length, MAX_ROW_KEY_BYTES))));
+            return older.isValid() ? freedBy(change, older.value(new byte[1])) : new Part(change.revision(), 0, Bytes.EMPTY);
         }
+    }
+
+    /** The row that the change replaced, and the change's own copy of the key. A lock's change has no row. */
+    private static Part freedBy(Change change, int recordBytes) {
+        byte[] key = change.changed().key();
+        byte[] row = recordBytes == 0 ? new byte[0] : KeyLayout.versionKey(key, change.revision() - 1);
+        return new Part(change.revision(), (long) key.length + row.length + recordBytes,
+                Bytes.wrap(Arrays.copyOf(row, Math.min(row.length, MAX_ROW_KEY_BYTES))));
     }
 
     private synchronized void add(Part part) {

@@ -35,17 +35,22 @@ final class RecentKeys {
     /** A revision that no reader has, so that none can add a record. */
     static final long SUSPENDED = -2;
 
+    /** A length that the cache cannot tell. */
+    static final int UNKNOWN = -1;
+
     private static final int FIRST_BYTES = 16 << 10;
     private static final int GROWTH = 16;
     private static final int BYTES_PER_SLOT = 64;
     private static final int SLOTS_PER_BUCKET = 4;
     private static final int NONE = -1;
 
-    // A record holds the key's length, the value's length, the revision from which the record is valid, the key state, the
-    // key and the value. If the value is left out, its length is stored as a complement, which is negative.
+    // A record holds the key's length, the value's length, the revision from which the record is valid, the length of the
+    // stored version, the key state, the key and the value. If the value is left out, its length is stored as a complement, which
+    // is negative.
     private static final int VALUE_LENGTH = 4;
     private static final int SINCE = 8;
-    private static final int STATE = 16;
+    private static final int STORED_LENGTH = 16;
+    private static final int STATE = 20;
     private static final int KEY = STATE + KeyState.BYTES;
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -68,6 +73,22 @@ final class RecentKeys {
         try {
             int at = find(key);
             return at == NONE ? null : stateAt(at);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * The length of the key's newest record in {@code versions}, or {@link #UNKNOWN}. Only the apply thread may rely on the result.
+     *
+     * @param compacted the record of a deletion up to this revision may be gone
+     */
+    int storedBytes(byte[] key, long compacted) {
+        lock.lock();
+        try {
+            int at = find(key);
+            boolean known = at != NONE && (ring.getLong(at + SINCE) > compacted || stateAt(at).exists());
+            return known ? ring.getInt(at + STORED_LENGTH) : UNKNOWN;
         } finally {
             lock.unlock();
         }
@@ -134,7 +155,7 @@ final class RecentKeys {
         lock.lock();
         try {
             revision = reached;
-            keys.forEach((key, written) -> put(key, written.state(), written.value(), false));
+            keys.forEach((key, written) -> put(key, written.state(), written.value(), written.storedBytes(), false));
         } catch (RuntimeException | Error e) {
             // The remaining keys would keep their old values, for example if the cache had no memory to grow.
             Arrays.fill(slots, 0);
@@ -176,11 +197,12 @@ final class RecentKeys {
                         key.array(),
                         new KeyState(found.createRevision(), found.modRevision(), found.version(), found.lease()),
                         UnsafeByteOperations.unsafeWrap(found.value().array()),
+                        UNKNOWN,
                         true),
-                () -> put(key.array(), KeyState.ABSENT, ByteString.EMPTY, true));
+                () -> put(key.array(), KeyState.ABSENT, ByteString.EMPTY, UNKNOWN, true));
     }
 
-    private void put(byte[] key, KeyState state, ByteString value, boolean byReader) {
+    private void put(byte[] key, KeyState state, ByteString value, int storedBytes, boolean byReader) {
         if (key.length > MAX_VALUE_BYTES) {
             return;
         }
@@ -197,6 +219,7 @@ final class RecentKeys {
                 .putInt(key.length)
                 .putInt(length)
                 .putLong(revision)
+                .putInt(storedBytes)
                 .putLong(state.createRevision())
                 .putLong(state.modRevision())
                 .putLong(state.version())

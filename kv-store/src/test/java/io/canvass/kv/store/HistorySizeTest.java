@@ -6,11 +6,13 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
+import io.canvass.proto.kv.v1.Authorship;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.MigratedKey;
 import io.canvass.proto.kv.v1.MigrationStep;
 import io.canvass.proto.kv.v1.Operation;
 import io.canvass.proto.kv.v1.Txn;
+import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +23,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
 class HistorySizeTest extends StoreTest {
@@ -79,6 +82,66 @@ class HistorySizeTest extends StoreTest {
         crashAndRestart();
 
         assertThat(measured(new HistorySize(store))).isEqualTo(before);
+    }
+
+    @Test
+    void changesOfCachedKeysAreNotReadBack() throws RocksDBException {
+        store.close();
+        store = KvStore.open(directory.resolve("unflushed"));
+        write(50, i -> put("key/" + i, 0));
+        HistorySize size = new HistorySize(store);
+        size.measure();
+        write(400, i -> i % 7 == 0 ? TestLog.delete("key/" + i % 50) : put("key/" + i % 50, i));
+        try (RocksDB counters = RocksDB.open(directory.resolve("counters").toString())) {
+            counters.setPerfLevel(PerfLevel.ENABLE_COUNT);
+            PerfContext counts = counters.getPerfContext();
+            counts.reset();
+
+            size.measure();
+
+            assertThat(counts.getSeekOnMemtableCount()).isZero();
+        }
+        assertThat(size.bytes()).isPositive().isEqualTo(measured(new HistorySize(store)));
+    }
+
+    /** After the restart, each key is missed once, or was cached by a reader. The steps are too small for estimates. */
+    @Test
+    void countedAndMissedChangesAddUpToWhatAStartFinds() {
+        Random random = new Random(1);
+        write(100, i -> put("key/" + i, i));
+        store.flush();
+        crashAndRestart();
+        HistorySize size = new HistorySize(store);
+        size.measure();
+        for (int step = 0; step < 20; step++) {
+            store.get(Bytes.ofUtf8("key/" + random.nextInt(100)));
+            write(1 + random.nextInt(30), _ -> {
+                String key = "key/" + random.nextInt(random.nextBoolean() ? 10 : 130);
+                Command change = random.nextInt(4) == 0 ? TestLog.delete(key) : put(key, random.nextInt(LARGE));
+                return change.toBuilder().setAuthorship(Authorship.newBuilder().setAuthor("a".repeat(random.nextInt(20)))).build();
+            });
+            size.measure();
+        }
+        HistorySize started = new HistorySize(store);
+
+        assertThat(size.bytes()).isEqualTo(measured(started));
+        assertThat(size.revisionThatKeeps(size.bytes() / 2)).isCloseTo(started.revisionThatKeeps(size.bytes() / 2), within(5L));
+    }
+
+    @Test
+    void changesThatOverflowTheQueueAreReadBack() {
+        String key = "k".repeat(1000);
+        int changes = 2 * ChangeQueue.MAX_BYTES / key.length();
+        HistorySize size = new HistorySize(store);
+        apply(put(key, 0));
+        size.measure();
+        apply(put(key, 0));
+        long each = measured(size);
+
+        write(changes, _ -> put(key, 0));
+        assertThat(measured(size)).isEqualTo((changes + 1) * each);
+        apply(put(key, 0));
+        assertThat(measured(size)).isEqualTo((changes + 2) * each);
     }
 
     /** Both periods divide the number of changes for which one is looked up. */

@@ -69,7 +69,7 @@ class RecentKeysTest {
             Bytes written = randomKey(random);
             if (random.nextInt(5) == 0) {
                 model.remove(written);
-                cache.applied(Map.of(written.array(), new ApplyBatch.PendingKey(KeyState.ABSENT, ByteString.EMPTY, revision, null)), revision);
+                cache.applied(Map.of(written.array(), new ApplyBatch.PendingKey(KeyState.ABSENT, ByteString.EMPTY, 1, revision, null)), revision);
             } else {
                 byte[] value = new byte[random.nextInt(random.nextInt(50) == 0 ? 2 * RecentKeys.MAX_VALUE_BYTES : 20)];
                 random.nextBytes(value);
@@ -133,7 +133,7 @@ class RecentKeysTest {
     }
 
     private StoredValue write(Bytes key, byte[] value, long revision) {
-        cache.applied(Map.of(key.array(), new ApplyBatch.PendingKey(new KeyState(1, revision, 2, 3), ByteString.copyFrom(value), revision, null)), revision);
+        cache.applied(Map.of(key.array(), new ApplyBatch.PendingKey(new KeyState(1, revision, 2, 3), ByteString.copyFrom(value), value.length, revision, null)), revision);
         return new StoredValue(key, Bytes.wrap(value), 1, revision, 2, 3);
     }
 }
