@@ -24,6 +24,9 @@ final class Progress {
         SNAPSHOT
     }
 
+    /** A round trip is remembered for one to two periods of this many election timeouts. */
+    private static final int TRIP_PERIOD_TIMEOUTS = 2;
+
     private record Inflight(long lastIndex, int bytes, long sentAtNanos) {}
 
     private Configuration.Member member;
@@ -75,6 +78,12 @@ final class Progress {
     private long readAcknowledged;
     /** Until this time, the peer gets a new commit index without the commit delay. */
     private long promptUntilNanos;
+
+    private long tripPeriod;
+    /** The shortest round trips of {@link #tripPeriod}, and of the period before it. */
+    private long tripNanos = Outcome.NEVER;
+
+    private long earlierTripNanos = Outcome.NEVER;
 
     Progress(Configuration.Member member, boolean voter, long next, long session, long now) {
         this.member = member;
@@ -317,6 +326,22 @@ final class Progress {
         silentSinceNanos = lastHeardNanos;
         contactNanos = Math.max(contactNanos, sentAtNanos);
         readAcknowledged = Math.max(readAcknowledged, readSequence);
+    }
+
+    /** Records how long an answer took. */
+    void timed(long sentAtNanos, long now, long timeoutNanos) {
+        long period = now / timeoutNanos / TRIP_PERIOD_TIMEOUTS;
+        if (period != tripPeriod) {
+            tripPeriod = period;
+            earlierTripNanos = tripNanos;
+            tripNanos = Outcome.NEVER;
+        }
+        tripNanos = Math.min(tripNanos, now - sentAtNanos);
+    }
+
+    /** The shortest recent round trip, which includes no sync and little waiting for a processor. */
+    long roundTripNanos() {
+        return Math.min(tripNanos, earlierTripNanos);
     }
 
     /**

@@ -13,8 +13,8 @@ import io.canvass.raft.core.ReplicaKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks local proposals until they are appended, and local reads until they have a read index. Requests from one pass
- * over the inbox are batched into one input. Used on the core thread.
+ * Tracks local proposals until they are appended, and local reads until they have a read index. Requests that wait
+ * together are batched into one input. Used on the core thread.
  */
 final class ClientRequests {
     /** @param sinceNanos when the read's batch was passed to the core */
@@ -30,6 +30,7 @@ final class ClientRequests {
     private final Map<Long, OpenRead> reads = new HashMap<>();
     private volatile int openReads;
     private long lastConfirmedNanos = -1;
+    private long proposalBytes;
     private long lastAppended;
     private int appended;
     private long lastRequestId;
@@ -45,6 +46,12 @@ final class ClientRequests {
 
     void add(Event.Proposed proposed) {
         proposals.add(proposed);
+        proposalBytes += proposed.command().size() + Entry.OVERHEAD_BYTES;
+    }
+
+    /** The size of the proposals that wait for {@link #takeProposals}; 0 if none does. */
+    long proposalBytes() {
+        return proposalBytes;
     }
 
     void add(Event.ReadAsked read) {
@@ -62,6 +69,7 @@ final class ClientRequests {
      * @param epoch the core's epoch; the batch must be its next input
      */
     Input.@Nullable Propose takeProposals(LongSupplier now, long epoch) {
+        proposalBytes = 0;
         proposals.removeIf(proposed -> refuseIfForOtherEpoch(proposed, epoch));
         if (proposals.isEmpty()) {
             return null;

@@ -232,6 +232,23 @@ class LeadershipTransferTest {
     }
 
     @Test
+    void noProposalIsHeldDuringATransfer() {
+        CoreFixture replica = leader();
+        for (long index = 5; index <= 7; index++) {
+            long sentAt = replica.now();
+            replica.propose(index, "x");
+            replica.at(sentAt + 10).persisted();
+            replica.response(N2, follows(1, sentAt, index));
+        }
+        replica.propose(8, "x");
+        assertThat(replica.core.holdProposalsUntil(1)).isEqualTo(replica.now() + HEARTBEAT);
+
+        replica.handOver(9, N2, PATIENCE);
+
+        assertThat(replica.core.holdProposalsUntil(1)).isZero();
+    }
+
+    @Test
     void readsAreServedDuringATransfer() {
         CoreFixture replica = leader();
         replica.handOver(9, N2, PATIENCE);

@@ -41,7 +41,7 @@ enum Merge {
     READ_ID,
     /** A write token, relative to the last durable token. */
     TOKEN,
-    /** A counter whose value does not affect behaviour. */
+    /** A counter or measurement whose value does not affect the outcome of a step. */
     ZERO,
     /** Left over from the step before, and emptied when the next one begins. */
     SCRATCH;
@@ -91,6 +91,13 @@ enum Merge {
         table.put("LogSender.commitNoticeNanos", FAR);
         table.put("LogSender.promptNoticeNanos", DUE_OR_NEVER);
         table.put("Progress.promptUntilNanos", DUE);
+        table.put("Progress.tripPeriod", ZERO);
+        table.put("Progress.tripNanos", ZERO);
+        table.put("Progress.earlierTripNanos", ZERO);
+        table.put("ProposalGate.timedIndex", ZERO);
+        table.put("ProposalGate.appendedNanos", ZERO);
+        table.put("ProposalGate.syncedNanos", ZERO);
+        table.put("ProposalGate.score", ZERO);
         table.put("Progress.session", SESSION);
         table.put("Progress.matchedNanos", PAST);
         table.put("Progress.contactNanos", PAST);

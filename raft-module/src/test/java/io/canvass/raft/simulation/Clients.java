@@ -92,6 +92,8 @@ final class Clients {
     // ---- requests
 
     void propose(SimulatedReplica replica, int count) {
+        boolean heldBefore = holdsProposals(replica);
+        int entries = heldBefore ? replica.memory().size() : 0;
         List<Runnable> proposals = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             long id = open(replica, "a write");
@@ -102,6 +104,13 @@ final class Clients {
             });
         }
         replica.ask(node -> proposals.forEach(Runnable::run));
+        if (replica.isRunning() && heldBefore && replica.memory().size() == entries) {
+            simulation.tally().count(Tally.Count.PROPOSAL_HELD);
+        }
+    }
+
+    private static boolean holdsProposals(SimulatedReplica replica) {
+        return replica.isRunning() && replica.core().holdProposalsUntil(0) > replica.clock();
     }
 
     /** Proposes a command that the leader generated itself. */
@@ -244,10 +253,14 @@ final class Clients {
         return acknowledged >= index;
     }
 
-    /** Writes through this leader and returns the new entry, if the leader accepted it. */
+    /** Writes through this leader and returns the new entry, if the leader accepted it. Time passes while the leader holds it. */
     @Nullable Entry writeThrough(SimulatedReplica leader) {
         int before = leader.memory().size();
+        boolean held = holdsProposals(leader);
+        long id = lastRequest + 1;
         propose(leader, 1);
-        return leader.memory().size() > before ? leader.memory().getLast() : null;
+        simulation.runUntil(
+                () -> !held || !open.containsKey(id) || !leader.leads() || leader.memory().size() > before, RunOptions.TIMEOUT_NANOS);
+        return leader.leads() && leader.memory().size() > before ? leader.memory().getLast() : null;
     }
 }

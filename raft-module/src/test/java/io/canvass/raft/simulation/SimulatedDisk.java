@@ -20,6 +20,7 @@ final class SimulatedDisk extends DiskModel {
     private long slowestSyncNanos;
     private long slowestReadNanos;
     private final List<Effect.Persist> syncing = new ArrayList<>();
+    private long syncs;
     private long stalledUntil;
     private boolean failing;
     private boolean failed;
@@ -57,6 +58,11 @@ final class SimulatedDisk extends DiskModel {
     /** Starts syncing a batch. Its outcome is undecided until {@link #finish}. */
     void begin(List<Effect.Persist> batch) {
         syncing.addAll(batch);
+        syncs++;
+    }
+
+    long syncs() {
+        return syncs;
     }
 
     long drawSyncNanos() {

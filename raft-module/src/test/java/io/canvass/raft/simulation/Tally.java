@@ -34,6 +34,7 @@ final class Tally implements Observer {
         ANNOUNCED_READ_INDEX,
         READ_AT_A_REPLACED_LEADER,
         OVERLOADED,
+        PROPOSAL_HELD,
         LEADER_TOLD_BY_OTHERS,
         CONTACT_WITH_A_GAP,
         STALE_GRANT_AFTER_CONTACT,
