@@ -38,7 +38,7 @@ final class DeferredTls extends SSLContextSpi {
         return new SSLContext(new DeferredTls(() -> actual, addresses::nameOf), actual.getProvider(), actual.getProtocol()) {};
     }
 
-    /** For a client without an HTTPS URL. The JDK's HTTP client loads it unless it also gets TLS parameters. */
+    /** The JVM's default, for a client that may need none. The JDK's HTTP client loads it unless it also gets TLS parameters. */
     static SSLContext unused() {
         return new SSLContext(new DeferredTls(DeferredTls::jvmDefault, (host, port) -> host), null, "TLS") {};
     }

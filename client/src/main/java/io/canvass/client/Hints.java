@@ -6,6 +6,7 @@ import java.net.URI;
 import java.net.http.HttpConnectTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
 import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
 
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
@@ -25,6 +26,9 @@ final class Hints {
         if (failure != null && failure.getCause() instanceof CanvassException refusal && Tokens.isCauseOf(refusal)) {
             return node + ": " + refusal.getMessage();
         }
+        if (hasCause(failure, CertificateExpiredException.class)) {
+            return node + ": its certificate has expired. Renew it, and replace the node's files.";
+        }
         String hint = hasCause(failure, SSLException.class) ? TLS : NODES;
         return node + ": " + reason(failure) + "." + (ForeignResponseException.showsTooLarge(failure) ? "" : hint);
     }
@@ -38,6 +42,9 @@ final class Hints {
         }
         if (failure instanceof ConnectException && failure.getMessage() == null) {
             return "could not connect";
+        }
+        if (failure instanceof HttpConnectTimeoutException) {
+            return "the connection timed out";
         }
         // The JDK quotes the bytes that it received, which may be binary.
         return failure instanceof ProtocolException

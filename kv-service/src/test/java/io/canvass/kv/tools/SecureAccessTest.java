@@ -91,14 +91,14 @@ class SecureAccessTest {
         int exit = status("--ca", file("other", new TestAuthority("others").pem()), "--token-file", file("token", monitor));
         assertThat(exit).isEqualTo(ExitStatus.UNAVAILABLE);
         assertThat(err.toString())
-                .contains("No secure connection to https://localhost:", "Nothing was done.", "CA with --ca");
+                .contains("No response from https://localhost:", "Nothing was done.", "--ca, --cert and --key");
         assertSecretsAreNotPrinted();
     }
 
     @Test
     void theDefaultTrustStoreRejectsAPrivateCa() {
         assertThat(status()).isEqualTo(ExitStatus.UNAVAILABLE);
-        assertThat(err.toString()).contains("No secure connection to", "CA with --ca");
+        assertThat(err.toString()).contains("No response from", "--ca, --cert and --key");
     }
 
     @Test

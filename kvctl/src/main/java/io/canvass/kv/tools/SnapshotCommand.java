@@ -5,7 +5,6 @@ import java.io.InputStream;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -75,12 +74,11 @@ final class SnapshotCommand {
 
         @Override
         public Integer call() throws Exception {
-            Duration timeout = NodeOptions.timeout(timeoutSeconds);
-            try (ClusterClient node = nodes.client(timeout)) {
+            try (ClusterClient node = nodes.client(NodeOptions.timeout(timeoutSeconds))) {
                 boolean piped = file.toString().equals("-");
                 SnapshotDownload.Saved saved;
                 try (ProgressLine progress = ProgressLine.of(spec, 1)) {
-                    SnapshotDownload download = new SnapshotDownload(node, consistency, timeout, progress);
+                    SnapshotDownload download = new SnapshotDownload(node, consistency, progress);
                     saved = Offline.call(() -> piped ? download.to(pipe()) : download.to(file));
                 }
                 PrintWriter report = piped ? Objects.requireNonNull(spec).commandLine().getErr() : Output.of(spec);

@@ -1,22 +1,20 @@
 package io.canvass.kv.tools;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
-import java.net.http.HttpResponse;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
+import io.canvass.client.CanvassException;
+import io.canvass.client.InternalCalls.Body;
+import io.canvass.client.InternalCalls.Message;
+import io.canvass.client.InternalCalls.Response;
 import io.canvass.kv.node.maintenance.backup.SnapshotDigest;
 import io.canvass.kv.node.support.files.PrivateFiles;
 import io.canvass.kv.node.support.files.TextFile;
@@ -35,14 +33,12 @@ final class SnapshotDownload {
 
     private final ClusterClient node;
     private final String consistency;
-    private final Duration timeout;
     private final Progress progress;
 
-    /** @param timeout the limit for the whole download */
-    SnapshotDownload(ClusterClient node, String consistency, Duration timeout, Progress progress) {
+    /** @param node its timeout limits the whole download */
+    SnapshotDownload(ClusterClient node, String consistency, Progress progress) {
         this.node = node;
         this.consistency = consistency;
-        this.timeout = timeout;
         this.progress = progress;
     }
 
@@ -94,44 +90,27 @@ final class SnapshotDownload {
 
     /** @param outcome a sentence about what a failure leaves */
     private Saved download(Sink sink, String outcome) throws InterruptedException {
-        CompletableFuture<Boolean> late = new CompletableFuture<Boolean>().completeOnTimeout(true, timeout.toMillis(), TimeUnit.MILLISECONDS);
         try {
             // For a digest in the headers, the node would be silent until it has read the whole state.
-            HttpResponse<InputStream> response = node.exchange(
-                    node.request("/v1/snapshot?consistency=" + consistency).header("Want-Repr-Digest", "sha-256=0"),
-                    HttpResponse.BodyHandlers.ofInputStream());
-            try (InputStream body = response.body()) {
-                // The request's timeout ends with the headers. Only closing the body ends a read from a silent node.
-                var _ = late.thenRun(() -> close(body));
-                if (response.statusCode() != 200) {
-                    throw refusal(response.statusCode(), body);
+            Response<Body> response = node.stream(Message.get("/v1/snapshot?consistency=" + consistency).header("Want-Repr-Digest", "sha-256=0"));
+            try (Body body = response.body()) {
+                if (response.status() != 200) {
+                    throw refusal(response.status(), body);
                 }
                 return receive(response, sink, outcome);
             }
-        } catch (IOException e) {
+        } catch (IOException | CanvassException e) {
             throw new ToolException(ExitStatus.UNAVAILABLE, "Cannot download a snapshot from " + node.url() + " ("
-                    + (late.isDone() ? "it took longer than " + timeout.toSeconds() + " s" : e) + "). " + outcome
-                    + " Try another node, or try again later.");
-        } finally {
-            late.cancel(false);
+                    + (e instanceof CanvassException ? e.getCause() : e) + "). " + outcome + " Try another node, or try again later.");
         }
     }
 
-    private static void close(InputStream body) {
-        try {
-            body.close();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private Saved receive(HttpResponse<InputStream> response, Sink sink, String outcome) throws IOException {
+    private Saved receive(Response<Body> response, Sink sink, String outcome) throws IOException {
         long totalBytes = response.headers().firstValueAsLong("Content-Length").orElse(0);
         SnapshotDigest digest = new SnapshotDigest();
-        InputStream body = response.body();
         byte[] chunk = new byte[CHUNK_BYTES];
         long bytes = 0;
-        for (int read; (read = body.readNBytes(chunk, 0, chunk.length)) > 0; ) {
+        for (int read; (read = response.body().read(chunk, 0, chunk.length)) > 0; ) {
             digest.update(chunk, read);
             sink.write(read == chunk.length ? chunk : Arrays.copyOf(chunk, read));
             bytes += read;
@@ -142,12 +121,13 @@ final class SnapshotDownload {
         return new Saved(header(response, "Kv-Revision"), bytes, hex(found), header(response, "Kv-Served-By"));
     }
 
-    private static ToolException refusal(int status, InputStream body) throws IOException {
-        String why = ClusterClient.failure(ClusterClient.Answer.of(status, body.readNBytes(MAX_PROBLEM_BYTES))).getMessage();
+    private static ToolException refusal(int status, Body body) throws IOException {
+        byte[] problem = new byte[MAX_PROBLEM_BYTES];
+        String why = ClusterClient.failure(ClusterClient.Answer.of(status, Arrays.copyOf(problem, body.read(problem, 0, problem.length)))).getMessage();
         return new ToolException(status >= 500 ? ExitStatus.UNAVAILABLE : ExitStatus.REFUSED, "The node answered with status " + status + ": " + why);
     }
 
-    private static String header(HttpResponse<?> response, String name) {
+    private static String header(Response<?> response, String name) {
         return response.headers().firstValue(name).orElse("none");
     }
 

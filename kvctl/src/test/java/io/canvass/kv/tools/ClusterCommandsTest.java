@@ -166,7 +166,7 @@ class ClusterCommandsTest {
         assertThat(run("status")).isEqualTo(ExitStatus.UNAVAILABLE);
         node.close();
         assertThat(run("member", "remove", "kv-4")).isEqualTo(ExitStatus.UNAVAILABLE);
-        assertThat(err.toString()).contains("No node answers at " + node.url());
+        assertThat(err.toString()).contains("No response from " + node.url() + ": could not connect. Nothing was done.");
     }
 
     @Test

@@ -1,10 +1,10 @@
 package io.canvass.kv.tools.auth;
 
-import java.net.http.HttpRequest;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
+import io.canvass.client.InternalCalls.Message;
 import io.canvass.kv.node.security.Secrets;
 import io.canvass.kv.node.security.Tokens;
 import io.canvass.kv.store.model.AuthValidity;
@@ -48,9 +48,7 @@ final class AuthApi {
             return path(root, name);
         }
         if (name.strip().matches("[!-~]+")) {
-            HttpRequest.Builder check =
-                    client.request("/v1/auth/check").setHeader("Authorization", "Bearer " + name.strip());
-            JsonNode caller = client.send(check, ExitStatus.UNAVAILABLE).json();
+            JsonNode caller = client.send(Message.get("/v1/auth/check").header("Authorization", "Bearer " + name.strip())).json();
             if (caller.path("accepted").asBoolean(false) && caller.path("authentication").asBoolean(false)) {
                 String principal = caller.path("principal").asString("");
                 throw secretGiven(Optional.of(principal).filter(text -> text.startsWith(TOKEN))

@@ -2,6 +2,7 @@ package io.canvass.kv.tools.cli;
 
 import java.io.PrintWriter;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 
 import io.canvass.client.CanvassClient;
@@ -53,7 +54,12 @@ public sealed class ClusterOptions {
 
     /** For commands that read pages or write parts. */
     public Session session() {
-        return new Session(nodes.urls(), nodes.access(), NodeOptions.timeout(timeoutSeconds));
+        List<URI> urls = nodes.urls();
+        Credentials access = nodes.access();
+        Duration timeout = NodeOptions.timeout(timeoutSeconds);
+        Retries retries = new Retries(urls.size(), timeout, _ -> {});
+        URI first = NodeUrls.choose(urls, access, timeout);
+        return new Session(urls, first, new ClusterClient(first, urls.size() == 1 ? timeout : retries.attemptTimeout(), access), retries);
     }
 
     /** The Java client, which the commands for keys need for its retries, watches and locks. */

@@ -10,16 +10,11 @@ import io.canvass.client.TokenSource;
  * The TLS context and token for connecting to nodes. Thread-safe.
  *
  * @param tls empty for the JVM's default, which trusts public CAs and sends no client certificate
- * @param tokens gives the current API token, or an empty text
+ * @param tokens gives the current API token, or an empty text; may block while a login is renewed
  */
 public record Credentials(Optional<SSLContext> tls, TokenSource tokens) {
     public Credentials(Optional<SSLContext> tls, Optional<String> token) {
         this(tls, () -> token.orElse(""));
-    }
-
-    /** May block while a login is renewed. */
-    public Optional<String> token() {
-        return Optional.of(tokens.get()).filter(token -> !token.isEmpty());
     }
 
     /** Omits the token. */

@@ -6,6 +6,7 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -94,13 +95,12 @@ public final class NodeUrls {
      * @throws ToolException if the name cannot be resolved, or cannot be checked against a certificate
      */
     static URI forClient(URI url) {
-        String authority = url.getRawAuthority();
-        if (url.getHost() != null || authority == null) {
+        if (url.getHost() != null) {
             return url;
         }
-        Matcher named = UNUSUAL.matcher(authority);
+        Matcher named = UNUSUAL.matcher(Objects.requireNonNullElse(url.getRawAuthority(), ""));
         if (!named.matches()) {
-            return url;
+            throw invalid(url.toString());
         }
         if ("https".equals(url.getScheme())) {
             throw new ToolException(ExitStatus.USAGE, "The host in " + url + " cannot be checked against a"
@@ -111,7 +111,7 @@ public final class NodeUrls {
             String address = InetAddress.getByName(named.group("host")).getHostAddress();
             String host = address.indexOf(':') >= 0 ? "[" + address + "]" : address;
             String port = named.group("port") == null ? "" : named.group("port");
-            return URI.create(url.toString().replaceFirst(Pattern.quote(authority), Matcher.quoteReplacement(host + port)));
+            return URI.create(url.toString().replaceFirst(Pattern.quote(named.group()), Matcher.quoteReplacement(host + port)));
         } catch (UnknownHostException e) {
             throw new ToolException(ExitStatus.UNAVAILABLE, "The host in " + url + " cannot be resolved. Nothing was done.");
         }

@@ -1,16 +1,14 @@
 package io.canvass.kv.tools.cli;
 
 import java.net.URI;
-import java.net.http.HttpRequest;
-import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
+import io.canvass.client.InternalCalls.Message;
 import tools.jackson.databind.JsonNode;
 
 /** Sends a series of requests that are safe to repeat. It continues on another node if one fails. Not thread-safe. */
@@ -28,11 +26,12 @@ public final class Session implements AutoCloseable {
     private String clusterId = "";
     private boolean uncertain;
 
-    Session(List<URI> urls, Credentials access, Duration timeout) {
+    /** @param client is closed with this session */
+    public Session(List<URI> urls, URI first, ClusterClient client, Retries retries) {
         this.urls = urls;
-        retries = new Retries(urls.size(), timeout, _ -> {});
-        current = urls.indexOf(NodeUrls.choose(urls, access, timeout));
-        client = new ClusterClient(urls.get(current), urls.size() == 1 ? timeout : retries.attemptTimeout(), access);
+        this.current = urls.indexOf(first);
+        this.client = client;
+        this.retries = retries;
     }
 
     /** @throws ToolException if the request is refused, or no node answers it in time */
@@ -40,7 +39,8 @@ public final class Session implements AutoCloseable {
         return repeat(request).object();
     }
 
-    private ClusterClient.Answer repeat(Function<ClusterClient, ClusterClient.Answer> request) {
+    /** @param request asks for another attempt as in {@link Retries#call} */
+    public <T> T repeat(Function<ClusterClient, T> request) {
         return retries.call(() -> {
             try {
                 return request.apply(node());
@@ -58,18 +58,12 @@ public final class Session implements AutoCloseable {
      *
      * @param verdict finds a failure inside a response, or else returns the response
      */
-    public ClusterClient.Answer send(String path, Consumer<HttpRequest.Builder> content, UnaryOperator<ClusterClient.Answer> verdict) {
+    public ClusterClient.Answer send(Message message, UnaryOperator<ClusterClient.Answer> verdict) {
         return repeat(node -> {
-            HttpRequest.Builder request = node.request(path);
-            content.accept(request);
-            if (!clusterId.isEmpty()) {
-                request.header(ClusterClient.CLUSTER_ID, clusterId);
-            }
-            int lost = request.build().method().equals("GET") ? ExitStatus.UNAVAILABLE : ExitStatus.UNKNOWN;
-            ClusterClient.Answer answer = verdict.apply(node.send(request, lost));
+            ClusterClient.Answer answer = verdict.apply(node.send(clusterId.isEmpty() ? message : message.header(ClusterClient.CLUSTER_ID, clusterId)));
             if (TEMPORARY.contains(answer.status())) {
                 boolean notApplied = answer.json().path("outcome").asString("").equals("not-applied");
-                throw new ToolException(notApplied ? ExitStatus.UNAVAILABLE : lost, String.valueOf(ClusterClient.failure(answer).getMessage()));
+                throw new ToolException(notApplied ? ExitStatus.UNAVAILABLE : ClusterClient.lost(message), String.valueOf(ClusterClient.failure(answer).getMessage()));
             }
             clusterId = clusterId.isEmpty() ? answer.clusterId() : clusterId;
             return answer;

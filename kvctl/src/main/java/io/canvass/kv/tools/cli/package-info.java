@@ -3,7 +3,7 @@
  *
  * <p>Read {@code NodeOptions} and {@code ClusterOptions} for the options, {@code ClusterClient} for a request, and
  * {@code ToolException} and {@code ExitStatus} for a failure. {@code Output} writes UTF-8 in any locale.
- * {@code Connection} combines options and contexts. {@code Session} reads pages, and {@code Listing} prints them.
+ * {@code Connection} combines options and contexts. {@code Session} repeats requests and reads pages, and {@code Listing} prints them.
  */
 @NullMarked
 package io.canvass.kv.tools.cli;

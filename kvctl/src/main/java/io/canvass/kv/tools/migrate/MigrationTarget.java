@@ -1,26 +1,27 @@
 package io.canvass.kv.tools.migrate;
 
-import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.UnaryOperator;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import io.canvass.client.CanvassException;
+import io.canvass.client.InternalCalls.Message;
+import io.canvass.client.InternalCalls.Response;
+import io.canvass.kv.tools.cli.ClientFailures;
 import io.canvass.kv.tools.cli.ClusterClient;
 import io.canvass.kv.tools.cli.Credentials;
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.tools.cli.Retries;
+import io.canvass.kv.tools.cli.Session;
 import io.canvass.kv.tools.cli.ToolException;
 import io.canvass.proto.kv.v1.AuthCopied;
 import io.canvass.proto.kv.v1.AuthEdit;
@@ -40,11 +41,9 @@ final class MigrationTarget implements AutoCloseable {
     /** More than the fields of a step, apart from its items. */
     private static final int STEP_OVERHEAD_BYTES = 64;
 
-    private final List<URI> nodes;
     private final Retries retries;
-    private final ClusterClient client;
+    private final Session nodes;
     private final long session = new SecureRandom().nextLong() | 1;
-    private int current;
     private long sequence;
     private MigrationPage limits = MigrationPage.getDefaultInstance();
     private MigrationState state = MigrationState.getDefaultInstance();
@@ -54,10 +53,9 @@ final class MigrationTarget implements AutoCloseable {
         private static final long serialVersionUID = 1L;
     }
 
-    MigrationTarget(List<URI> nodes, Credentials access, Retries retries) {
-        this.nodes = nodes;
+    MigrationTarget(List<URI> urls, Credentials access, Retries retries) {
         this.retries = retries;
-        client = new ClusterClient(nodes.getFirst(), retries.attemptTimeout(), access);
+        nodes = new Session(urls, urls.getFirst(), new ClusterClient(urls.getFirst(), retries.attemptTimeout(), access), retries);
     }
 
     void neverGiveUp() {
@@ -86,7 +84,7 @@ final class MigrationTarget implements AutoCloseable {
     List<MigratedKey> keysAfter(ByteString key) {
         MigrationPage page = key.size() <= MAX_KEY_BYTES_IN_URL
                 ? read("?list=keys" + after(key.toByteArray()))
-                : read("/keys", request -> request.POST(HttpRequest.BodyPublishers.ofByteArray(key.toByteArray())));
+                : read(new Message("POST", PATH + "/keys").body("application/octet-stream", key.toByteArray()));
         return page.getKeyList();
     }
 
@@ -100,11 +98,11 @@ final class MigrationTarget implements AutoCloseable {
     }
 
     private MigrationPage read(String query) {
-        return read(query, HttpRequest.Builder::GET);
+        return read(Message.get(PATH + query));
     }
 
-    private MigrationPage read(String suffix, UnaryOperator<HttpRequest.Builder> method) {
-        MigrationPage page = call(PATH + suffix, method, MigrationPage.parser(), ExitStatus.UNAVAILABLE);
+    private MigrationPage read(Message message) {
+        MigrationPage page = call(message, MigrationPage.parser(), ExitStatus.UNAVAILABLE);
         limits = page.toBuilder().clearKey().clearLease().build();
         state = page.getState();
         if (sequence > 0 && state.getSession() != session) {
@@ -117,11 +115,7 @@ final class MigrationTarget implements AutoCloseable {
     void apply(MigrationStep.Builder step) {
         byte[] body = step.setSession(session).setSequence(sequence + 1).build().toByteArray();
         try {
-            state = call(
-                    PATH + "/" + step.getKindCase().name().toLowerCase(Locale.ROOT),
-                    request -> request.POST(HttpRequest.BodyPublishers.ofByteArray(body)).header("Content-Type", PROTOBUF),
-                    MigrationState.parser(),
-                    ExitStatus.UNKNOWN);
+            state = call(post(step.getKindCase().name().toLowerCase(Locale.ROOT), body), MigrationState.parser(), ExitStatus.UNKNOWN);
         } catch (ToolException e) {
             if (e.exitStatus() == ExitStatus.REFUSED && sequence > 0 && !Thread.currentThread().isInterrupted()) {
                 refresh();
@@ -136,11 +130,11 @@ final class MigrationTarget implements AutoCloseable {
         if (edit.getSerializedSize() > stepBytes()) {
             return AuthCopied.newBuilder().setObstacle("It is too large.").build();
         }
-        return call(
-                PATH + "/" + step,
-                request -> request.POST(HttpRequest.BodyPublishers.ofByteArray(edit.toByteArray())).header("Content-Type", PROTOBUF),
-                AuthCopied.parser(),
-                ExitStatus.UNKNOWN);
+        return call(post(step, edit.toByteArray()), AuthCopied.parser(), ExitStatus.UNKNOWN);
+    }
+
+    private static Message post(String step, byte[] body) {
+        return new Message("POST", PATH + "/" + step).body(PROTOBUF, body);
     }
 
     int stepBytes() {
@@ -190,28 +184,23 @@ final class MigrationTarget implements AutoCloseable {
     }
 
     /** @param lost the exit status if the request may have arrived but got no response */
-    private <T> T call(String path, UnaryOperator<HttpRequest.Builder> method, Parser<T> parser, int lost) {
-        return retries.call(() -> {
-            int asked = current;
-            current = (asked + 1) % nodes.size();
-            ClusterClient node = client.at(nodes.get(asked).toString());
+    private <T> T call(Message message, Parser<T> parser, int lost) {
+        return nodes.repeat(node -> {
             try {
-                HttpResponse<byte[]> response = node.exchange(method.apply(node.request(path)), HttpResponse.BodyHandlers.ofByteArray());
-                T result = parser.parseFrom(body(node.url(), response, lost));
-                current = asked;
-                return result;
+                return parser.parseFrom(body(node.url(), node.exchange(message), lost));
             } catch (InvalidProtocolBufferException _) {
                 throw new ToolException(ExitStatus.REFUSED, "The server at " + node.url() + " is not a Canvass node. Check --url.");
-            } catch (IOException e) {
-                throw node.noAnswer(e, lost);
+            } catch (CanvassException e) {
+                throw new ToolException(e.outcome() == CanvassException.Outcome.UNKNOWN ? lost : ExitStatus.UNAVAILABLE,
+                        String.valueOf(ClientFailures.explain(e).getMessage()));
             } catch (InterruptedException _) {
                 throw Retries.interrupted();
             }
         });
     }
 
-    private static byte[] body(String root, HttpResponse<byte[]> response, int lost) {
-        int status = response.statusCode();
+    private static byte[] body(String root, Response<byte[]> response, int lost) {
+        int status = response.status();
         if (status == 200 && response.headers().firstValue("Content-Type").orElse("").startsWith(PROTOBUF)) {
             return response.body();
         }
@@ -226,6 +215,6 @@ final class MigrationTarget implements AutoCloseable {
 
     @Override
     public void close() {
-        client.close();
+        nodes.close();
     }
 }

@@ -2,8 +2,7 @@ package io.canvass.kv.tools.rollout;
 
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,6 +12,9 @@ import java.util.Optional;
 
 import javax.net.ssl.SSLContext;
 
+import io.canvass.client.CanvassException;
+import io.canvass.client.InternalCalls.Message;
+import io.canvass.client.InternalCalls.Response;
 import io.canvass.kv.node.support.files.PemFiles;
 import io.canvass.kv.tools.cli.ClusterClient;
 import io.canvass.kv.tools.cli.Credentials;
@@ -82,24 +84,21 @@ final class KubernetesApi implements AutoCloseable {
         boolean creates = name.isEmpty();
         String path = kind.resource + (creates ? "" : "/" + name);
         String what = method + " " + path;
-        HttpResponse<String> response;
+        Message message = new Message(method, kind.group + "/namespaces/" + namespace + "/" + path);
+        String type = creates ? "application/json" : "application/json-patch+json";
+        Response<byte[]> response;
         JsonNode body;
         try {
-            HttpRequest.Builder request = client.request(kind.group + "/namespaces/" + namespace + "/" + path)
-                    .method(method, HttpRequest.BodyPublishers.ofString(json));
-            if (!json.isEmpty()) {
-                request.header("Content-Type", creates ? "application/json" : "application/json-patch+json");
-            }
-            response = client.exchange(request, HttpResponse.BodyHandlers.ofString());
+            response = client.exchange(json.isEmpty() ? message : message.body(type, json.getBytes(StandardCharsets.UTF_8)));
             body = JsonMapper.shared().readTree(response.body());
-        } catch (IOException | JacksonException | ToolException e) {
-            throw new IOException("Kubernetes did not answer " + what + " (" + e + ")", e);
+        } catch (CanvassException | JacksonException | ToolException e) {
+            throw new IOException("Kubernetes did not answer " + what + " (" + (e instanceof CanvassException ? e.getCause() : e) + ")", e);
         }
-        if ((response.statusCode() == 404 && json.isEmpty()) || (response.statusCode() == 409 && creates)) {
+        if ((response.status() == 404 && json.isEmpty()) || (response.status() == 409 && creates)) {
             return MissingNode.getInstance();
         }
-        if (response.statusCode() / 100 != 2) {
-            throw new IOException("Kubernetes refused " + what + ": " + body.path("message").asString("status " + response.statusCode()));
+        if (response.status() / 100 != 2) {
+            throw new IOException("Kubernetes refused " + what + ": " + body.path("message").asString("status " + response.status()));
         }
         return body;
     }

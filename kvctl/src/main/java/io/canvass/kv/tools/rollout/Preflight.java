@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
 import java.net.URI;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -17,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -25,6 +25,9 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import io.canvass.client.CanvassException;
+import io.canvass.client.InternalCalls.Message;
+import io.canvass.client.InternalCalls.Response;
 import io.canvass.kv.node.config.KvProperties;
 import io.canvass.kv.node.maintenance.backup.InvalidSnapshotException;
 import io.canvass.kv.node.maintenance.backup.SnapshotHeader;
@@ -140,16 +143,17 @@ final class Preflight {
         ClusterClient node = nodes.at(url);
         int status;
         try {
-            HttpResponse<byte[]> response = node.exchange(node.request(path), HttpResponse.BodyHandlers.ofByteArray());
-            status = response.statusCode();
+            Response<byte[]> response = node.exchange(Message.get(path));
+            status = response.status();
             if (status == 200 || status == 503) {
                 return JsonMapper.shared().readTree(response.body());
             }
         } catch (JacksonException e) {
             throw new IOException(node.url() + path + " did not answer with JSON", e);
-        } catch (IOException | IllegalArgumentException | ToolException e) {
+        } catch (CanvassException | IllegalArgumentException | ToolException e) {
+            Throwable reason = Objects.requireNonNullElse(e.getCause(), e);
             throw new IOException(node.url() + path + " does not answer: "
-                    + (e instanceof ConnectException ? "connection refused or host unreachable" : e.getMessage()), e);
+                    + (reason instanceof ConnectException ? "connection refused or host unreachable" : reason.getMessage()), reason);
         }
         throw new IOException(node.url() + path + " answered with status " + status);
     }

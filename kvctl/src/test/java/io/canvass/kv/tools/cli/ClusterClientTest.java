@@ -64,7 +64,7 @@ class ClusterClientTest {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 var client = new ClusterClient(url(silent.getLocalPort()), Duration.ofSeconds(10), credentials)) {
             assertThatThrownBy(() -> client.change("DELETE", "/", Map.of()))
-                    .hasMessageContainingAll("The connection timed out", "Nothing was done")
+                    .hasMessageContainingAll("the connection timed out", "Nothing was done")
                     .isInstanceOfSatisfying(ToolException.class,
                             failure -> assertThat(failure.exitStatus()).isEqualTo(ExitStatus.UNAVAILABLE));
         }

@@ -2,7 +2,7 @@ package io.canvass.kv.tools.auth.declared;
 
 import java.io.PrintWriter;
 import java.net.HttpURLConnection;
-import java.net.http.HttpRequest;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -10,6 +10,7 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
+import io.canvass.client.InternalCalls.Message;
 import io.canvass.kv.node.service.access.Declaration.Source;
 import io.canvass.kv.tools.cli.ClusterClient;
 import io.canvass.kv.tools.cli.ClusterClient.Answer;
@@ -104,10 +105,9 @@ public final class AccessCommand {
                 // A session repeats requests only after its first answer, and this one needs no leader.
                 session.get("/v1/auth/whoami");
                 Answer answer = session.send(
-                        "/v1/auth/apply?dry-run=" + dryRun + "&prune=" + prune + "&overlap=" + Math.ceilDiv(overlap.toMillis(), 1000) + "s",
-                        request -> request.header("Content-Type", "application/json")
+                        new Message("POST", "/v1/auth/apply?dry-run=" + dryRun + "&prune=" + prune + "&overlap=" + Math.ceilDiv(overlap.toMillis(), 1000) + "s")
                                 .header(Source.NAME_HEADER, name)
-                                .POST(HttpRequest.BodyPublishers.ofString(body)),
+                                .body("application/json", body.getBytes(StandardCharsets.UTF_8)),
                         UnaryOperator.identity());
                 boolean uncertain = session.isUncertain() && !dryRun;
                 if (uncertain) {

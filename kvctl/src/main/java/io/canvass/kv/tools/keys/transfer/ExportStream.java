@@ -2,13 +2,12 @@ package io.canvass.kv.tools.keys.transfer;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.util.Arrays;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
+import io.canvass.client.CanvassException;
+import io.canvass.client.InternalCalls.Body;
+import io.canvass.client.InternalCalls.Message;
+import io.canvass.client.InternalCalls.Response;
 import io.canvass.kv.tools.cli.ClusterClient;
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.tools.cli.Printable;
@@ -57,47 +56,32 @@ final class ExportStream {
      * @throws IOException only from the receiver
      */
     boolean copy(String query, long revision) throws IOException {
-        HttpResponse<InputStream> response;
+        Response<Body> response;
         try {
-            response = node.exchange(
-                    node.request("/v1/export" + query + "&revision=" + revision), BodyHandlers.ofInputStream());
-        } catch (IOException _) {
+            response = node.stream(Message.get("/v1/export" + query + "&revision=" + revision));
+        } catch (CanvassException _) {
             return false;
         } catch (InterruptedException _) {
             throw Retries.interrupted();
         }
         byte[] first = ("{\"export\":1,\"revision\":" + revision + ",").getBytes(UTF_8);
-        try {
-            while (response.statusCode() == 200 && state == State.READING && fill(response.body())) {
+        try (Body body = response.body()) {
+            while (response.status() == 200 && state == State.READING && fill(body)) {
                 passOn(first);
             }
-        } finally {
-            close(response.body());
         }
         return state == State.COMPLETE;
     }
 
-    /** Returns false if nothing came. Only closing the body ends a read from a silent node. */
-    private boolean fill(InputStream body) {
-        CompletableFuture<Boolean> late = new CompletableFuture<>();
-        var _ = late.completeOnTimeout(true, node.timeout().toMillis(), TimeUnit.MILLISECONDS)
-                .thenRun(() -> close(body));
+    /** Returns false if nothing came. */
+    private boolean fill(Body body) {
+        body.restartTimeout();
         try {
-            int read = body.readNBytes(buffer, filled, Math.min(READ_BYTES, buffer.length - filled));
+            int read = body.read(buffer, filled, Math.min(READ_BYTES, buffer.length - filled));
             filled += read;
             return read > 0;
         } catch (IOException _) {
             return false;
-        } finally {
-            late.cancel(false);
-        }
-    }
-
-    private static void close(InputStream body) {
-        try {
-            body.close();
-        } catch (IOException _) {
-            // Nothing more is read from it.
         }
     }
 

@@ -1,13 +1,13 @@
 package io.canvass.kv.tools.keys.transfer;
 
 import java.io.ByteArrayOutputStream;
-import java.net.http.HttpRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.regex.Pattern;
 
+import io.canvass.client.InternalCalls.Message;
 import io.canvass.kv.tools.cli.ClusterClient;
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.kv.tools.cli.Session;
@@ -81,12 +81,7 @@ final class Upload {
     }
 
     private static ClusterClient.Answer post(ClusterClient node, String path, byte[] lines, String idempotencyKey) {
-        ClusterClient.Answer answer = node.send(
-                node.request(path)
-                        .header("Content-Type", "application/x-ndjson")
-                        .header("Idempotency-Key", idempotencyKey)
-                        .POST(HttpRequest.BodyPublishers.ofByteArray(lines)),
-                ExitStatus.UNKNOWN);
+        ClusterClient.Answer answer = node.send(new Message("POST", path).header("Idempotency-Key", idempotencyKey).body("application/x-ndjson", lines));
         if (answer.status() == 200) {
             return answer;
         }

@@ -1,9 +1,9 @@
 package io.canvass.kv.tools.keys.undo;
 
-import java.net.http.HttpRequest;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
+import io.canvass.client.InternalCalls.Message;
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.StoredValue;
 import io.canvass.kv.tools.cli.ApiJson;
@@ -40,8 +40,8 @@ final class LaterChanges {
             return true;
         }
         Answer answer = session.send(
-                "/v1/kv64/" + ApiJson.base64url(key.array()) + "?history=true&limit=1&consistency=local&min-revision=" + currentRevision,
-                HttpRequest.Builder::GET, UnaryOperator.identity());
+                Message.get("/v1/kv64/" + ApiJson.base64url(key.array()) + "?history=true&limit=1&consistency=local&min-revision=" + currentRevision),
+                UnaryOperator.identity());
         return !answer.json().path("type").asString("").endsWith("key-not-found")
                 && ClusterClient.requireSuccess(answer).object().at("/items/0/revision").asLong(Long.MAX_VALUE) > revision;
     }

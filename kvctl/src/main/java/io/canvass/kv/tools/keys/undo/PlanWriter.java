@@ -2,7 +2,6 @@ package io.canvass.kv.tools.keys.undo;
 
 import java.io.IOException;
 import java.net.HttpURLConnection;
-import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +11,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 
+import io.canvass.client.InternalCalls.Message;
 import io.canvass.kv.tools.cli.ApiJson;
 import io.canvass.kv.tools.cli.ClusterClient;
 import io.canvass.kv.tools.cli.ClusterClient.Answer;
@@ -163,8 +163,7 @@ final class PlanWriter {
 
     /** Without the idempotency key, a retry would take its own first attempt for a concurrent write. */
     private Answer post(String path, String type, String body, UnaryOperator<Answer> verdict) {
-        String key = UUID.randomUUID().toString();
         return session.send(
-                path, request -> request.headers("Content-Type", type, "Idempotency-Key", key).POST(HttpRequest.BodyPublishers.ofString(body)), verdict);
+                new Message("POST", path).header("Idempotency-Key", UUID.randomUUID().toString()).body(type, body.getBytes(StandardCharsets.UTF_8)), verdict);
     }
 }

@@ -1,7 +1,6 @@
 package io.canvass.kv.tools.keys.undo;
 
 import java.net.HttpURLConnection;
-import java.net.http.HttpRequest;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Iterator;
@@ -9,6 +8,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.function.UnaryOperator;
 
+import io.canvass.client.InternalCalls.Message;
 import io.canvass.kv.store.model.KeySpan;
 import io.canvass.kv.store.model.StoredValue;
 import io.canvass.kv.tools.cli.ApiJson;
@@ -50,7 +50,7 @@ final class RangePages implements Iterator<StoredValue> {
     static Iterator<StoredValue> orKeptAt(Session session, KeySpan span, long revision) {
         if (span.isOnly() && span.start().size() <= MAX_URL_KEY_BYTES) {
             String target = "/v1/kv64/" + ApiJson.base64url(span.start().array()) + "?format=json&revision=" + revision;
-            Answer answer = session.send(target, HttpRequest.Builder::GET, UnaryOperator.identity());
+            Answer answer = session.send(Message.get(target), UnaryOperator.identity());
             if (answer.status() == HttpURLConnection.HTTP_OK && answer.json().has("createRevision")) {
                 return List.of(entry(answer.json())).iterator();
             }
@@ -87,7 +87,7 @@ final class RangePages implements Iterator<StoredValue> {
     }
 
     private void read(String target) {
-        Answer answer = session.send(target, HttpRequest.Builder::GET, UnaryOperator.identity());
+        Answer answer = session.send(Message.get(target), UnaryOperator.identity());
         if (answer.status() == HttpURLConnection.HTTP_GONE && answer.json().has("compactRevision")) {
             throw new ToolException(ExitStatus.REFUSED, "The history before revision " + answer.json().path("compactRevision")
                     + " is compacted. Nothing was changed. Use a later revision or --backup, or undo a single key"
