@@ -75,8 +75,9 @@ require_java_home() {
 }
 
 # node_flags ROOT [FLAG]...: prints the JVM flags of a node, one on each line. The given flags override the shared ones.
+# CANVASS_FLAGS_FILE names the shared flags of another build.
 node_flags() {
-    printf '@%s/distribution/jvm.options\n' "$1"
+    printf '@%s\n' "${CANVASS_FLAGS_FILE:-$1/distribution/jvm.options}"
     shift
     case $* in *+UseSerialGC* | *+UseParallelGC* | *+UseZGC* | *+UseShenandoahGC*) echo -XX:-UseG1GC ;; esac
     [ $# -eq 0 ] || printf '%s\n' "$@"

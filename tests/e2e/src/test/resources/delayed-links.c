@@ -22,7 +22,7 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { MAX_HOSTS = 9, MAX_QUEUED_BYTES = 64 << 20, MAX_READS = 64, IDLE_MICROS = 500000, LAST_BYTE_OF_DESTINATION = 19 };
+enum { MAX_HOSTS = 10, MAX_QUEUED_BYTES = 64 << 20, MAX_READS = 64, IDLE_MICROS = 500000, LAST_BYTE_OF_DESTINATION = 19 };
 
 struct packet {
     struct packet *next;

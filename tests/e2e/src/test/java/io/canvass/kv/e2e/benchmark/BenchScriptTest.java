@@ -21,6 +21,8 @@ class BenchScriptTest {
             --keys 9999              | --keys must be a number from 10000 to 50000000
             --keys 50000001          | --keys must be a number from 10000 to 50000000
             --value-size 31          | --value-size must be a number from 32 to 4096
+            --voters 4               | --voters must be 3 or 5
+            --baseline 0000000       | --baseline: '0000000' is not a readable file or a commit
             --rows load              | the row 'load' needs --keys
             --memory-limit 2048      | --memory-limit is only for 'large'
             --instances 100          | --instances is only for 'fleet'

@@ -1,6 +1,9 @@
 package io.canvass.kv.e2e.benchmark;
 
+import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.e2e.harness.DelayedLinks;
@@ -11,6 +14,7 @@ import io.grpc.Channel;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpMethod;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Canvass with an application's token. Its REST API is {@code /v1}. */
@@ -58,6 +62,18 @@ record CanvassServers(String name, ZonedCluster cluster) implements Servers {
     @Override
     public SslContextBuilder withCertificate(SslContextBuilder client) {
         return client;
+    }
+
+    @Override
+    public CompletableFuture<?> importKeys(Store store, int turn) {
+        String lines = IntStream.range(0, Keys.FEWEST).map(Keys::loadedAt)
+                .mapToObj(key -> "{\"key\":\"" + Keys.name(key).toStringUtf8() + "\",\"value64\":\""
+                        + Base64.getEncoder().encodeToString(Keys.newValue(key).toByteArray()) + "\"}\n")
+                .collect(joining());
+        RestCalls.Request request =
+                new RestCalls.Request(HttpMethod.POST, "/v1/import", ByteString.copyFromUtf8(lines), "application/x-ndjson");
+        return store.rest().send(turn, request).thenApply(ByteString::toStringUtf8)
+                .thenAccept(body -> Tally.check(body.contains("\"imported\":" + Keys.FEWEST + ","), body));
     }
 
     @Override

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 import io.canvass.kv.e2e.harness.Tempo;
 import io.canvass.kv.e2e.harness.ZonedCluster;
@@ -23,7 +24,6 @@ import io.grpc.netty.shaded.io.netty.util.ResourceLeakDetector;
 
 import static io.canvass.kv.e2e.harness.Namespaces.shell;
 import static java.util.Objects.requireNonNull;
-import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Starts both stores, and measures each row in alternating pairs of runs. */
@@ -31,27 +31,28 @@ public final class Comparison {
     /** The property with the JVM arguments of a baseline's node, one on each line. */
     static final String BASELINE_ARGUMENTS = "canvass.bench.baseline-arguments";
 
-    private static final Duration ROW_WARM_UP = Duration.ofSeconds(2);
-    /** The general warm-up has neither the tool's client nor its certificate. */
-    private static final Duration TOOL_WARM_UP = Duration.ofSeconds(10);
     private static final Duration QUIET_WINDOW = Duration.ofMillis(100);
     private static final Duration QUIET_CPU = Duration.ofMillis(30);
     /** A large store compacts for many seconds after it was loaded. */
     private static final int MAX_QUIET_WINDOWS = Keys.COUNT > Keys.FEWEST ? 600 : 10;
 
-    private static final int WARM_UP_ROUNDS = 2;
+    /** A cold run takes up to a minute, so it gets a third of the pairs. */
+    private static final int PAIRS_FOR_A_COLD_PAIR = 3;
 
     private final Options options;
     private final Store canvass;
     private final Store other;
+    private final List<WarmUp> warmUps;
     private final Map<Row.Run, Runs> measured = new HashMap<>();
 
-    /** The samples of each run, for both stores. */
-    private record Runs(List<List<Sample>> ours, List<List<Sample>> theirs) {
+    private record Run(List<Sample> samples, double compilerShare) {}
+
+    /** @param compilerShare see {@link Result} */
+    private record Runs(List<Run> ours, List<Run> theirs, double compilerShare) {
         Result resultOf(Row row) {
             return new Result(row,
-                    ours.stream().map(run -> run.get(row.sample())).toList(),
-                    theirs.stream().map(run -> run.get(row.sample())).toList());
+                    ours.stream().map(Run::samples).map(row.sample()).toList(),
+                    theirs.stream().map(Run::samples).map(row.sample()).toList(), compilerShare);
         }
     }
 
@@ -59,6 +60,7 @@ public final class Comparison {
         this.options = options;
         this.canvass = canvass;
         this.other = other;
+        warmUps = Stream.of(canvass, other).map(store -> new WarmUp(load -> step(store, load), options.warmUp())).toList();
     }
 
     /** What a benchmark does with the running stores. */
@@ -81,7 +83,7 @@ public final class Comparison {
         List<String> launcher = compileLauncher();
         // etcd's programs look up the names in the certificates. The mount is private to these namespaces.
         shell("mount --bind hosts /etc/hosts");
-        ZonedCluster.runAndExit(launcher, Tempo.PRODUCTION, application, List.of(setting), cluster -> {
+        ZonedCluster.runAndExit(options.voters(), launcher, Tempo.PRODUCTION, application, List.of(setting), cluster -> {
             EventLoop loop = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory()).next();
             try {
                 Files.writeString(Store.AUTHORITY, cluster.secured().authority.pem());
@@ -100,7 +102,7 @@ public final class Comparison {
 
     private static Servers startOther(Options options, List<String> launcher, ZonedCluster cluster) throws IOException {
         if (options.baseline().isEmpty()) {
-            return new EtcdServers(launcher, options.etcd(), cluster.secured());
+            return new EtcdServers(launcher, options.etcd(), options.voters(), cluster.secured());
         }
         List<String> application = requireNonNull(System.getProperty(BASELINE_ARGUMENTS)).lines().toList();
         return new CanvassServers("baseline", cluster.formSecond(application));
@@ -121,9 +123,9 @@ public final class Comparison {
         Report report = new Report(describe(floor), other.toString());
         System.out.println(describe(floor));
         List<Row> rows = Rows.all(floor, options.tool(), options.pairs());
-        // etcd compiles nothing at run time. It goes first, and warms the generator.
-        warmUp(other, options.warmUp().dividedBy(other.servers() instanceof EtcdServers ? 6 : 1));
-        warmUp(canvass, options.warmUp());
+        for (Store store : List.of(canvass, other)) {
+            store.calls().fill(store.load(), Keys.FEWEST);
+        }
         System.out.print(report.header());
         for (Row row : rows.stream().filter(row -> options.rows().contains(row.name())).toList()) {
             try {
@@ -144,8 +146,8 @@ public final class Comparison {
 
     private String describe(Floor floor) {
         return ("%s, on %s. A round trip takes %.2f ms, and a sync %.2f ms."
-                + " There are %,d keys with values of %d bytes. Pairs of runs: %d, of %d s each.").formatted(
-                options.versions(), machine(), floor.roundTripMillis(), floor.syncMillis(), Keys.COUNT,
+                + " There are %d voters, and %,d keys with values of %d bytes. Pairs of runs: %d, of %d s each.").formatted(
+                options.versions(), machine(), floor.roundTripMillis(), floor.syncMillis(), options.voters(), Keys.COUNT,
                 Keys.VALUE_BYTES, options.pairs(), options.run().toSeconds());
     }
 
@@ -155,16 +157,14 @@ public final class Comparison {
                 Runtime.version().feature());
     }
 
-    private static void warmUp(Store store, Duration length) throws InterruptedException {
-        progress("Warming up " + store);
-        store.calls().fill(store.load(), Keys.FEWEST);
-        List<Row.Run> loads = Workloads.forWarmUp();
-        for (int i = 0; i < WARM_UP_ROUNDS * loads.size(); i++) {
-            try {
-                loads.get(i % loads.size()).on(store, length.dividedBy((long) WARM_UP_ROUNDS * loads.size()));
-            } catch (IllegalStateException e) {
-                progress("A load of the warm-up failed: " + e);
-            }
+    private static double step(Store store, Row.Run load) throws InterruptedException {
+        store.resetCpu();
+        try {
+            load.on(store, WarmUp.STEP);
+            return store.cpu().compilerShare();
+        } catch (IllegalStateException e) {
+            progress("A load of the warm-up failed: " + e);
+            return 1;
         }
     }
 
@@ -180,41 +180,75 @@ public final class Comparison {
     private Result measure(Row row) throws InterruptedException {
         Runs runs = measured.containsKey(row.run()) ? measured.get(row.run()) : runPairs(row);
         measured.put(row.run(), runs);
-        return runs.resultOf(row);
+        Result result = runs.resultOf(row);
+        return row.whole().isPresent() ? result.asShareOf(measure(row.whole().get())) : result;
     }
 
     private Runs runPairs(Row row) throws InterruptedException {
+        if (row.run() instanceof Row.Cold) {
+            warmUps.forEach(WarmUp::forget);
+            return runPairs(row, Math.ceilDiv(options.pairs(), PAIRS_FOR_A_COLD_PAIR), 0, 0);
+        }
+        progress("Warming up for " + row.name());
+        double share = 0;
+        for (WarmUp warmUp : warmUps) {
+            share = Math.max(share, warmUp.withFullLoads(row.fullLoads()));
+        }
+        if (row.run() instanceof Row.Job) {
+            return runPairs(row, options.pairs(), 0, share);
+        }
+        long sparePairs = Long.MAX_VALUE;
+        for (WarmUp warmUp : warmUps) {
+            sparePairs = Math.min(sparePairs, warmUp.withOwnLoad(row.run()).dividedBy(options.run()));
+        }
+        Runs runs = runPairs(row, options.pairs(), sparePairs, 0);
+        return new Runs(runs.ours(), runs.theirs(), compilerShare(runs.ours(), runs.theirs()));
+    }
+
+    /** While the stores were not warm in the last pairs, a spare pair replaces the oldest. */
+    private Runs runPairs(Row row, int pairs, long sparePairs, double compilerShare) throws InterruptedException {
         List<Store> stores = List.of(canvass, other);
-        List<List<Sample>> ours = new ArrayList<>();
-        List<List<Sample>> theirs = new ArrayList<>();
-        for (int pair = 0; pair < options.pairs(); pair++) {
+        List<Run> ours = new ArrayList<>();
+        List<Run> theirs = new ArrayList<>();
+        for (int pair = 0; pair < pairs || (pair < pairs + sparePairs && compilerShare(ours, theirs) >= WarmUp.WARM_SHARE); pair++) {
             for (Store store : pair % 2 == 0 ? stores : stores.reversed()) {
                 if (row.run() instanceof Failover) {
-                    Failover.prepare(store, ROW_WARM_UP);
-                } else if (pair == 0 && !(row.run() instanceof Row.Job)) {
-                    row.run().on(store, row.run() instanceof EtcdTool ? TOOL_WARM_UP : ROW_WARM_UP);
+                    Failover.prepare(store, WarmUp.STEP);
                 }
                 (store == canvass ? ours : theirs).add(runOnce(row, store));
             }
+            if (ours.size() > pairs) {
+                ours.removeFirst();
+                theirs.removeFirst();
+            }
         }
-        return new Runs(ours, theirs);
+        return new Runs(ours, theirs, compilerShare);
     }
 
-    private List<Sample> runOnce(Row row, Store store) throws InterruptedException {
+    /** The mean of the runs, for the colder store. */
+    private static double compilerShare(List<Run> ours, List<Run> theirs) {
+        return Stream.of(ours, theirs)
+                .mapToDouble(runs -> runs.stream().mapToDouble(Run::compilerShare).average().orElseThrow())
+                .max()
+                .orElseThrow();
+    }
+
+    private Run runOnce(Row row, Store store) throws InterruptedException {
         awaitQuiet();
         store.resetCpu();
         Duration generator = Store.cpuTime(ProcessHandle.current().pid());
         List<Sample> samples = row.run().on(store, options.run());
         double cpuMillis = store.cpu().millisPerCall();
-        String cpu = "; CPU time: nodes %.2f ms for each call, generator %d ms in all"
-                .formatted(cpuMillis, Store.cpuTime(ProcessHandle.current().pid()).minus(generator).toMillis());
-        String values = samples.stream().map(sample -> row.unit().format(sample.value())).collect(joining(", "));
+        double compilerShare = store.cpu().compilerShare();
+        String cpu = "; CPU time: nodes %.2f ms for each call, compilers %.1f%%, generator %d ms in all"
+                .formatted(cpuMillis, 100 * compilerShare, Store.cpuTime(ProcessHandle.current().pid()).minus(generator).toMillis());
+        String value = row.whole().orElse(row).unit().format(row.sample().apply(samples).value());
         int failed = samples.stream().mapToInt(Sample::failed).sum();
-        progress("%s, %s: %s, %d failed%s".formatted(row.name(), store, values, failed, cpu));
+        progress("%s, %s: %s, %d failed%s".formatted(row.name(), store, value, failed, cpu));
         if (options.byThread()) {
             progress("  " + store.cpu().byThread());
         }
-        return samples.stream().map(sample -> sample.withCpu(cpuMillis)).toList();
+        return new Run(samples.stream().map(sample -> sample.withCpu(cpuMillis)).toList(), compilerShare);
     }
 
     /** A store that still compacts or compiles would slow the other's run. */

@@ -60,6 +60,12 @@ final class CpuMeter {
         return nanos / 1e6 / calls;
     }
 
+    /** The share of a JVM's JIT compilers in the CPU time. */
+    double compilerShare() {
+        long compiling = threads.values().stream().filter(use -> use.name().contains("CompilerThre")).mapToLong(Use::nanos).sum();
+        return (double) compiling / Math.max(1, nanos);
+    }
+
     /** The busiest kinds of threads, for each call. It lacks the threads that have ended. */
     String byThread() {
         return threads.values().stream()

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -32,7 +33,7 @@ import static io.canvass.kv.e2e.harness.Namespaces.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * etcd on three more hosts, with the same delays and certificates as Canvass. Its clients have a simple token of the user root, for
+ * etcd on hosts of its own, with the same delays and certificates as Canvass. Its clients have a simple token of the user root, for
  * which etcd verifies no signature and checks no key range. Its REST API is the JSON gateway.
  */
 final class EtcdServers implements Servers {
@@ -42,15 +43,17 @@ final class EtcdServers implements Servers {
     private static final String OWN_HTTP_PORT = "--listen-client-http-urls";
     private static final String VALUE_FIELD = "\"value\":\"";
 
-    private final List<NamespacedNode> nodes = NamespacedNode.createSecondCluster(Access.OPEN);
-    private final DelayedLinks links = new DelayedLinks(nodes);
+    private final List<NamespacedNode> nodes;
+    private final DelayedLinks links;
     private final List<String> program;
     private final int restPort;
     /** The gateway refuses a certificate that has a common name. */
     private final TestAuthority.Issued nameless;
     private boolean hasUser;
 
-    EtcdServers(List<String> launcher, String etcd, Secured secured) throws IOException {
+    EtcdServers(List<String> launcher, String etcd, int voters, Secured secured) throws IOException {
+        nodes = NamespacedNode.createSecondCluster(voters, Access.OPEN);
+        links = new DelayedLinks(nodes);
         program = Stream.concat(launcher.stream(), Stream.of(etcd)).toList();
         Shell.Result help = Shell.run(Path.of("").toAbsolutePath(), Duration.ofMinutes(1), List.of(etcd, "--help"));
         restPort = (help.out() + help.err()).contains(OWN_HTTP_PORT) ? NamespacedNode.HTTP_PORT : ZonedCluster.ETCD_PORT;
@@ -138,6 +141,11 @@ final class EtcdServers implements Servers {
     @Override
     public SslContextBuilder withCertificate(SslContextBuilder client) {
         return client.keyManager(nameless.key(), nameless.certificate());
+    }
+
+    @Override
+    public CompletableFuture<?> importKeys(Store store, int turn) {
+        return store.calls().putFewest();
     }
 
     @Override

@@ -40,7 +40,7 @@ final class Events implements AutoCloseable {
         ByteString value = Keys.newValue(key);
         Arrivals arrivals = new Arrivals(
                 watchers.getFirst().expect(value),
-                CompletableFuture.allOf(watchers.get(1).expect(value), watchers.get(2).expect(value)));
+                CompletableFuture.allOf(watchers.stream().skip(1).map(watcher -> watcher.expect(value)).toArray(CompletableFuture<?>[]::new)));
         var _ = calls.put(calls.stub(turn), key, value).whenComplete((_, error) -> {
             if (error != null) {
                 arrivals.fromLeader().completeExceptionally(error);

@@ -15,8 +15,8 @@ import io.grpc.Channel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Ends the leader while clients write to the other two nodes. The result is the longest time without an acknowledged write. */
-enum Failover implements Row.Run {
+/** Ends the leader while clients write to the other nodes. The result is the longest time without an acknowledged write. */
+enum Failover implements Row.Job {
     STOP,
     KILL,
     LOSE_MACHINE;

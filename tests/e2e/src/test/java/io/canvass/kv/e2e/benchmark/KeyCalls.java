@@ -9,6 +9,7 @@ import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 
 import com.google.protobuf.ByteString;
+import io.canvass.proto.etcd.Compare;
 import io.canvass.proto.etcd.KVGrpc;
 import io.canvass.proto.etcd.KeyValue;
 import io.canvass.proto.etcd.PutRequest;
@@ -25,6 +26,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Reads and writes on etcd's gRPC API. No answer may be older than a write that was acknowledged before the call. */
 final class KeyCalls {
+    static final int LARGE_KEYS = 100;
+
+    private static final int LARGE_BYTES = 64_000;
+    private static final int TRANSACTION_KEYS = 4;
     private static final int FILL_BATCH = 100;
     private static final int FILL_CALLERS = 8;
     private static final int PAGE_KEYS = 500;
@@ -57,23 +62,62 @@ final class KeyCalls {
         int from = stored;
         int to = from + Math.min(keys, missingKeys());
         int calls = Math.ceilDiv(to - from, FILL_BATCH);
-        Sample rate = load.complete(calls, FILL_CALLERS, turn -> {
-            int first = from + turn * FILL_BATCH;
-            return putAll(stub(turn), IntStream.range(first, Math.min(to, first + FILL_BATCH)).map(Keys::loadedAt));
-        }).rate();
+        Sample rate = load.complete(calls, FILL_CALLERS, turn -> putBatch(turn, from + turn * FILL_BATCH, to)).rate();
         assertThat(rate.failed()).as("the failed transactions").isZero();
         stored = to;
         return new Sample(rate.value() * (to - from) / calls, rate.p99Millis(), 0);
     }
 
-    private CompletableFuture<?> putAll(KVGrpc.KVStub node, IntStream keys) {
-        TxnRequest.Builder txn = TxnRequest.newBuilder();
+    /** Writes the keys of an import in transactions, which are all sent at once. */
+    CompletableFuture<?> putFewest() {
+        return CompletableFuture.allOf(IntStream.range(0, Keys.FEWEST / FILL_BATCH)
+                .mapToObj(turn -> putBatch(turn, turn * FILL_BATCH, Keys.FEWEST))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Writes a few keys, on the condition that the first exists. */
+    CompletableFuture<?> transaction(int turn) {
+        int first = ThreadLocalRandom.current().nextInt(stored - TRANSACTION_KEYS);
+        TxnRequest.Builder txn = TxnRequest.newBuilder().addCompare(Compare.newBuilder()
+                .setKey(Keys.name(Keys.loadedAt(first)))
+                .setTarget(Compare.CompareTarget.VERSION)
+                .setResult(Compare.CompareResult.GREATER)
+                .setVersion(0));
+        return putAll(stub(turn), txn, IntStream.range(first, first + TRANSACTION_KEYS).map(Keys::loadedAt));
+    }
+
+    private CompletableFuture<?> putBatch(int turn, int first, int end) {
+        return putAll(stub(turn), TxnRequest.newBuilder(),
+                IntStream.range(first, Math.min(end, first + FILL_BATCH)).map(Keys::loadedAt));
+    }
+
+    private CompletableFuture<?> putAll(KVGrpc.KVStub node, TxnRequest.Builder txn, IntStream keys) {
         keys.forEach(key -> txn.addSuccessBuilder()
                 .setRequestPut(PutRequest.newBuilder().setKey(Keys.name(key)).setValue(Keys.newValue(key))));
         CompletableFuture<TxnResponse> answer = Answer.of(node.withDeadlineAfter(BULK_LIMIT)::txn, txn.build());
-        return answer.thenAccept(written -> txn.getSuccessList().stream()
-                .map(RequestOp::getRequestPut)
-                .forEach(put -> acknowledged(Keys.of(put.getKey()), put.getValue(), written.getHeader())));
+        return answer.thenAccept(written -> {
+            Tally.check(written.getSucceeded(), written);
+            txn.getSuccessList().stream()
+                    .map(RequestOp::getRequestPut)
+                    .forEach(put -> acknowledged(Keys.of(put.getKey()), put.getValue(), written.getHeader()));
+        });
+    }
+
+    CompletableFuture<PutResponse> putLarge(int turn) {
+        ByteString key = largeKey(turn);
+        return Answer.of(stub(turn)::put,
+                PutRequest.newBuilder().setKey(key).setValue(Keys.newValue(key, LARGE_BYTES)).build());
+    }
+
+    CompletableFuture<?> getLarge(int turn) {
+        ByteString key = largeKey(turn);
+        CompletableFuture<RangeResponse> answer = Answer.of(stub(turn)::range, RangeRequest.newBuilder().setKey(key).build());
+        return answer.thenAccept(found -> Tally.check(found.getKvsCount() == 1
+                && found.getKvs(0).getValue().size() == LARGE_BYTES && found.getKvs(0).getValue().startsWith(key), key));
+    }
+
+    private static ByteString largeKey(int turn) {
+        return ByteString.copyFromUtf8("large/" + (LARGE_KEYS + turn % LARGE_KEYS));
     }
 
     /** The first page of a list, which has a count. It begins at a stored key. */

@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 
 /** The keys of the loads. A value begins with its key, and the rest is random, so that no store can compress it. */
 final class Keys {
-    /** The keys of a run without a size, and of each warm-up. */
+    /** The keys of a run without a size, and of an import. */
     static final int FEWEST = 10_000;
 
     static final int COUNT = Integer.getInteger("canvass.bench.keys", FEWEST);
@@ -35,9 +35,13 @@ final class Keys {
     }
 
     static ByteString newValue(int key) {
-        byte[] value = new byte[VALUE_BYTES];
+        return newValue(name(key), VALUE_BYTES);
+    }
+
+    static ByteString newValue(ByteString name, int bytes) {
+        byte[] value = new byte[bytes];
         ThreadLocalRandom.current().nextBytes(value);
-        name(key).copyTo(value, 0);
+        name.copyTo(value, 0);
         return ByteString.copyFrom(value);
     }
 

@@ -32,7 +32,7 @@ public final class Main {
             }
             Options options = Options.ofProperties();
             if (!options.baseline().isEmpty()) {
-                List<String> baseline = Repository.imageApplication(Path.of(options.baseline()));
+                List<String> baseline = Repository.imageApplication(Path.of(options.baseline()), Path.of(options.baselineFlags()));
                 System.setProperty(Comparison.BASELINE_ARGUMENTS, String.join("\n", baseline));
             }
             if (args[0].equals("fleet")) {

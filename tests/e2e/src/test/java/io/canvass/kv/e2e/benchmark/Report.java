@@ -10,7 +10,8 @@ import java.util.stream.Collectors;
 final class Report {
     private static final Set<String> IN_README = Set.of("read", "write", "memory", "kill");
     /** These rows measure no calls. */
-    private static final Set<String> WITHOUT_CPU = Set.of("idle", "memory", "disk", "backup", "restart", "new-node");
+    private static final Set<String> WITHOUT_CPU = Set.of("idle", "memory", "disk", "backup", "backup-p99", "restart", "new-node",
+            "start", "start-cpu", "handshakes", "grpc-handshakes", "cold-share");
     /** A smaller difference between two 99th percentiles is noise. */
     private static final double P99_MARGIN = 1.05;
 
@@ -37,8 +38,10 @@ final class Report {
     String add(Result result) {
         Row row = result.row();
         String p99 = Double.isNaN(p99(result.canvass())) ? "-" : millis(p99(result.canvass())) + ", " + millis(p99(result.other()));
-        String line = line(row.title(), row.unit().format(row.floor()), value(row, result.canvass()), value(row, result.other()),
-                ratio(result), p99, failed(result.canvass()) + ", " + failed(result.other()));
+        String failed = failed(result.canvass()) + ", " + failed(result.other());
+        String line = line(title(result), row.unit().format(row.floor()), value(row, result.canvass()), value(row, result.other()),
+                markedRatio(result), p99(result.canvass()) > P99_MARGIN * p99(result.other()) ? bold(p99) : p99,
+                failed(result.canvass()) > failed(result.other()) ? bold(failed) : failed);
         results.add(result);
         table.append(line);
         return line;
@@ -61,10 +64,9 @@ final class Report {
     }
 
     String markdown() {
-        String behind = results.stream().map(Report::whereBehind).collect(Collectors.joining());
         String summary = results.stream()
                 .filter(result -> IN_README.contains(result.row().name()))
-                .map(result -> line(result.row().title(), withFailures(result.row(), result.canvass()), withFailures(result.row(), result.other())))
+                .map(result -> line(title(result), withFailures(result.row(), result.canvass()), withFailures(result.row(), result.other())))
                 .collect(Collectors.joining());
         return """
                 ## Results
@@ -72,10 +74,9 @@ final class Report {
                 %s
 
                 %s
-                ### CPU time of a call
+                Bold figures show where Canvass is behind.
 
-                %s
-                ## Where Canvass is behind
+                ### CPU time of a call
 
                 %s
                 ## For the README
@@ -83,31 +84,33 @@ final class Report {
                 | | Canvass | %s |
                 |---|--:|--:|
                 %s""".formatted(
-                conditions, header() + table, cpuTable(),
-                behind.isEmpty() ? "In none of these rows.\n" : behind, other, summary);
+                conditions, header() + table, cpuTable(), other, summary);
     }
 
     private String cpuTable() {
         return line("Row", "Canvass", other, "Ratio (range)") + "|---|--:|--:|--:|\n" + results.stream()
                 .filter(result -> !WITHOUT_CPU.contains(result.row().name()))
                 .map(result ->
-                        line(result.row().title(), cpu(result.canvass()), cpu(result.other()), ratio(result.ofCpu())))
+                        line(title(result), cpu(result.canvass()), cpu(result.other()), cpuRatio(result.ofCpu())))
                 .collect(Collectors.joining());
     }
 
-    private static String whereBehind(Result result) {
-        Row row = result.row();
-        List<String> points = new ArrayList<>();
-        if (result.isBehind()) {
-            points.add(value(row, result.canvass()) + " against " + value(row, result.other()) + (result.isLevel() ? ", within the spread" : ""));
-        }
-        if (p99(result.canvass()) > P99_MARGIN * p99(result.other())) {
-            points.add("a p99 of " + millis(p99(result.canvass())) + " against " + millis(p99(result.other())));
-        }
-        if (failed(result.canvass()) > failed(result.other())) {
-            points.add(failed(result.canvass()) + " failed calls against " + failed(result.other()));
-        }
-        return points.isEmpty() ? "" : "- " + row.title() + ": " + String.join("; ", points) + ".\n";
+    private static String title(Result result) {
+        return result.compilerShare() < WarmUp.WARM_SHARE ? result.row().title()
+                : result.row().title() + " (not warm: " + Row.Unit.PERCENT.format(100 * result.compilerShare()) + ")";
+    }
+
+    private static String markedRatio(Result result) {
+        return result.isBehind() ? bold(ratio(result)) : ratio(result);
+    }
+
+    /** Less CPU time is better, whatever the row's unit. */
+    private static String cpuRatio(Result cpu) {
+        return cpu.ratio() > 1 ? bold(ratio(cpu)) : ratio(cpu);
+    }
+
+    private static String bold(String cell) {
+        return "**" + cell + "**";
     }
 
     private static String withFailures(Row row, List<Sample> runs) {

@@ -18,24 +18,38 @@ class ReportTest {
     void theRatioIsTheMedianOfThePairsAndFailuresAddUp() {
         String line = report.add(new Result(row("write"),
                 List.of(new Sample(4, 20, 0, 3), new Sample(9, 10, 0, 1), new Sample(6, 30, 0, 2)),
-                List.of(new Sample(8, 40, 2, 1), new Sample(10, 40, 0, 4), new Sample(4, 40, 1, 1))));
+                List.of(new Sample(8, 40, 2, 1), new Sample(10, 40, 0, 4), new Sample(4, 40, 1, 1)), 0));
 
         assertThat(line).isEqualTo("| One caller's write | 3.0 ms | 6.0 ms | 8.0 ms | 0.90 (0.50 to 1.50)"
                 + " | 20 ms, 40 ms | 0, 3 |\n");
-        assertThat(report.markdown()).contains("| One caller's write | 2.00 ms | 1.00 ms | 2.00 (0.25 to 3.00) |\n");
+        assertThat(report.markdown()).contains("| One caller's write | 2.00 ms | 1.00 ms | **2.00 (0.25 to 3.00)** |\n");
     }
 
     @Test
     void aLongerTimeALowerRateAndALongerTailAreBehind() {
-        report.add(pair("read", new Sample(2, 5, 0), new Sample(1, 5, 0)));
-        report.add(pair("write", new Sample(1, 45, 0), new Sample(2, 44, 0)));
-        report.add(pair("reads", new Sample(1000, 5, 0), new Sample(2000, 5, 0)));
-        report.add(pair("writes", new Sample(2000, 6, 1), new Sample(1000, 5, 0)));
+        assertThat(report.add(pair("read", new Sample(2, 5, 0), new Sample(1, 5, 0))))
+                .endsWith("| **2.00 (2.00 to 2.00)** | 5.0 ms, 5.0 ms | 0, 0 |\n");
+        assertThat(report.add(pair("write", new Sample(1, 45, 0), new Sample(2, 44, 0)))).doesNotContain("*");
+        assertThat(report.add(pair("reads", new Sample(1000, 5, 0), new Sample(2000, 5, 0))))
+                .endsWith("| **0.50 (0.50 to 0.50)** | 5.0 ms, 5.0 ms | 0, 0 |\n");
+        assertThat(report.add(pair("writes", new Sample(2000, 6, 1), new Sample(1000, 5, 0))))
+                .endsWith("| 2.00 (2.00 to 2.00) | **6.0 ms, 5.0 ms** | **1, 0** |\n");
+    }
 
-        assertThat(report.markdown().lines().filter(line -> line.startsWith("- "))).containsExactly(
-                "- One caller's read: 2.0 ms against 1.0 ms.",
-                "- Reads, 64 callers: 1,000/s against 2,000/s.",
-                "- Writes, 64 callers: a p99 of 6.0 ms against 5.0 ms; 1 failed calls against 0.");
+    @Test
+    void aRowThatWasNotWarmIsMarked() {
+        List<Sample> runs = List.of(new Sample(1, 1, 0));
+
+        assertThat(report.add(new Result(row("read"), runs, runs, 0.029))).startsWith("| One caller's read |");
+        assertThat(report.add(new Result(row("write"), runs, runs, 0.03))).startsWith("| One caller's write (not warm: 3.0%) |");
+    }
+
+    @Test
+    void theColdRateIsAShareOfEachStoresOwnWarmRate() {
+        Result cold = pair("cold-share", new Sample(300, 1, 0), new Sample(800, 1, 0));
+
+        assertThat(report.add(cold.asShareOf(pair("writes", new Sample(3000, 1, 0), new Sample(1000, 1, 0)))))
+                .contains("| 10% | 80% | **0.13 (");
     }
 
     @Test
@@ -62,7 +76,7 @@ class ReportTest {
     }
 
     private static Result pair(String name, Sample canvass, Sample etcd) {
-        return new Result(row(name), List.of(canvass), List.of(etcd));
+        return new Result(row(name), List.of(canvass), List.of(etcd), 0);
     }
 
     private static Row row(String name) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 
 import javax.net.ssl.SSLException;
 
@@ -35,14 +36,18 @@ final class RestCalls {
     private static final int MAX_RESPONSE_BYTES = 65_536;
 
     private final Servers servers;
-    private final String token;
+    private final Supplier<String> token;
     private final IntSupplier anyKey;
     private final List<SimpleChannelPool> pools;
 
-    /** A request without its headers. */
-    record Request(HttpMethod method, String path, ByteString body) {}
+    /** @param contentType empty for none */
+    record Request(HttpMethod method, String path, ByteString body, String contentType) {
+        Request(HttpMethod method, String path, ByteString body) {
+            this(method, path, body, "");
+        }
+    }
 
-    RestCalls(Servers servers, String token, IntSupplier anyKey, EventLoop loop) throws SSLException {
+    RestCalls(Servers servers, Supplier<String> token, IntSupplier anyKey, EventLoop loop) throws SSLException {
         this.servers = servers;
         this.token = token;
         this.anyKey = anyKey;
@@ -74,9 +79,12 @@ final class RestCalls {
         int node = turn % pools.size();
         FullHttpRequest message = new DefaultFullHttpRequest(
                 HttpVersion.HTTP_1_1, request.method(), request.path(), Unpooled.wrappedBuffer(request.body().toByteArray()));
-        message.headers().set(HttpHeaderNames.HOST, servers.nodes().get(node).id()).set(HttpHeaderNames.AUTHORIZATION, servers.authorization(token));
+        message.headers().set(HttpHeaderNames.HOST, servers.nodes().get(node).id()).set(HttpHeaderNames.AUTHORIZATION, servers.authorization(token.get()));
         if (!request.body().isEmpty()) {
             message.headers().setInt(HttpHeaderNames.CONTENT_LENGTH, request.body().size());
+        }
+        if (!request.contentType().isEmpty()) {
+            message.headers().set(HttpHeaderNames.CONTENT_TYPE, request.contentType());
         }
         CompletableFuture<ByteString> answer = new CompletableFuture<>();
         Future<Channel> connection = pools.get(node).acquire();

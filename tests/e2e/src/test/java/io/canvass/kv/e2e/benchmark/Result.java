@@ -4,8 +4,12 @@ import java.util.List;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
-/** The runs of one row. Samples with the same index are a pair. */
-record Result(Row row, List<Sample> canvass, List<Sample> other) {
+/**
+ * The runs of one row. Samples with the same index are a pair.
+ *
+ * @param compilerShare of the JIT compilers in the CPU time, for the colder store
+ */
+record Result(Row row, List<Sample> canvass, List<Sample> other, double compilerShare) {
     /** Canvass's value divided by the other store's: the median of the pairs. */
     double ratio() {
         return Sample.median(ratios());
@@ -30,7 +34,17 @@ record Result(Row row, List<Sample> canvass, List<Sample> other) {
 
     /** The same runs, with their CPU time as the value. */
     Result ofCpu() {
-        return new Result(row, cpuOf(canvass), cpuOf(other));
+        return new Result(row, cpuOf(canvass), cpuOf(other), compilerShare);
+    }
+
+    /** Each store's values as percentages of its own median in the other result. */
+    Result asShareOf(Result whole) {
+        return new Result(row, shares(canvass, whole.canvass), shares(other, whole.other), whole.compilerShare);
+    }
+
+    private static List<Sample> shares(List<Sample> runs, List<Sample> whole) {
+        double median = Sample.median(whole.stream().mapToDouble(Sample::value));
+        return runs.stream().map(run -> new Sample(100 * run.value() / median, Double.NaN, run.failed())).toList();
     }
 
     private static List<Sample> cpuOf(List<Sample> runs) {

@@ -1,6 +1,7 @@
 package io.canvass.kv.e2e.benchmark;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.e2e.harness.DelayedLinks;
@@ -8,7 +9,7 @@ import io.canvass.kv.e2e.harness.NamespacedNode;
 import io.grpc.Channel;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 
-/** The three nodes of a store, and all that differs between Canvass and etcd. */
+/** The nodes of a store, and all that differs between Canvass and etcd. */
 interface Servers {
     record Credentials(String token, String adminToken) {}
 
@@ -32,6 +33,9 @@ interface Servers {
 
     /** Adds a certificate, if the store requires one even of a client with a token. */
     SslContextBuilder withCertificate(SslContextBuilder client);
+
+    /** Overwrites the first {@link Keys#FEWEST} keys that were loaded, in the store's way for many keys. */
+    CompletableFuture<?> importKeys(Store store, int turn);
 
     int restPort();
 

@@ -25,14 +25,14 @@ final class SizeRuns {
 
     private SizeRuns() {}
 
-    /** Each run adds one part of the keys that the warm-up left out. */
+    /** Each run adds one part of the keys beyond the first {@link Keys#FEWEST}. */
     static Row.Job loading(int parts) {
         int keys = Math.ceilDiv(Keys.COUNT - Keys.FEWEST, parts);
         return (store, _) -> List.of(store.calls().fill(store.load(), keys));
     }
 
     static List<Sample> pages(Store store, Duration length) throws InterruptedException {
-        try (Load writes = writesTo(store, List.of(store.channel(0), store.channel(1), store.channel(2)))) {
+        try (Load writes = writesTo(store, store.channels())) {
             Sample pages = store.load().closed(1, store.calls()::page).endAfter(length).latency();
             int failed = pages.failed() + writes.endAfter(Duration.ZERO).latency().failed();
             return List.of(new Sample(pages.value(), pages.p99Millis(), failed));

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 import javax.net.ssl.SSLException;
@@ -61,7 +62,7 @@ final class Store {
         this.loop = loop;
         tls = servers.withCertificate(GrpcSslContexts.forClient()).trustManager(AUTHORITY.toFile()).build();
         recover();
-        rest = new RestCalls(servers, credentials.token(), calls::anyKey, loop);
+        rest = new RestCalls(servers, () -> credentials.token(), calls::anyKey, loop);
     }
 
     /** Ends all faults, and waits until each node serves reads. It logs in again, because etcd forgets its tokens at a restart. */
@@ -77,7 +78,7 @@ final class Store {
 
     /** Waits for a linearizable read on a node that is starting. A connection that failed would delay its next dial. */
     void awaitServing(NamespacedNode node) {
-        patiently("a read on " + node).atMost(TRANSFER_LIMIT).pollInterval(Duration.ofMillis(200))
+        patiently("a read on " + node).atMost(TRANSFER_LIMIT).pollInterval(Duration.ofMillis(50))
                 .ignoreExceptionsMatching(e -> e instanceof StatusRuntimeException || e instanceof IOException)
                 .until(() -> {
                     assertThat(node.isRunning()).as("%s is running", node).isTrue();
@@ -117,6 +118,10 @@ final class Store {
         return servers.nodes();
     }
 
+    EventLoop loop() {
+        return loop;
+    }
+
     Load load() {
         cpu.begin();
         return new Load(loop, cpu::end);
@@ -143,9 +148,13 @@ final class Store {
         return channels.get(turn % channels.size());
     }
 
+    List<Channel> channels() {
+        return channels;
+    }
+
     List<Channel> channelsExcept(NamespacedNode node) {
         int index = nodes().indexOf(node);
-        return List.of(channel(index + 1), channel(index + 2));
+        return IntStream.range(1, channels.size()).mapToObj(i -> channel(index + i)).toList();
     }
 
     Channel asAdmin(NamespacedNode node) {

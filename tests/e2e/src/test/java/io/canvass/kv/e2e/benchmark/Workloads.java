@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 
 import io.canvass.kv.e2e.harness.NamespacedNode;
 import io.canvass.kv.e2e.harness.ZonedCluster;
@@ -20,7 +21,24 @@ final class Workloads {
 
     private static final int LEASES = 100;
     private static final int LOCK_CALLERS = 6;
+    /** With few callers the batches are small, so the code that runs once for a batch is compiled too. */
     private static final int WARM_UP_CALLERS = 12;
+
+    static final Row.Run READS = fullLoad(store -> store.calls()::get);
+    static final Row.Run WRITES = fullLoad(store -> store.calls()::put);
+
+    static final Row.Run FAST_READS = (store, length) -> fast(store, length, store.calls()::get);
+    static final Row.Run FAST_WRITES = (store, length) -> fast(store, length, store.calls()::put);
+    static final Row.Run FAST_EVENTS = (store, length) -> {
+        try (Events events = new Events(store)) {
+            return fast(store, length, turn -> events.put(turn).fromFollowers());
+        }
+    };
+    static final Row.Run FAST_RENEWALS = (store, length) -> {
+        try (Leases leases = new Leases(store, WARM_UP_CALLERS)) {
+            return fast(store, length, leases::renew);
+        }
+    };
 
     private Workloads() {}
 
@@ -46,7 +64,7 @@ final class Workloads {
                 store.load().atRandom(40, turn -> store.calls().put(followers.apply(turn))));
     }
 
-    /** The samples are of the reads on the two near nodes, the reads on the far one, and the writes to all three. */
+    /** The samples are of the reads on the near nodes, the reads on the far one, and the writes to all. */
     static List<Sample> mixedWithFarFollower(Store store, Duration length) throws InterruptedException {
         // Canvass's leader relies on the node after it.
         int far = (store.nodes().indexOf(store.leader()) + 1) % store.nodes().size();
@@ -86,16 +104,23 @@ final class Workloads {
         }
     }
 
-    static List<Sample> memory(Store store) throws InterruptedException {
-        int failed = mixed(store, Duration.ofMillis(500)).stream().mapToInt(Sample::failed).sum();
-        return List.of(new Sample(store.meanResidentBytes() / 1e6, Double.NaN, failed));
+    static List<Sample> largeReads(Store store, Duration length) throws InterruptedException {
+        Answer.awaitAll(IntStream.range(0, KeyCalls.LARGE_KEYS).mapToObj(store.calls()::putLarge));
+        return fullLoad(_ -> store.calls()::getLarge).on(store, length);
     }
 
-    /** Each second counts as one call. */
+    static Row.Job memory() {
+        return (store, _) -> {
+            int failed = mixed(store, Duration.ofMillis(500)).stream().mapToInt(Sample::failed).sum();
+            return List.of(new Sample(store.meanResidentBytes() / 1e6, Double.NaN, failed));
+        };
+    }
+
+    /** Each second counts as one call. The run is twice as long, because Linux counts CPU time in steps of 10 ms. */
     static List<Sample> idle(Store store, Duration length) throws InterruptedException {
         store.cpu().begin();
-        Thread.sleep(length);
-        store.cpu().end(length.toSeconds());
+        Thread.sleep(length.multipliedBy(2));
+        store.cpu().end(2 * length.toSeconds());
         return List.of(new Sample(store.cpu().millisPerCall(), Double.NaN, 0));
     }
 
@@ -131,26 +156,7 @@ final class Workloads {
         return turn -> KVGrpc.newStub(nodes.get(turn % nodes.size()));
     }
 
-    /** Every kind of call. With few callers the batches are small, so the code that runs once for a batch is compiled too. */
-    static List<Row.Run> forWarmUp() {
-        Row.Run watched = (store, length) -> {
-            try (Events events = new Events(store)) {
-                return alternating(store, length, turn -> events.put(turn).fromFollowers(), store.calls()::get);
-            }
-        };
-        Row.Run leased = (store, length) -> {
-            try (Leases leases = new Leases(store, WARM_UP_CALLERS)) {
-                return List.of(store.load().closed(WARM_UP_CALLERS, leases::renew).endAfter(length).rate());
-            }
-        };
-        return List.of(watched, leased, Workloads::lock,
-                (store, length) -> alternating(store, length, store.rest()::get, store.rest()::put),
-                fullLoad(store -> store.calls()::put), fullLoad(store -> store.calls()::get));
-    }
-
-    private static List<Sample> alternating(Store store, Duration length, Load.Call one, Load.Call other)
-            throws InterruptedException {
-        Load.Call call = turn -> (turn % 2 == 0 ? one : other).send(turn);
+    private static List<Sample> fast(Store store, Duration length, Load.Call call) throws InterruptedException {
         return List.of(store.load().closed(WARM_UP_CALLERS, call).endAfter(length).rate());
     }
 }

@@ -24,8 +24,11 @@ public final class NamespacedNode {
     public static final int PEER_PORT = 9080;
     public static final int HTTP_PORT = 8080;
 
-    /** The usual number of voters. There are addresses for twice as many hosts. */
+    /** The usual number of voters. */
     static final int SIZE = 3;
+
+    /** For two stores with five voters each. */
+    private static final int MAX_HOSTS = 10;
 
     private static final String SUBNET = "192.0.2.";
 
@@ -58,9 +61,9 @@ public final class NamespacedNode {
         return createHosts(1, size, admin);
     }
 
-    /** Adds three hosts for another store to the network. */
-    public static List<NamespacedNode> createSecondCluster(Access admin) {
-        return createHosts(SIZE + 1, 2 * SIZE, admin);
+    /** Adds the hosts of another store to a network that has as many. */
+    public static List<NamespacedNode> createSecondCluster(int size, Access admin) {
+        return createHosts(size + 1, 2 * size, admin);
     }
 
     /** Adds the host after this one, for a node that joins the same voters. */
@@ -86,7 +89,7 @@ public final class NamespacedNode {
 
     /** A hosts file for the clients, because a certificate names its node's ID. */
     static String hosts() {
-        return IntStream.rangeClosed(1, 2 * SIZE).mapToObj(n -> SUBNET + n + " kv-" + n + "\n").collect(Collectors.joining());
+        return IntStream.rangeClosed(1, MAX_HOSTS).mapToObj(n -> SUBNET + n + " kv-" + n + "\n").collect(Collectors.joining());
     }
 
     /** Does not wait for readiness. */

@@ -66,7 +66,7 @@ public final class Namespaces {
             assertThat(process.exitValue()).as("the exit status of %s; see its output and %s", scenario.getSimpleName(), folder).isZero();
         } finally {
             process.destroyForcibly().waitFor();
-            Shell.run(folder, COMMAND_LIMIT, List.of("sh", "-c", "rm -rf kv-?"));
+            Shell.run(folder, COMMAND_LIMIT, List.of("sh", "-c", "rm -rf kv-? kv-10"));
         }
     }
 

@@ -84,17 +84,17 @@ public final class Repository {
 
     /** The flags of the image, with the jar and the startup cache of {@link #application()}. */
     public static List<String> imageApplication() {
-        return withImageFlags(application());
+        return withImageFlags(sharedFlags(), application());
     }
 
-    /** The baseline of a benchmark needs a cache like the current jar's. */
-    public static List<String> imageApplication(Path jar) {
-        return withImageFlags(prepare(jar, List.of()));
+    /** The baseline of a benchmark needs a cache like the current jar's, for the JVM flags in its own file. */
+    public static List<String> imageApplication(Path jar, Path flags) {
+        return withImageFlags("@" + flags, prepare(jar, List.of("env", "CANVASS_FLAGS_FILE=" + flags)));
     }
 
-    private static List<String> withImageFlags(List<String> application) {
+    private static List<String> withImageFlags(String flags, List<String> application) {
         Path jar = Path.of(application.getLast());
-        return List.of(sharedFlags(), "-Djava.library.path=" + jar.resolveSibling("native"),
+        return List.of(flags, "-Djava.library.path=" + jar.resolveSibling("native"),
                 "-XX:AOTCache=" + jar.resolveSibling("canvass.aot"), "-jar", jar.toString());
     }
 

@@ -95,9 +95,9 @@ public final class ZonedCluster {
         System.exit(0);
     }
 
-    /** Starts a cluster on three more hosts, which differs from this one only in the JVM arguments. */
+    /** Starts a cluster on as many more hosts, which differs from this one only in the JVM arguments. */
     public ZonedCluster formSecond(List<String> itsApplication) throws IOException {
-        List<NamespacedNode> hosts = NamespacedNode.createSecondCluster(secured.access());
+        List<NamespacedNode> hosts = NamespacedNode.createSecondCluster(nodes.size(), secured.access());
         ZonedCluster second = new ZonedCluster(secured, hosts, launcher, tempo, itsApplication, settings);
         second.form();
         return second;
