@@ -3,6 +3,7 @@ package io.canvass.raft.core;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Reads that wait for the leader to confirm its leadership (ReadIndex; Raft dissertation, section 6.4). One heartbeat
@@ -91,6 +92,14 @@ final class LeaderReads {
         } else {
             register(asker);
         }
+    }
+
+    Optional<ReadOffer> offer() {
+        if (!leader.hasCommittedInOwnEpoch() || state.log.configurationIndex() > state.log.commitIndex()) {
+            return Optional.empty();
+        }
+        ReadIndex answer = new ReadIndex(state.epoch(), state.log.commitIndex(), leader.readIndex());
+        return Optional.of(new ReadOffer(state.self(), state.configuration(), answer));
     }
 
     private void register(Asker asker) {

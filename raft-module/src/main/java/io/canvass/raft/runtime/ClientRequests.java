@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * together are batched into one input. Used on the core thread.
  */
 final class ClientRequests {
+    /** Stands for the start of a read that was confirmed before it reached the core. */
+    private static final long NOT_TIMED = -1;
+
     /** @param sinceNanos when the read's batch was passed to the core */
     private record OpenRead(Event.ReadAsked asked, long sinceNanos) {}
 
@@ -56,6 +59,11 @@ final class ClientRequests {
 
     void add(Event.ReadAsked read) {
         (read.byLease() == null ? readers : leaseReaders).add(read);
+    }
+
+    Input.ReadAnswered begin(Event.ReadAnswered answered, long nowNanos) {
+        reads.put(++lastRequestId, new OpenRead(answered.read(), NOT_TIMED));
+        return new Input.ReadAnswered(nowNanos, lastRequestId, answered.answer());
     }
 
     /** Allocates an ID for a core request that this class does not track. */
@@ -167,7 +175,7 @@ final class ClientRequests {
         Event.ReadAsked read = open.asked();
         switch (result) {
             case Effect.Result.ReadAt at -> {
-                if (open.sinceNanos() != lastConfirmedNanos) {
+                if (open.sinceNanos() != lastConfirmedNanos && open.sinceNanos() != NOT_TIMED) {
                     lastConfirmedNanos = open.sinceNanos();
                     listener.readConfirmed(clock.getAsLong() - open.sinceNanos());
                 }

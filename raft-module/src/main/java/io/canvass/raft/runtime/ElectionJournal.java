@@ -241,6 +241,7 @@ final class ElectionJournal {
                     Input.Paused _,
                     Input.Propose _,
                     Input.Read _,
+                    Input.ReadAnswered _,
                     Input.ChangeMembers _,
                     Input.TransferTo _,
                     Input.Resign _,

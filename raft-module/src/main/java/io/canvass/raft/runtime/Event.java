@@ -11,6 +11,7 @@ import io.canvass.raft.core.Lane;
 import io.canvass.raft.core.LogBase;
 import io.canvass.raft.core.MemberChange;
 import io.canvass.raft.core.Message;
+import io.canvass.raft.core.ReadIndex;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.core.ResignReason;
 import io.canvass.raft.core.Token;
@@ -30,6 +31,9 @@ sealed interface Event {
      *     must not be used
      */
     record ReadAsked(CompletableFuture<Long> applied, @Nullable CompletableFuture<Boolean> byLease) implements Event {}
+
+    /** See {@link RaftNode#awaitApplied}. */
+    record ReadAnswered(ReadAsked read, ReadIndex answer) implements Event {}
 
     /** See {@link RaftNode#reportWaiters}. */
     record CallersWait() implements Event {}

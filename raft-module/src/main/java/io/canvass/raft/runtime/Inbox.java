@@ -64,6 +64,7 @@ final class Inbox {
             case Event.FromPeer peer -> peer.inbound().release();
             case Event.Proposed proposed -> proposed.outcome().failed(new RaftException.Stopped(why));
             case Event.ReadAsked read -> read.applied().completeExceptionally(new RaftException.Stopped(why));
+            case Event.ReadAnswered late -> late.read().applied().completeExceptionally(new RaftException.Stopped(why));
             case Event.ResignAsked resign -> resign.handedOver().complete(null);
             case Event.ChangeAsked asked -> asked.outcome().failed(new RaftException.Stopped(why));
             case Event.CheckAsked asked -> asked.judged().completeExceptionally(new RaftException.Stopped(why));

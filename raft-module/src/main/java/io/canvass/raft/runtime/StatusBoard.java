@@ -11,6 +11,7 @@ import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.CoreStatus;
 import io.canvass.raft.core.RaftConfig;
 import io.canvass.raft.core.RaftCore;
+import io.canvass.raft.core.ReadOffer;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.core.RoleName;
 import io.canvass.raft.core.RoundSummary;
@@ -46,6 +47,7 @@ final class StatusBoard {
     private volatile @Nullable Ended lastPreVote;
     private volatile @Nullable Halt halted;
     private volatile List<Lapse> lapses = List.of();
+    private volatile Optional<ReadOffer> offer = Optional.empty();
     private volatile boolean caughtUp;
     private volatile boolean removed;
     /** Kept across epochs, so that a candidate can still report when it last heard from a leader. */
@@ -139,6 +141,10 @@ final class StatusBoard {
         }
     }
 
+    void offer(Optional<ReadOffer> current) {
+        offer = current;
+    }
+
     void refused() {
         refused.incrementAndGet();
     }
@@ -159,6 +165,10 @@ final class StatusBoard {
     /** Records a peer's probe, or its answer to one. */
     void probed(ReplicaKey from, long listened) {
         probed.merge(from.nodeId(), listened, Math::max);
+    }
+
+    Optional<ReadOffer> offer() {
+        return offer;
     }
 
     List<Lapse> lapses() {

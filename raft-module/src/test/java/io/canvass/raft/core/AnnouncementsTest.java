@@ -160,6 +160,37 @@ class AnnouncementsTest {
     }
 
     @Test
+    void anOfferHasTheAnnouncedIndexForAVoterWithTheLeadersEpochAndItsOwnDirectory() {
+        ReadOffer offer = announced(cluster()).core.readOffer().orElseThrow();
+
+        assertThat(offer.to(N3, 5)).contains(new ReadIndex(5, 4, 5));
+        assertThat(offer.to(N3, 4)).isEmpty();
+        assertThat(offer.to(N3, 6)).isEmpty();
+        assertThat(List.of(N1, N4, ReplicaKey.ofNode(N3.nodeId()), new ReplicaKey(N3.nodeId(), N4.directoryId())))
+                .allMatch(other -> offer.to(other, 5).isEmpty());
+    }
+
+    @Test
+    void amongFiveVotersAnOfferServesNoFollower() {
+        Configuration five = voters(5).start().core.configuration();
+
+        assertThat(new ReadOffer(N1, five, new ReadIndex(5, 4, 4)).to(N2, 5)).isEmpty();
+    }
+
+    @Test
+    void thereIsNoOfferBeforeTheFirstCommitDuringAChangeOfMembersOrAfterAResignation() {
+        assertThat(RoleFixtures.leader(cluster().applied(3)).core.readOffer()).isEmpty();
+
+        CoreFixture changing = established(cluster());
+        changing.change(7, new MemberChange.Add(member(N4)));
+        assertThat(changing.core.readOffer()).isEmpty();
+
+        CoreFixture resigned = established(cluster());
+        resigned.resign();
+        assertThat(resigned.core.readOffer()).isEmpty();
+    }
+
+    @Test
     void aReadWaitsForTheAnnouncedEntryWhichTheOtherFollowerCanCommit() {
         CoreFixture leader = announced(cluster());
         leader.read(11L);

@@ -56,6 +56,27 @@ class ForwardedReadsTest {
         assertThat(replica.deadline()).isEqualTo(T + IN_TURN);
     }
 
+    private static List<Effect> answered(CoreFixture replica, ReadIndex answer) {
+        return replica.step(new Input.ReadAnswered(replica.now(), 11, answer));
+    }
+
+    @Test
+    void aReadThatHasItsAnswerSendsNothingAndNeedsThatEpoch() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
+
+        assertThat(answered(replica, new ReadIndex(5, 3, 3))).containsExactly(readAt(11, 3));
+        assertThat(answered(replica, new ReadIndex(4, 3, 3))).containsExactly(notLeader(11, N2, 5));
+    }
+
+    @Test
+    void aReadThatHasItsAnswerWaitsForTheSyncOfAnAnnouncedEntry() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
+        replica.request(N2, append(5, CoreFixture.at(3, 2), 0, CoreFixture.command(4, 5), CoreFixture.command(5, 5)));
+
+        assertThat(answered(replica, new ReadIndex(5, 4, 5))).noneMatch(Effect.Complete.class::isInstance);
+        assertThat(replica.persisted()).contains(readAt(11, 5));
+    }
+
     @Test
     void followerForwardsReadsToALeaderKnownOnlyFromAHint() {
         assertThat(RoleFixtures.followerThatDidNotHear(voters(3)).read(11L))

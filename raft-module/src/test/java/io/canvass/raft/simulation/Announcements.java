@@ -52,6 +52,8 @@ final class Announcements implements Observer {
         } else if (step.input() instanceof Input.Received received && syncedIndexOf(received.message()) > 0) {
             Received by = new Received(replica.number(), replica.life(), received.message().epoch());
             announced.merge(by, syncedIndexOf(received.message()), Math::max);
+        } else if (step.input() instanceof Input.ReadAnswered read) {
+            announced.merge(new Received(replica.number(), replica.life(), read.answer().epoch()), read.answer().index(), Math::max);
         }
         long told = known.merge(replica.number(), commitIndexOf(step.input()), Math::max);
         if (commit > told && !(step.before() instanceof Role.Leader) && !(step.after() instanceof Role.Leader)) {
@@ -74,6 +76,9 @@ final class Announcements implements Observer {
                 return append.commitIndex();
             }
             return received.message() instanceof Message.ReadIndexResponse response ? response.readIndex() : 0;
+        }
+        if (input instanceof Input.ReadAnswered read) {
+            return read.answer().commitIndex();
         }
         return input instanceof Input.SnapshotInstalled installed ? installed.base().position().index() : 0;
     }

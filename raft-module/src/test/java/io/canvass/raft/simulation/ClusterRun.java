@@ -297,6 +297,11 @@ public final class ClusterRun implements AutoCloseable {
         return simulation.trace().lines();
     }
 
+    /** The number of messages that the servers have sent each other. */
+    public long messages() {
+        return simulation.links().messages();
+    }
+
     public long events() {
         return simulation.agenda().events();
     }

@@ -54,6 +54,7 @@ final class Links {
 
     private final Simulation simulation;
     private final RandomGenerator random;
+    private long messages;
     private final List<Predicate<Connection>> silenced = new ArrayList<>();
     private final Map<Integer, LongSupplier> delays = new HashMap<>();
     private final Map<Integer, Bottleneck> bottlenecks = new HashMap<>();
@@ -148,6 +149,7 @@ final class Links {
 
     /** Puts a message into the queues on its way, and returns how long it waits there. */
     long enqueue(SimulatedReplica from, SimulatedReplica to, long bytes) {
+        messages++;
         Bottleneck out = bottlenecks.get(from.number());
         Bottleneck in = bottlenecks.get(to.number());
         return (out == null ? 0 : out.enqueue(Bottleneck.OUT, bytes))
@@ -159,6 +161,10 @@ final class Links {
                 ? append.entries().stream().mapToLong(Entry::sizeBytes).sum()
                 : 0;
         return enqueue(envelope.from(), envelope.to(), bytes);
+    }
+
+    long messages() {
+        return messages;
     }
 
     /** Drops the large messages to and from this server, as a wrong MTU does. */

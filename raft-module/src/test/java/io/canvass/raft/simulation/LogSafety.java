@@ -61,6 +61,7 @@ final class LogSafety implements Observer {
         return input instanceof Input.Persisted
                 || input instanceof Input.SnapshotInstalled
                 || input instanceof Input.ChangeMembers
+                || input instanceof Input.ReadAnswered
                 || (input instanceof Input.Received received
                         && (received.message() instanceof Message.AppendRequest
                                 || received.message() instanceof Message.SnapshotRequest

@@ -16,6 +16,7 @@ public final class TraceText {
                     case Input.Received r -> "<- " + r.from().nodeId() + " " + of(r.message());
                     case Input.Propose p -> "propose " + p.proposals().size();
                     case Input.Read r -> "read " + r.requestIds();
+                    case Input.ReadAnswered r -> "read " + r.requestId() + " at " + r.answer();
                     case Input.Resign r -> "resign " + r.reason();
                     case Input.Persisted p -> "durable " + p.token().sequence();
                     case Input.LogRead r -> "log read for " + r.peer().nodeId() + ", " + r.entries().size() + " entries";

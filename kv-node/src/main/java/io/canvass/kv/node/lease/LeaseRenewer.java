@@ -20,6 +20,7 @@ import io.canvass.proto.kv.v1.LeaseInfo;
 import io.canvass.proto.kv.v1.LeasesRenewed;
 import io.canvass.proto.kv.v1.RenewResponse;
 import io.canvass.proto.kv.v1.Result;
+import io.canvass.raft.core.ReadIndex;
 import io.canvass.raft.runtime.Leadership;
 
 /**
@@ -32,6 +33,9 @@ import io.canvass.raft.runtime.Leadership;
  *       includes the renewal.
  * </ul>
  *
+ * <p>If a follower and the leader are a majority, the leader's answer carries the index for that read, and the renewal is
+ * one request.
+ *
  * <p>The leader's state may be behind, so the leases and the rights are checked again after the read. This class refuses nothing: it
  * leaves every other case to the log. It does no disk I/O. Thread-safe.
  */
@@ -39,6 +43,8 @@ final class LeaseRenewer implements UnloggedRenewals {
     private final LeaseTimes times;
     private final RaftAccess raft;
     private final RemoteLeader remote;
+    /** Whether the last answer had a read index. It only predicts the next one: a wrong guess costs a request or a round trip. */
+    private volatile boolean answersCarryIndex;
 
     /** Calls {@link #onLeader} on another node. */
     interface RemoteLeader {
@@ -66,10 +72,18 @@ final class LeaseRenewer implements UnloggedRenewals {
         }
         CompletableFuture<RenewResponse> asked =
                 leadership.here() ? CompletableFuture.completedFuture(onLeader(times, command)) : remote.renew(leadership, command);
-        CompletableFuture<Long> read = raft.readIndex();
+        Optional<CompletableFuture<Long>> early =
+                leadership.here() || !answersCarryIndex ? Optional.of(raft.readIndex()) : Optional.empty();
         return asked.thenCompose(restarted -> restarted.getEpoch() == 0
                 ? CompletableFuture.completedFuture(Optional.empty())
-                : read.thenApply(_ -> confirmed(command, restarted)));
+                : read(leadership, restarted, early).thenApply(_ -> confirmed(command, restarted)));
+    }
+
+    private CompletableFuture<Long> read(Leadership asked, RenewResponse answer, Optional<CompletableFuture<Long>> early) {
+        answersCarryIndex = answer.getReadIndex() > 0;
+        return answer.getReadIndex() > 0
+                ? raft.awaitApplied(new ReadIndex(asked.epoch(), answer.getCommitIndex(), answer.getReadIndex()))
+                : early.orElseGet(raft::readIndex);
     }
 
     private Optional<Result> confirmed(Command command, RenewResponse restarted) {

@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.canvass.kv.node.replication.RaftAccess;
 import io.canvass.kv.node.replication.ServiceGate;
+import io.canvass.kv.node.replication.Uuids;
 import io.canvass.kv.store.model.Commands;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.LeaseRemaining;
@@ -17,6 +18,7 @@ import io.canvass.proto.kv.v1.RemainingResponse;
 import io.canvass.proto.kv.v1.RenewRequest;
 import io.canvass.proto.kv.v1.RenewResponse;
 import io.canvass.raft.core.Bytes;
+import io.canvass.raft.core.ReplicaKey;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -42,7 +44,8 @@ public final class LeaseService extends LeasesGrpc.LeasesImplBase {
 
     /** Returns false if it has failed the call instead. */
     private boolean answer(RenewRequest request, StreamObserver<RenewResponse> responses) {
-        if (gate.admit(request.getClusterId(), responses).isEmpty()) {
+        Optional<RaftAccess> raft = gate.admit(request.getClusterId(), responses);
+        if (raft.isEmpty()) {
             return false;
         }
         Command command;
@@ -55,8 +58,18 @@ public final class LeaseService extends LeasesGrpc.LeasesImplBase {
         if (request.getDoorWaitMillis() > 0) {
             times.hindrances().waitsAtDoor(TimeUnit.MILLISECONDS.toNanos(request.getDoorWaitMillis()));
         }
-        responses.onNext(LeaseRenewer.onLeader(times, command));
+        RenewResponse.Builder response = LeaseRenewer.onLeader(times, command).toBuilder();
+        callerOf(request)
+                .flatMap(caller -> raft.get().readIndexFor(caller, request.getEpoch()))
+                .ifPresent(read -> response.setReadIndex(read.index()).setCommitIndex(read.commitIndex()));
+        responses.onNext(response.build());
         return true;
+    }
+
+    private static Optional<ReplicaKey> callerOf(RenewRequest request) {
+        return Uuids.of(request.getDirectoryId())
+                .filter(_ -> !request.getNodeId().isEmpty())
+                .map(directory -> new ReplicaKey(request.getNodeId(), directory));
     }
 
     @Override

@@ -47,7 +47,7 @@ public final class Leasing {
     }
 
     public UnloggedRenewals renewer(Replica replica) {
-        RenewalCalls calls = new RenewalCalls(replica, replica.status().clusterId());
+        RenewalCalls calls = new RenewalCalls(replica, replica.status().clusterId(), replica.status().self());
         return new LeaseRenewer(times, replica, calls);
     }
 
@@ -66,7 +66,7 @@ public final class Leasing {
                         settings.lease().tick(), settings.raft().electionTimeout(), host::currentTimeMillis),
                 listener,
                 thread);
-        RenewalCalls leader = new RenewalCalls(replica, replica.status().clusterId());
+        RenewalCalls leader = new RenewalCalls(replica, replica.status().clusterId(), replica.status().self());
         expirer.start(thread, () -> door.report(replica.leadership(), times.hindrances(), leader::reportDoor));
         return expirer;
     }

@@ -8,7 +8,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 
-import com.google.protobuf.ByteString;
 import io.canvass.kv.node.replication.PeerAccess;
 import io.canvass.kv.node.replication.Uuids;
 import io.canvass.proto.kv.v1.Command;
@@ -16,6 +15,7 @@ import io.canvass.proto.kv.v1.LeasesGrpc;
 import io.canvass.proto.kv.v1.LeasesRenew;
 import io.canvass.proto.kv.v1.RenewRequest;
 import io.canvass.proto.kv.v1.RenewResponse;
+import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.runtime.Leadership;
 import io.grpc.Channel;
 import io.grpc.Status;
@@ -42,7 +42,8 @@ final class RenewalCalls implements LeaseRenewer.RemoteLeader {
     private static final RenewResponse DECLINED = RenewResponse.getDefaultInstance();
 
     private final PeerAccess peers;
-    private final ByteString clusterId;
+    /** The fields that all requests share. */
+    private final RenewRequest caller;
 
     /** Runs a task at once, or leaves it to the thread that is running one. */
     private final Executor serial = new SynchronizationContext((_, bug) -> LOG.error("Renewing leases failed", bug));
@@ -50,9 +51,13 @@ final class RenewalCalls implements LeaseRenewer.RemoteLeader {
     private long epoch;
     private @Nullable Connection current;
 
-    RenewalCalls(PeerAccess peers, UUID clusterId) {
+    RenewalCalls(PeerAccess peers, UUID clusterId, ReplicaKey self) {
         this.peers = peers;
-        this.clusterId = Uuids.bytes(clusterId);
+        this.caller = RenewRequest.newBuilder()
+                .setClusterId(Uuids.bytes(clusterId))
+                .setNodeId(self.nodeId())
+                .setDirectoryId(Uuids.bytes(self.directoryId()))
+                .build();
     }
 
     @Override
@@ -67,8 +72,8 @@ final class RenewalCalls implements LeaseRenewer.RemoteLeader {
     }
 
     private CompletableFuture<RenewResponse> send(Leadership leadership, Command command, int doorWaitMillis) {
-        RenewRequest request = RenewRequest.newBuilder()
-                .setClusterId(clusterId)
+        RenewRequest request = caller.toBuilder()
+                .setEpoch(leadership.epoch())
                 .setCommand(command.toByteString())
                 .setDoorWaitMillis(doorWaitMillis)
                 .build();

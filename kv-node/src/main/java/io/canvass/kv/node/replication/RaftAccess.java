@@ -11,6 +11,7 @@ import io.canvass.proto.kv.v1.Result;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.MemberChange;
+import io.canvass.raft.core.ReadIndex;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.progress.Impairment;
 import io.canvass.raft.progress.SlowLeader;
@@ -40,6 +41,12 @@ public interface RaftAccess extends AutoCloseable {
      * with {@code NotLeader} if no leader is known, or with {@code Overloaded} or {@code Stopped}.
      */
     CompletableFuture<Long> readIndex();
+
+    /** See {@link io.canvass.raft.runtime.RaftNode#readIndexFor}. */
+    Optional<ReadIndex> readIndexFor(ReplicaKey follower, long epoch);
+
+    /** See {@link io.canvass.raft.runtime.RaftNode#awaitApplied}. */
+    CompletableFuture<Long> awaitApplied(ReadIndex answer);
 
     /**
      * Like {@link #readIndex}, but a leader with a lease skips the round trip, which is linearizable only within the

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -41,6 +42,8 @@ import io.canvass.proto.kv.v1.RolePut;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Entry;
 import io.canvass.raft.core.EntryKind;
+import io.canvass.raft.core.ReadIndex;
+import io.canvass.raft.core.ReadOffer;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.runtime.Leadership;
 import io.grpc.Status;
@@ -67,7 +70,8 @@ class LeaseRenewerTest {
     private final AtomicLong millis = new AtomicLong();
     private final LoopbackPeers peers = new LoopbackPeers();
     private final FakeRaft raft = new FakeRaft(Statuses.follower().get());
-    private final RenewalCalls calls = new RenewalCalls(peers, Statuses.CLUSTER);
+    private final RenewalCalls calls = new RenewalCalls(peers, Statuses.CLUSTER, raft.status().self());
+    private final FakeRaft leaderRaft = new FakeRaft(Statuses.leader().get());
     private Node leader;
     private Node follower;
 
@@ -93,7 +97,7 @@ class LeaseRenewerTest {
         follower = new Node(directory.resolve("follower"));
         leader.times.clock().lead(EPOCH, 0, 1);
         LeaseService service = new LeaseService(leader.times);
-        service.attach(Statuses.CLUSTER, new FakeRaft(Statuses.leader().get()));
+        service.attach(Statuses.CLUSTER, leaderRaft);
         peers.serve("kv-0", service);
         commit(LeaseCommands.grant(1, TTL_MILLIS));
         millis.set(TTL_MILLIS - 1000);
@@ -147,6 +151,45 @@ class LeaseRenewerTest {
         commit(RENEWAL);
         commit(Command.newBuilder().setLeaseExpire(expiry).build());
         assertThat(renew(RENEWAL)).isPresent();
+    }
+
+    /** The leader and this follower are a majority. */
+    private void offerReadIndex() {
+        ReadIndex answer = new ReadIndex(raft.leadership().epoch(), 1, 2);
+        leaderRaft.offers(Optional.of(new ReadOffer(Statuses.replica(0), Statuses.CONFIGURATION, answer)));
+    }
+
+    @Test
+    void aFollowerReadsSeparatelyOnlyWhileAnswersLackTheIndexAsThoseOfProtocol15Do() {
+        LeaseRenewer renewer = new LeaseRenewer(follower.times, raft, calls);
+        IntSupplier reads = () -> {
+            int before = raft.reads();
+            raft.readAnswers(CompletableFuture.completedFuture(0L));
+            assertThat(renewer.renew(RENEWAL).join()).isPresent();
+            return raft.reads() - before;
+        };
+        assertThat(IntStream.generate(reads).limit(2)).containsExactly(1, 1);
+
+        offerReadIndex();
+        assertThat(IntStream.generate(reads).limit(3)).containsExactly(1, 0, 0);
+
+        leaderRaft.offers(Optional.empty());
+        assertThat(IntStream.generate(reads).limit(2)).containsExactly(1, 1);
+    }
+
+    @Test
+    void aLeaseThatIsRevokedBeforeTheAnswersIndexIsNotRenewed() {
+        offerReadIndex();
+        RenewResponse answer = calls.renew(raft.leadership(), RENEWAL).join();
+        CompletableFuture<Boolean> applied = new CompletableFuture<>();
+        raft.appliesWith(applied);
+
+        CompletableFuture<Optional<Result>> renewed =
+                new LeaseRenewer(follower.times, raft, (_, _) -> CompletableFuture.completedFuture(answer)).renew(RENEWAL);
+        follower.apply(LeaseCommands.revoke(1));
+        applied.complete(true);
+
+        assertThat(renewed.join()).isEmpty();
     }
 
     @Test
@@ -236,7 +279,7 @@ class LeaseRenewerTest {
     void anInvalidCallChangesNothing() {
         assertThat(calls.renew(raft.leadership(), Command.getDefaultInstance()).join().getEpoch()).isZero();
         assertThat(calls.renew(raft.leadership(), LeaseCommands.revoke(1)).join().getEpoch()).isZero();
-        RenewalCalls foreign = new RenewalCalls(peers, new UUID(9, 9));
+        RenewalCalls foreign = new RenewalCalls(peers, new UUID(9, 9), raft.status().self());
         assertThat(foreign.renew(raft.leadership(), RENEWAL).join().getEpoch()).isZero();
         assertThat(leftMillis(1)).isEqualTo(1000);
     }

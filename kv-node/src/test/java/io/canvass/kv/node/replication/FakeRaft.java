@@ -18,6 +18,8 @@ import io.canvass.proto.kv.v1.Result;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.MemberChange;
+import io.canvass.raft.core.ReadIndex;
+import io.canvass.raft.core.ReadOffer;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.progress.Impairment;
 import io.canvass.raft.runtime.Applied;
@@ -49,6 +51,8 @@ public final class FakeRaft implements RaftAccess {
     private final AtomicInteger resignations = new AtomicInteger();
     private volatile List<Election> elections = List.of();
     private int reads;
+    private volatile Optional<ReadOffer> offer = Optional.empty();
+    private volatile CompletableFuture<?> applied = CompletableFuture.completedFuture(null);
     private volatile ReplicaKey otherLeader = ReplicaKey.NONE;
 
     public FakeRaft(RaftStatus status) {
@@ -135,6 +139,25 @@ public final class FakeRaft implements RaftAccess {
         reads++;
         CompletableFuture<Long> answer = readAnswers.poll();
         return answer == null ? CompletableFuture.failedFuture(led(otherLeader)) : answer;
+    }
+
+    @Override
+    public Optional<ReadIndex> readIndexFor(ReplicaKey follower, long epoch) {
+        return offer.flatMap(open -> open.to(follower, epoch));
+    }
+
+    @Override
+    public CompletableFuture<Long> awaitApplied(ReadIndex answer) {
+        return applied.thenApply(_ -> answer.index());
+    }
+
+    public void offers(Optional<ReadOffer> next) {
+        offer = next;
+    }
+
+    /** Makes {@link #awaitApplied} wait for this future. */
+    public void appliesWith(CompletableFuture<?> next) {
+        applied = next;
     }
 
     @Override

@@ -98,6 +98,41 @@ class RoundTripsTest {
         }
     }
 
+    @Test
+    void aRenewalThroughAFollowerIsOneRequestAndOneResponse() {
+        Command.Builder renewal = renewalOfNewLease();
+
+        List<Long> messages = Stream.generate(() -> {
+            runFor(4 * HOP_NANOS);
+            long before = run.messages();
+            done(write(nodes.get(1), renewal));
+            return run.messages() - before;
+        }).limit(CALLS).sorted().toList();
+
+        // Heartbeats and probes coincide with a few renewals.
+        assertThat(messages.subList(0, CALLS - 4)).containsOnly(2L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void aRenewalTakesNoLongerJustAfterAWriteAndSeesIt(int writer) {
+        Command.Builder renewal = renewalOfNewLease();
+        // Until this time has passed, the leader may still notify the follower of commits at once.
+        done(write(nodes.get(1), renewal));
+        runFor(2 * ClusterRun.ELECTION_TIMEOUT_NANOS);
+
+        assertEachCosts(Cost.of(2, 1), () -> {
+            long written = done(put(writer)).getRevision();
+            assertThat(done(write(nodes.get(1), renewal)).getRevision()).isEqualTo(written);
+        });
+    }
+
+    private Command.Builder renewalOfNewLease() {
+        LeaseGrant.Builder grant = LeaseGrant.newBuilder().setTtlMillis(60_000);
+        long lease = done(write(nodes.getFirst(), Command.newBuilder().setLeaseGrant(grant))).getLease().getId();
+        return Command.newBuilder().setLeaseRenew(LeaseRenew.newBuilder().setLease(lease));
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
     void aReadTakesNoLongerJustAfterAWriteAndSeesIt(int writer) {

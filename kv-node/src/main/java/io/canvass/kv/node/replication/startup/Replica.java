@@ -34,6 +34,7 @@ import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.LogBase;
 import io.canvass.raft.core.MemberChange;
 import io.canvass.raft.core.RaftConfig;
+import io.canvass.raft.core.ReadIndex;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.core.StoredState;
 import io.canvass.raft.progress.HandoverSettings;
@@ -319,6 +320,16 @@ public final class Replica implements RaftAccess, PeerAccess {
     @Override
     public CompletableFuture<Long> readIndex() {
         return node.readIndex();
+    }
+
+    @Override
+    public Optional<ReadIndex> readIndexFor(ReplicaKey follower, long epoch) {
+        return node.readIndexFor(follower, epoch);
+    }
+
+    @Override
+    public CompletableFuture<Long> awaitApplied(ReadIndex answer) {
+        return node.awaitApplied(answer);
     }
 
     @Override

@@ -17,6 +17,7 @@ import io.canvass.proto.kv.v1.Result;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.MemberChange;
+import io.canvass.raft.core.ReadIndex;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.runtime.Applied;
 import io.canvass.raft.runtime.Election;
@@ -163,6 +164,16 @@ final class FakeLeader implements RaftAccess {
     @Override
     public CompletableFuture<Long> readIndex() {
         throw new IllegalStateException("No key is read here");
+    }
+
+    @Override
+    public Optional<ReadIndex> readIndexFor(ReplicaKey follower, long epoch) {
+        return Optional.empty();
+    }
+
+    @Override
+    public CompletableFuture<Long> awaitApplied(ReadIndex answer) {
+        throw new UnsupportedOperationException();
     }
 
     @Override
