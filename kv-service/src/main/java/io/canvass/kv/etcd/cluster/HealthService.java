@@ -2,6 +2,8 @@ package io.canvass.kv.etcd.cluster;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -34,15 +36,16 @@ final class HealthService extends HealthGrpc.HealthImplBase implements AutoClose
     // Guarded by this.
     private final Map<ServerCallStreamObserver<HealthCheckResponse>, Watcher> watchers = new HashMap<>();
 
+    /** Present while there may be watchers. */
+    private Optional<Future<?>> polls = Optional.empty();
+
     private record Watcher(boolean ofNode, ServingStatus sent) {}
 
     @Autowired
     HealthService(NodeChecks checks) {
         this(checks::isReady, MAX_WATCHERS);
-        var _ = thread.scheduleWithFixedDelay(this::poll, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** The caller runs {@link #poll}. */
     HealthService(BooleanSupplier ready, int maxWatchers) {
         this.ready = ready;
         this.maxWatchers = maxWatchers;
@@ -71,6 +74,9 @@ final class HealthService extends HealthGrpc.HealthImplBase implements AutoClose
         Watcher watcher = new Watcher(ofNode, ofNode ? nodeStatus() : ServingStatus.SERVICE_UNKNOWN);
         watchers.put(out, watcher);
         out.onNext(response(watcher.sent()));
+        if (polls.isEmpty() && !thread.isShutdown()) {
+            polls = Optional.of(thread.scheduleWithFixedDelay(this::poll, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS));
+        }
     }
 
     private synchronized void forget(ServerCallStreamObserver<HealthCheckResponse> out) {
@@ -80,6 +86,8 @@ final class HealthService extends HealthGrpc.HealthImplBase implements AutoClose
     /** A client that does not read gets only the latest status, once it reads again. */
     synchronized void poll() {
         if (watchers.isEmpty()) {
+            polls.ifPresent(running -> running.cancel(false));
+            polls = Optional.empty();
             return;
         }
         ServingStatus status = nodeStatus();
@@ -92,7 +100,7 @@ final class HealthService extends HealthGrpc.HealthImplBase implements AutoClose
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
         thread.shutdown();
     }
 

@@ -29,6 +29,7 @@ class HealthServiceTest {
     @AfterEach
     void close() {
         server.close();
+        service.close();
     }
 
     @Test
@@ -50,6 +51,16 @@ class HealthServiceTest {
         ready.set(true);
         service.poll();
         assertThat(watch.next().getStatus()).isEqualTo(ServingStatus.SERVING);
+    }
+
+    @Test
+    void aWatchStartsThePolling() {
+        Iterator<HealthCheckResponse> watch = health.watch(NODE);
+        assertThat(watch.next().getStatus()).isEqualTo(ServingStatus.SERVING);
+
+        ready.set(false);
+
+        assertThat(watch.next().getStatus()).isEqualTo(ServingStatus.NOT_SERVING);
     }
 
     @Test
