@@ -143,7 +143,9 @@ public final class Node implements AutoCloseable {
 
             // Reads and writes on any node.
             ResultMemory results = new ResultMemory(host, capacity.resultBytes());
-            Forwarding.Started writes = forwarding.start(replica, replica, replica.machine(), capacity, results);
+            GuardedScheduler ticks = new GuardedScheduler(host, "kv-tick");
+            started.push(ticks::shutdownNow);
+            Forwarding.Started writes = forwarding.start(replica, replica, replica.machine(), capacity, results, ticks);
             replication = writes.replication(plan.httpUrls(), store, outcomes, leases.renewer(replica));
             deadlines = leases.deadlines(replica);
             hub = own(new WatchHub(host, store.queries(), capacity.fit(kv.watch())));
@@ -152,7 +154,7 @@ public final class Node implements AutoCloseable {
             hub.start();
 
             // Work in the background.
-            own(leases.start(replica, forwarding, kv, observers.expiries()));
+            leases.start(replica, forwarding, kv, observers.expiries(), ticks);
             historyMeters = own(upkeep).start(replica, hub, writes.background(), settings.history());
             Alarms ofMembers = own(membership).start(plan, replica, gate, platform.peerSecurity(), platform.dialer());
             etcdUrls = membership.startEtcdUrls(replica);

@@ -6,8 +6,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
@@ -40,9 +38,9 @@ import org.slf4j.LoggerFactory;
  *       leader could commit it.
  * </ul>
  *
- * <p>Everything except {@link #start} and {@link #close} runs on one executor, which must be single-threaded.
+ * <p>Everything runs on one executor, which must be single-threaded.
  */
-final class LeaseExpirer implements AutoCloseable {
+final class LeaseExpirer {
     /** Maximum number of leases per expiry or checkpoint. */
     static final int MAX_DUE = 1000;
 
@@ -68,7 +66,6 @@ final class LeaseExpirer implements AutoCloseable {
     private final ExpiryListener listener;
     private final Executor executor;
     private final ListeningClock listening;
-    private @Nullable ScheduledExecutorService timer;
 
     private long epoch;
     private boolean inFlight;
@@ -111,19 +108,7 @@ final class LeaseExpirer implements AutoCloseable {
         listening = new ListeningClock(timing.tick().toNanos(), times.nanoTime());
     }
 
-    /**
-     * @param scheduler the executor passed to the constructor, which {@link #close} shuts down
-     * @param beforeTick shares the timer, because each timer costs an idle node CPU time
-     */
-    void start(ScheduledExecutorService scheduler, Runnable beforeTick) {
-        timer = scheduler;
-        long nanos = timing.tick().toNanos();
-        ScheduledFuture<?> _ = scheduler.scheduleWithFixedDelay(() -> {
-            beforeTick.run();
-            tick();
-        }, nanos, nanos, TimeUnit.NANOSECONDS);
-    }
-
+    /** Call it at the interval of the {@link Timing}, on the executor. */
     void tick() {
         try {
             long now = times.nanoTime();
@@ -271,13 +256,5 @@ final class LeaseExpirer implements AutoCloseable {
 
     private static Command command(LeaseCheckpoint checkpoint) {
         return Command.newBuilder().setLeaseCheckpoint(checkpoint).build();
-    }
-
-    @Override
-    public void close() {
-        ScheduledExecutorService started = timer;
-        if (started != null) {
-            started.shutdownNow();
-        }
     }
 }

@@ -51,10 +51,9 @@ public final class Leasing {
         return new LeaseRenewer(times, replica, calls);
     }
 
-    /** Answers other nodes, and expires leases until the result is closed. */
-    public AutoCloseable start(Replica replica, Forwarding forwarding, KvProperties settings, ExpiryListener listener) {
+    /** Answers other nodes, and expires leases until the thread stops. */
+    public void start(Replica replica, Forwarding forwarding, KvProperties settings, ExpiryListener listener, GuardedScheduler thread) {
         service.attach(replica.status().clusterId(), replica);
-        GuardedScheduler thread = new GuardedScheduler(host, "kv-leases");
         LeaseExpirer expirer = new LeaseExpirer(
                 replica,
                 times,
@@ -67,7 +66,7 @@ public final class Leasing {
                 listener,
                 thread);
         RenewalCalls leader = new RenewalCalls(replica, replica.status().clusterId(), replica.status().self());
-        expirer.start(thread, () -> door.report(replica.leadership(), times.hindrances(), leader::reportDoor));
-        return expirer;
+        thread.every(settings.lease().tick(), () -> door.report(replica.leadership(), times.hindrances(), leader::reportDoor));
+        thread.every(settings.lease().tick(), expirer::tick);
     }
 }

@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 
 import io.canvass.kv.node.config.Capacity;
 import io.canvass.kv.node.config.KvProperties;
+import io.canvass.kv.node.support.tasks.GuardedScheduler;
 import io.canvass.kv.node.support.tracing.Spans;
 import io.canvass.kv.store.KvStore;
 import io.canvass.kv.store.ResultSizes;
@@ -78,9 +79,13 @@ public final class Forwarding implements AutoCloseable {
         return leaders;
     }
 
-    /** Called once, when the replica is open. */
+    /**
+     * Called once, when the replica is open.
+     *
+     * @param ticks runs the pings and the fences
+     */
     public Started start(
-            RaftAccess raft, PeerAccess peers, ObservedStore machine, Capacity capacity, ResultMemory results) {
+            RaftAccess raft, PeerAccess peers, ObservedStore machine, Capacity capacity, ResultMemory results, GuardedScheduler ticks) {
         KvStore store = machine.store();
         service.limitResults(new ResultSizes(store.queries())::of, results);
         service.attach(raft);
@@ -97,7 +102,7 @@ public final class Forwarding implements AutoCloseable {
                 raft.status().self().nodeId(), raft, forwards, gate, delays, leaders, loggedRenewals, spans,
                 machine.fates(), new LeaderPatience(delays), progress::heard);
         FenceSender fences = new FenceSender(context);
-        delays.every(ForwardProgress.TICK.toNanos(), () -> {
+        ticks.every(ForwardProgress.TICK, () -> {
             progress.tick(raft.listeningNanos());
             fences.run();
         });

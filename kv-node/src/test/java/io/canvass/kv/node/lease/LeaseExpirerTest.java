@@ -89,7 +89,6 @@ class LeaseExpirerTest {
 
     @AfterEach
     void close() {
-        expirer.close();
         store.close();
     }
 

@@ -1,9 +1,13 @@
 package io.canvass.kv.node.support.tasks;
 
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -24,6 +28,7 @@ public final class GuardedScheduler extends AbstractExecutorService implements S
     private final Host host;
     private final String name;
     private final ScheduledExecutorService loop;
+    private final Map<Duration, List<Runnable>> ticks = new ConcurrentHashMap<>();
 
     /** For the APIs and the metrics, which the simulator does not run. */
     public GuardedScheduler(String threadName) {
@@ -48,6 +53,16 @@ public final class GuardedScheduler extends AbstractExecutorService implements S
         } catch (RejectedExecutionException _) {
             return new CompletableFuture<>();
         }
+    }
+
+    /** Repeats the task until this scheduler stops. Tasks with the same period share one wake-up, so none of them may block. */
+    public void every(Duration period, Runnable task) {
+        ticks.computeIfAbsent(period, _ -> {
+            List<Runnable> tasks = new CopyOnWriteArrayList<>();
+            var _ = loop.scheduleWithFixedDelay(
+                    () -> tasks.forEach(Runnable::run), period.toNanos(), period.toNanos(), TimeUnit.NANOSECONDS);
+            return tasks;
+        }).add(new Guarded(task));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.canvass.kv.node.support.tasks;
 
+import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -44,6 +45,17 @@ class GuardedSchedulerTest {
         assertThat(runs.await(1, TimeUnit.MINUTES)).isTrue();
         assertThat(log.list).as("failures 1, 2, 4 and 8").hasSize(4);
         assertThat(log.list.getFirst().getFormattedMessage()).contains("guarded");
+    }
+
+    @Test
+    void aTaskThatFailsDoesNotStopThoseThatShareItsPeriod() throws InterruptedException {
+        CountDownLatch runs = new CountDownLatch(6);
+        scheduler.every(Duration.ofMillis(1), () -> {
+            throw new IllegalStateException();
+        });
+        scheduler.every(Duration.ofMillis(1), runs::countDown);
+
+        assertThat(runs.await(1, TimeUnit.MINUTES)).isTrue();
     }
 
     @Test
