@@ -11,6 +11,7 @@ import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 
 import io.canvass.kv.api.ApiTest;
@@ -19,6 +20,7 @@ import io.canvass.kv.api.Wire;
 import io.canvass.kv.http.request.BodyTime;
 import io.canvass.kv.node.config.Capacity;
 import io.canvass.kv.node.config.Resources;
+import io.canvass.kv.node.support.tasks.ClientClock;
 import io.canvass.kv.server.tomcat.HeaderTimeouts;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -104,6 +106,19 @@ class SlowClientsTest {
         } else {
             server.stop();
         }
+    }
+
+    @Test
+    void thePortsClockRestsOnlyWhileThereIsNoConnection() throws IOException {
+        ClientClock clock = server.endpoint().clock();
+        long hourNanos = Duration.ofHours(1).toNanos();
+        Callable<Boolean> countsAPause = () -> clock.at(System.nanoTime() + hourNanos) - clock.nanos() > hourNanos / 2;
+
+        await().until(countsAPause);
+        try (Socket _ = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
+            await().until(() -> !countsAPause.call());
+        }
+        await().until(countsAPause);
     }
 
     /** The sleeps are the client's pauses. Tomcat looks for timeouts once a second. */

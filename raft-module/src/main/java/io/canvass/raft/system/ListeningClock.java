@@ -7,6 +7,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+
+import org.jspecify.annotations.Nullable;
 
 /**
  * The clock for every verdict about another party: time in which this node could not listen does not count.
@@ -25,10 +28,12 @@ public final class ListeningClock {
     /** The clock waits this many ticks for a loop. A loop that hangs must not prevent all verdicts. */
     private static final int MAX_SKIPPED_TICKS = 30;
 
-    private record Tick(long realNanos, long listenedNanos) {}
+    /** @param limitNanos the most time that counts until the next tick */
+    private record Tick(long realNanos, long listenedNanos, long limitNanos) {}
 
     private final long maxGapNanos;
     private volatile Tick last;
+    private volatile @Nullable Ticker ticker;
 
     /**
      * @param periodNanos the longest time between two ticks of a thread that is not late. One and a half times this counts
@@ -36,41 +41,92 @@ public final class ListeningClock {
      */
     public ListeningClock(long periodNanos, long nowNanos) {
         maxGapNanos = periodNanos + periodNanos / 2;
-        last = new Tick(nowNanos, nowNanos);
+        last = new Tick(nowNanos, nowNanos, maxGapNanos);
     }
 
     /**
      * A clock in the time of {@link System#nanoTime} that runs while all these event loops do. It ticks until the first ends.
      */
     public static ListeningClock of(ScheduledExecutorService first, List<? extends Executor> others) {
+        return of(first, others, () -> true);
+    }
+
+    /**
+     * Like {@link #of(ScheduledExecutorService, List)}, but while there is no party to judge, the clock rests: it has real
+     * time, and wakes no loop. Call {@link #resume} after a party has arrived.
+     *
+     * @param hasParties is asked on the first loop
+     */
+    public static ListeningClock of(ScheduledExecutorService first, List<? extends Executor> others, BooleanSupplier hasParties) {
         ListeningClock clock = new ListeningClock(PERIOD_NANOS, System.nanoTime());
-        Future<?> _ = first.scheduleWithFixedDelay(clock.new Ticker(others), 0, PERIOD_NANOS, TimeUnit.NANOSECONDS);
+        clock.ticker = clock.new Ticker(first, others, hasParties);
+        clock.resume();
         return clock;
+    }
+
+    /** Ends a rest, if there is one. */
+    public void resume() {
+        Ticker own = ticker;
+        if (own != null) {
+            own.resume();
+        }
     }
 
     /** Records that the node listens at this real time. Call it from one thread at a time. */
     public void tick(long nowNanos) {
-        last = new Tick(nowNanos, at(nowNanos));
+        last = new Tick(nowNanos, at(nowNanos), maxGapNanos);
     }
 
     /** This clock's time at the given, current real time. Only differences between two results have a meaning. */
     public long at(long nowNanos) {
         Tick tick = last;
-        return tick.listenedNanos() + Math.clamp(nowNanos - tick.realNanos(), 0, maxGapNanos);
+        return tick.listenedNanos() + Math.clamp(nowNanos - tick.realNanos(), 0, tick.limitNanos());
     }
 
     /** Ticks if the other loops have each run a task since the last tick. */
     private final class Ticker implements Runnable {
+        private final ScheduledExecutorService first;
         private final List<Executor> loops;
+        private final BooleanSupplier hasParties;
         private final AtomicInteger awaited = new AtomicInteger();
         private int skipped;
+        /** Null during a rest. Guarded by this. */
+        private @Nullable Future<?> ticks;
 
-        Ticker(List<? extends Executor> loops) {
+        Ticker(ScheduledExecutorService first, List<? extends Executor> loops, BooleanSupplier hasParties) {
+            this.first = first;
             this.loops = List.copyOf(loops);
+            this.hasParties = hasParties;
+        }
+
+        synchronized void resume() {
+            if (ticks == null) {
+                try {
+                    ticks = first.scheduleWithFixedDelay(this, PERIOD_NANOS, PERIOD_NANOS, TimeUnit.NANOSECONDS);
+                    tick(System.nanoTime());
+                } catch (RejectedExecutionException _) {
+                    // The loop is ending, and its parties with it.
+                }
+            }
+        }
+
+        /** Asks under the lock, so that a party that arrives meanwhile is either seen here or resumes the clock. */
+        private synchronized boolean rests() {
+            if (ticks == null || hasParties.getAsBoolean()) {
+                return false;
+            }
+            ticks.cancel(false);
+            ticks = null;
+            long nowNanos = System.nanoTime();
+            last = new Tick(nowNanos, at(nowNanos), Long.MAX_VALUE);
+            return true;
         }
 
         @Override
         public void run() {
+            if (rests()) {
+                return;
+            }
             if (awaited.get() == 0) {
                 skipped = 0;
                 loops.forEach(this::await);

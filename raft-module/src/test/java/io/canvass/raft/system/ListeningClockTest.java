@@ -4,6 +4,11 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 
 import org.junit.jupiter.api.Test;
 
@@ -43,6 +48,34 @@ class ListeningClockTest {
         clock.tick(9000);
 
         assertThat(clock.at(1100)).isEqualTo(1150);
+    }
+
+    @Test
+    void withoutPartiesItHasRealTimeAndNoTimerUntilOneArrives() {
+        AtomicBoolean hasParties = new AtomicBoolean();
+        AtomicInteger wakeups = new AtomicInteger();
+        Executor counted = task -> {
+            wakeups.incrementAndGet();
+            task.run();
+        };
+        long hourNanos = TimeUnit.HOURS.toNanos(1);
+        try (ScheduledThreadPoolExecutor loop = new ScheduledThreadPoolExecutor(1)) {
+            ListeningClock resting = ListeningClock.of(loop, List.of(counted), hasParties::get);
+            LongSupplier countedOfAPause = () -> resting.at(System.nanoTime() + hourNanos) - resting.at(System.nanoTime());
+
+            for (int round = 0; round < 2; round++) {
+                await().until(() -> loop.getActiveCount() == 0 && loop.getQueue().isEmpty());
+                assertThat(countedOfAPause.getAsLong()).isGreaterThan(hourNanos / 2);
+
+                int before = wakeups.get();
+                hasParties.set(true);
+                resting.resume();
+                assertThat(countedOfAPause.getAsLong()).isLessThan(hourNanos / 2);
+                await().until(() -> wakeups.get() > before + 1);
+                hasParties.set(false);
+                await().until(() -> countedOfAPause.getAsLong() > hourNanos / 2);
+            }
+        }
     }
 
     @Test

@@ -91,6 +91,7 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
             channel.unsafe().closeForcibly();
             return;
         }
+        port.clock().connected();
         ChannelFuture _ = channel.closeFuture().addListener(_ -> listener.executor().execute(() -> remove(connection)));
         channel.config().setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(LEAST_READ_BYTES, LEAST_READ_BYTES, MAX_READ_BYTES));
         channel.pipeline().addLast(connection);

@@ -80,6 +80,10 @@ final class Connections {
         return false;
     }
 
+    boolean hasAny() {
+        return !open.isEmpty();
+    }
+
     void remove(Connection connection) {
         open.remove(connection);
         count = open.size();

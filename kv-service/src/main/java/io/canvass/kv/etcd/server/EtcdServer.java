@@ -78,7 +78,7 @@ final class EtcdServer implements SmartLifecycle {
     @Override
     public void start() {
         Loops loops = new Loops();
-        loops.drive(shared.clock());
+        loops.drive(shared.clock(), connections::hasAny);
         InetSocketAddress address = new InetSocketAddress(http.getAddress(), port.port());
         GrpcAdmission admission = new GrpcAdmission(shedding, settings.request().timeout().plus(LAST_CALLS));
         ChannelFuture bound = new Acceptor(loops, connections, admission, this::newTlsHandler, shared).listen(address).awaitUninterruptibly();

@@ -1,6 +1,7 @@
 package io.canvass.kv.etcd.server;
 
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.StreamSupport;
 
 import io.canvass.kv.node.config.TcpKeepAlive;
@@ -51,8 +52,8 @@ final class Loops {
     }
 
     /** Makes the clock stand while any of these loops does. */
-    void drive(ClientClock clock) {
-        clock.follow(acceptor, StreamSupport.stream(workers.spliterator(), false).toList());
+    void drive(ClientClock clock, BooleanSupplier hasConnections) {
+        clock.follow(acceptor, StreamSupport.stream(workers.spliterator(), false).toList(), hasConnections);
     }
 
     ServerChannel newServerChannel() {

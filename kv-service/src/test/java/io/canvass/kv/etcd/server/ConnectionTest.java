@@ -91,7 +91,7 @@ class ConnectionTest {
     @Test
     void aPingIsOverdueOnlyAfterTheLoopCouldHaveReadItsAnswer() throws Exception {
         Duration limit = Duration.ofSeconds(1);
-        loops.drive(clock);
+        loops.drive(clock, () -> true);
         try (Socket _ = connect()) {
             Connection connection = accepted.get();
             CompletableFuture<Boolean> pinged = new CompletableFuture<>();

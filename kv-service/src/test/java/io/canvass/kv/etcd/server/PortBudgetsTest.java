@@ -16,6 +16,7 @@ import io.canvass.kv.fuzz.EtcdFuzz;
 import io.canvass.kv.fuzz.Http2;
 import io.canvass.kv.node.config.Capacity;
 import io.canvass.kv.node.config.EtcdCapacity;
+import io.canvass.kv.node.support.tasks.ClientClock;
 import io.canvass.proto.etcd.KVGrpc;
 import io.canvass.proto.etcd.RangeRequest;
 import io.grpc.Status;
@@ -90,6 +91,16 @@ class PortBudgetsTest {
     @AfterAll
     void stop() {
         node.close();
+    }
+
+    @Test
+    void aPauseOfThePortDoesNotCountWhileAClientIsConnected() {
+        ClientClock clock = node.bean(ClientClock.class);
+        long hourNanos = Duration.ofHours(1).toNanos();
+
+        kv.put(put("pause", 1));
+
+        assertThat(clock.at(System.nanoTime() + hourNanos) - clock.nanos()).isLessThan(hourNanos / 2);
     }
 
     @Test

@@ -7,6 +7,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 import io.canvass.raft.system.ListeningClock;
 import org.jspecify.annotations.Nullable;
@@ -15,9 +16,21 @@ import org.jspecify.annotations.Nullable;
 public class ClientClock {
     private volatile @Nullable ListeningClock listening;
 
-    /** From now on, time counts only while all these threads take tasks. */
-    public void follow(ScheduledExecutorService ticker, List<? extends Executor> readers) {
-        listening = ListeningClock.of(ticker, readers);
+    /**
+     * From now on, time counts only while all these threads take tasks, or the port has no connection.
+     *
+     * @param hasConnections is asked on the ticker
+     */
+    public void follow(ScheduledExecutorService ticker, List<? extends Executor> readers, BooleanSupplier hasConnections) {
+        listening = ListeningClock.of(ticker, readers, hasConnections);
+    }
+
+    /** Call this for each new connection, once it counts among the port's connections. */
+    public void connected() {
+        ListeningClock clock = listening;
+        if (clock != null) {
+            clock.resume();
+        }
     }
 
     /** Compare the result only with others of this clock. */

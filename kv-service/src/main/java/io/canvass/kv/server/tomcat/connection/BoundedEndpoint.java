@@ -156,7 +156,7 @@ public class BoundedEndpoint extends NioEndpoint {
     @Override
     public void startInternal() throws Exception {
         ticker = new GuardedScheduler("kv-http-clock");
-        clock.follow(ticker, List.<Executor>of(Thread::startVirtualThread));
+        clock.follow(ticker, List.<Executor>of(Thread::startVirtualThread), () -> !connections.isEmpty());
         super.startInternal();
     }
 
@@ -192,7 +192,9 @@ public class BoundedEndpoint extends NioEndpoint {
         } catch (IOException _) {
             // The client has already left, which the first read will show.
         }
-        return super.setSocketOptions(socket);
+        boolean accepted = super.setSocketOptions(socket);
+        clock.connected();
+        return accepted;
     }
 
     /** Tomcat has a setting that turns keepalive on, but none for its times. */
