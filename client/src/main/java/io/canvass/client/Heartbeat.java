@@ -138,7 +138,9 @@ final class Heartbeat {
 
     private CompletableFuture<Reply> request(List<Item> items) {
         Duration left = items.stream().map(Item::left).min(Comparator.naturalOrder()).orElseThrow();
+        // A random idempotency key needs a lock of the whole JVM, which the application's threads can hold up for seconds.
         Request request = Request.of("PUT", "/v1/heartbeat")
+                .harmlessToRepeat()
                 .json(Map.of("leases", items.stream().map(Item::members).toList()))
                 .expecting(items.get(0).cluster())
                 .urgent();

@@ -31,6 +31,7 @@ class HeartbeatTest {
 
     /** The IDs in each request. */
     private final BlockingQueue<List<String>> requests = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Boolean> keyed = new LinkedBlockingQueue<>();
     private final FakeNode node = new FakeNode(this::answer);
     private final Calls calls = new Calls(HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1),
             new Nodes(List.of(node.url()), LONG), new Tokens.Fixed(""), LONG, CallObserver.NONE);
@@ -44,6 +45,7 @@ class HeartbeatTest {
     private void answer(HttpExchange exchange) throws IOException {
         String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
         List<String> ids = JsonObject.of(Json.read(body)).objects("leases").stream().map(one -> one.text("id")).toList();
+        keyed.add(exchange.getRequestHeaders().containsKey("Idempotency-Key"));
         requests.add(ids);
         if (!ids.contains("silent")) {
             String error = "{\"error\":{\"type\":\"/problems/lease-not-found\",\"status\":404}}";
@@ -60,6 +62,12 @@ class HeartbeatTest {
     private Renewal renewal(String id, Duration age) {
         return new Renewal(calls, LONG, System.nanoTime() - age.toNanos(),
                 left -> renew(id, left).thenApply(standing -> true), CompletableFuture::new).start();
+    }
+
+    @Test
+    void aHeartbeatWaitsForNoRandomKey() throws InterruptedException {
+        renewal("due", Duration.ofMinutes(15));
+        assertThat(keyed.take()).isFalse();
     }
 
     @Test
