@@ -15,14 +15,18 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import io.canvass.kv.Shell;
 import io.canvass.kv.e2e.harness.LocalNode;
 import io.canvass.kv.e2e.harness.NodeSettings;
+import io.canvass.kv.e2e.harness.Repository;
 import io.canvass.raft.storage.RocksLibrary;
 import io.canvass.raft.transport.Ports;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -138,6 +142,27 @@ class BadStartIT {
         } finally {
             assertThat(readOnly.toFile().setWritable(true)).isTrue();
         }
+    }
+
+    /** The file has the same bytes in every locale, unlike this JVM's arguments. */
+    @ParameterizedTest
+    @ValueSource(strings = {
+        "kv.data-dir", "kv.security.admin-token-file", "kv.backup.destination", "logging.file.name",
+        "spring.ssl.bundle.pem.http.keystore.private-key"})
+    @EnabledOnOs(OS.LINUX)
+    void aPathBeyondAsciiIsRefusedWithoutALocale(String setting) throws IOException {
+        Files.writeString(folder.resolve("application.yaml"), setting + ": données");
+        List<String> command = new ArrayList<>(List.of("env", "LC_ALL=C", Repository.java()));
+        command.addAll(Repository.application());
+        command.addAll(List.of("--server.port=0", "--kv.peer.port=0"));
+
+        Shell.Result result = Shell.run(folder, LocalNode.START_LIMIT, command);
+
+        assertThat(result.exitValue()).isNotZero();
+        assertThat(result.out() + result.err())
+                .containsPattern(setting + " is .*LC_ALL")
+                .doesNotContainPattern(STACK_FRAME);
+        assertThat(folder.toFile().list()).containsExactly("application.yaml");
     }
 
     /** The log opens before the state, and must stay as it is too. */
