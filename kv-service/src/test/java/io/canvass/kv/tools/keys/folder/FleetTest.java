@@ -1,6 +1,7 @@
 package io.canvass.kv.tools.keys.folder;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +10,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.canvass.client.CanvassClient;
+import io.canvass.client.Lease;
+import io.canvass.client.Transaction;
 import io.canvass.client.WriteOption;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -117,6 +120,26 @@ class FleetTest extends FolderCommands {
         assertThat(push.join()).contains("but not everything was checked", "left out, of: full, leak\n");
         assertThat(kvctl(0, Stream.of("instances", "app"))).contains("41 of fits", "40 of leak", "of: full, leak.")
                 .doesNotContain("41 of leak");
+    }
+
+    @Test
+    void fiftyThousandReportsOfOnePrincipalAreReadAndOneMoreIsNamed() {
+        byte[] value = "{\"format\":1,\"revision\":1}".getBytes(StandardCharsets.UTF_8);
+        Lease lease = client.lease(Duration.ofMinutes(10));
+        for (int first = 0; first < 50_000; first += 500) {
+            Transaction batch = client.transaction();
+            IntStream.range(first, first + 500).forEach(i -> batch.put(RESERVED + "instances/fleet/" + i, value, lease));
+            batch.commit();
+        }
+        report("shop1", "'revision':1");
+        Reports atTheLimit = new Reports(client, "app/");
+        assertThat(atTheLimit.instances().size()).isEqualTo(50_001);
+        assertThat(atTheLimit.incomplete()).isEmpty();
+
+        client.put(RESERVED + "instances/fleet/more", value, WriteOption.lease(lease));
+        var push = start(0, "--ask", "--dry-run", PATIENT);
+        answer("shop1", awaitValue(PROPOSED, "a: 2"), "");
+        assertThat(push.join()).contains("but not everything was checked", "left out, of: fleet\n");
     }
 
     @Test
