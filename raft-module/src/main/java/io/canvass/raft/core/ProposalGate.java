@@ -4,15 +4,16 @@ package io.canvass.raft.core;
  * Advises the runtime to hold proposals while an earlier batch is uncommitted. The held proposals then share one append, and one
  * sync on each replica. Safety never depends on the advice. Owned by {@link Replication}.
  *
- * <p>A held proposal would have waited for the followers' current syncs anyway, so it loses at most a round trip. The gate
- * therefore closes only while round trips are short beside syncs. It times one batch at a time to find that out. It waits for
- * the commit and not for this leader's sync, so a slow minority holds nothing up, even if the leader belongs to it.
+ * <p>A held proposal would have queued behind the earlier batch anyway, at a disk, a link or a processor. It therefore loses
+ * little more than a round trip, and the gate closes only while round trips are a small part of a commit's time. The gate times
+ * one batch at a time to find that out. It waits for the commit and not for this leader's sync, so a slow minority holds nothing
+ * up, even if the leader belongs to it.
  */
 final class ProposalGate {
     /** A batch of this size gains little by growing, and its transfer should overlap the sync of the batch before it. */
     private static final int FULL_BYTES = 64 << 10;
 
-    private static final int MIN_ROUND_TRIPS_PER_SYNC = 2;
+    private static final int MIN_ROUND_TRIPS_PER_COMMIT = 3;
     /** Each timed batch moves the score by one, so that no single measurement changes a settled verdict. */
     private static final int MAX_SCORE = 4;
 
@@ -22,7 +23,6 @@ final class ProposalGate {
     private long timedIndex;
 
     private long appendedNanos;
-    private long syncedNanos;
     private long score;
 
     ProposalGate(ReplicaState state, LeaderState leader) {
@@ -45,26 +45,18 @@ final class ProposalGate {
         if (timedIndex == 0 && state.log.lastIndex() > state.log.commitIndex()) {
             timedIndex = state.log.lastIndex();
             appendedNanos = state.now();
-            syncedNanos = Outcome.NEVER;
         }
     }
 
-    /** Call this whenever the durable index or the commit index may have risen. */
-    void onProgress() {
-        if (timedIndex == 0) {
-            return;
-        }
-        boolean synced = state.log.durableIndex() >= timedIndex;
-        syncedNanos = synced ? Math.min(syncedNanos, state.now()) : syncedNanos;
-        if (state.log.commitIndex() < timedIndex) {
+    void onCommitted() {
+        if (timedIndex == 0 || state.log.commitIndex() < timedIndex) {
             return;
         }
         // Only the voters that committed this batch count. A nearer one may be slow or down.
         long tripNanos = -leader.reachedByMajority(
-                peer -> peer.match() >= timedIndex ? -peer.roundTripNanos() : -Outcome.NEVER, synced ? 0 : -Outcome.NEVER);
-        // The first time is too long if this leader's disk is slow, and the second if a link is narrow.
-        long syncNanos = Math.min(syncedNanos - appendedNanos, state.now() - appendedNanos - tripNanos);
-        boolean pays = tripNanos <= syncNanos / MIN_ROUND_TRIPS_PER_SYNC && state.now() < overdueNanos();
+                peer -> peer.match() >= timedIndex ? -peer.roundTripNanos() : -Outcome.NEVER,
+                state.log.durableIndex() >= timedIndex ? 0 : -Outcome.NEVER);
+        boolean pays = tripNanos <= (state.now() - appendedNanos) / MIN_ROUND_TRIPS_PER_COMMIT && state.now() < overdueNanos();
         score = Math.clamp(score + (pays ? 1 : -1), 0, MAX_SCORE);
         timedIndex = 0;
     }

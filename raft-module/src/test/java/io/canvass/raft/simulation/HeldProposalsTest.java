@@ -88,6 +88,17 @@ class HeldProposalsTest {
         assertThat(call(16, 12).getMax()).isLessThan((tripMicros + 2 * syncMicros) * MICRO + SLACK_NANOS);
     }
 
+    /** The leader's sync is as short as a round trip, as between zones. The followers are late, as under load. */
+    @ParameterizedTest
+    @CsvSource({"1, false", "3, true", "20, true"})
+    void proposalsAreHeldBetweenZonesOnlyWhileCommitsTakeLonger(int followerSyncs, boolean held) {
+        place(SYNC_NANOS, SYNC_NANOS);
+        followers.forEach(follower -> follower.disk().everySyncTakes(followerSyncs * SYNC_NANOS));
+        call(1, 5);
+
+        assertThat(holds()).isEqualTo(held);
+    }
+
     @Test
     void oneSlowSyncBetweenRegionsHoldsNothing() {
         place(FAR_NANOS, SYNC_NANOS);
