@@ -8,8 +8,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -30,6 +32,7 @@ import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.util.JsonRecyclerPools;
 
 /**
  * A strict streaming JSON reader. It rejects unknown and duplicate members and values of the wrong type, and descends only as
@@ -37,6 +40,10 @@ import tools.jackson.core.json.JsonFactory;
  * {@link ProblemException} with 400 {@code invalid-request}. Not thread-safe.
  */
 public final class JsonReader implements AutoCloseable {
+    private static final int KEPT_BUFFERS = 8;
+    /** One factory for each of the few limits that callers use. */
+    private static final Map<Integer, JsonFactory> FACTORIES = new ConcurrentHashMap<>();
+
     private final String what;
     private final UnicodeReader input;
     private final JsonParser json;
@@ -48,19 +55,25 @@ public final class JsonReader implements AutoCloseable {
      */
     public JsonReader(String what, InputStream in, int maxTextChars) {
         this.what = what;
-        JsonFactory factory = JsonFactory.builder()
-                .streamReadConstraints(StreamReadConstraints.builder()
-                        .maxStringLength(maxTextChars)
-                        .maxNumberLength(JsonBody.MAX_BYTES)
-                        .build())
-                .build();
         try {
             // Jackson's own decoder lets some malformed UTF-8 pass.
             this.input = TextFile.reader(in);
         } catch (IOException _) {
             throw QueryParameters.invalid(what + " could not be read.");
         }
-        this.json = factory.createParser(ObjectReadContext.empty(), input);
+        this.json = FACTORIES.computeIfAbsent(maxTextChars, JsonReader::newFactory).createParser(ObjectReadContext.empty(), input);
+    }
+
+    /** The factory keeps a limited number of buffers, and none of the names that clients send. */
+    private static JsonFactory newFactory(int maxTextChars) {
+        return JsonFactory.builder()
+                .recyclerPool(JsonRecyclerPools.newBoundedPool(KEPT_BUFFERS))
+                .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
+                .streamReadConstraints(StreamReadConstraints.builder()
+                        .maxStringLength(maxTextChars)
+                        .maxNumberLength(JsonBody.MAX_BYTES)
+                        .build())
+                .build();
     }
 
     @Override

@@ -1,12 +1,16 @@
 package io.canvass.kv.http.json;
 
 import java.io.ByteArrayInputStream;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
+import com.sun.management.ThreadMXBean;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.raft.core.Bytes;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -34,6 +38,19 @@ class JsonTextTest {
         assertThatExceptionOfType(ProblemException.class)
                 .isThrownBy(() -> read("{\"value\":\"" + escaped + "\"}"))
                 .satisfies(e -> assertThat(e.problem().detail()).contains("unpaired surrogate"));
+    }
+
+    /** An import reads each line by itself. The decoder still takes 8 KiB. */
+    @Test
+    void aSmallTextNeedsNoNewParserBuffers() {
+        ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+        String body = "{\"value\":\"small\"}";
+        read(body);
+        long before = threads.getCurrentThreadAllocatedBytes();
+
+        IntStream.range(0, COPIES).forEach(_ -> read(body));
+
+        assertThat((threads.getCurrentThreadAllocatedBytes() - before) / COPIES).isLessThan(12_000);
     }
 
     private static String write(String value) {
