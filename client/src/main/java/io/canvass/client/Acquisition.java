@@ -219,7 +219,7 @@ final class Acquisition implements Open {
         return ForeignResponseException.showsAnotherService(failure.getCause()) && !calls.nodes().wereReached();
     }
 
-    /** The pause ends with the wait at the latest. */
+    /** Pauses before the next attempt, but not beyond the end of the wait. */
     private void pause(Runnable next) {
         long nanos = Math.min(Duration.ofMillis(Backoff.withJitter(PAUSE.toMillis())).toNanos(), waitNanos());
         calls.later(nanos, () -> then(CompletableFuture.completedFuture(true), due -> next.run(), result::completeExceptionally));

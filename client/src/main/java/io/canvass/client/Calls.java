@@ -34,7 +34,7 @@ final class Calls implements AutoCloseable {
     private final WatchGroups watches = new WatchGroups(this);
     private volatile Optional<String> cluster = Optional.empty();
     private final CallObserver observer;
-    /** An idle client has no worker between its renewals. */
+    /** Workers end after half a second without a task, so that an idle client has none between its renewals. */
     private final ExecutorService workers = new ThreadPoolExecutor(0, Integer.MAX_VALUE, 500, TimeUnit.MILLISECONDS,
             new SynchronousQueue<>(), task -> daemon("canvass-client-worker", task));
     private final Set<Call> inFlight = ConcurrentHashMap.newKeySet();
@@ -137,7 +137,8 @@ final class Calls implements AutoCloseable {
             BiConsumer<@Nullable Reply, @Nullable Throwable> finished) {
         if (sockets.takes(route, request)) {
             CompletableFuture<Reply> response = new CompletableFuture<>();
-            // Only a cancellation completes the response on another thread than a worker or the caller.
+            // A cancellation can come from any thread, so it is passed to a worker. Other results arrive on a worker or
+            // the caller's thread.
             response.whenComplete((reply, failure) -> {
                 if (response.isCancelled()) {
                     execute(() -> finished.accept(reply, failure));

@@ -208,7 +208,7 @@ public final class CanvassLock extends Claimant {
         if (ticket.isPresent() && ticket.get().waiting()) {
             Waiter waiter = Waiter.start(calls, ticket.orElseThrow(), DEFAULT_TTL, start, leftNanos.getAsLong());
             if (Results.await(waiter.turn()).isEmpty()) {
-                // The lease would keep the place.
+                // Wait until the place is given up, because the lease would otherwise keep it in the queue.
                 Results.await(waiter.left().copy());
                 return Optional.empty();
             }
@@ -225,7 +225,7 @@ public final class CanvassLock extends Claimant {
     private Optional<Reply> askWith(Lease lease, boolean joins, LongSupplier leftNanos) {
         while (true) {
             Request request = Request.of("PUT", path()).json(claimWith("lease", lease.id())).expecting(lease.cluster());
-            // An outage may take a part of the wait.
+            // Up to a minute of the remaining wait is added, so that the request can outlast an outage.
             Duration within = calls.timeout().plusNanos(Math.max(0, Math.min(leftNanos.getAsLong(), TimeUnit.MINUTES.toNanos(1))));
             try {
                 return Results.await(() -> Results.optional(calls.send(joins ? request.query("queue", true) : request, within), "lock-held"));

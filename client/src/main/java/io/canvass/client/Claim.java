@@ -120,8 +120,8 @@ final class Claim extends Claimant {
     }
 
     /**
-     * It only counts the other claims, because the store keeps each result for retries. A protected prefix requires the
-     * condition on its own key.
+     * The request that joins the queue. It counts the other claims instead of listing them, because the store keeps
+     * each result for retries. A protected prefix requires the condition on the claim's own key.
      */
     private Request enter(Duration life) {
         Transaction entry = transaction()
@@ -161,7 +161,7 @@ final class Claim extends Claimant {
         boolean waiting = place.isEmpty() && ranges.get(0).count() >= rule.permits();
         Ticket ticket = new Ticket(placed, written.createRevision(), written.lease().orElseThrow(), reply.cluster(), waiting);
         if (place.isEmpty() && ranges.get(1).count() >= MAX_CLAIMS) {
-            // A transaction cannot compare a count.
+            // A transaction cannot compare a count, so a claim beyond the limit is written and then removed.
             calls.holdings().finishBeforeClose(calls.leftovers().repeatIfUnanswered(ticket.remove(calls), () -> ticket.remove(calls)));
             throw refusal("too-many-claims", rule.queue() + " already has " + MAX_CLAIMS + " holders and waiters.");
         }

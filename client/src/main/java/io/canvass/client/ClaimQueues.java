@@ -107,7 +107,10 @@ final class ClaimQueues implements TurnSignals {
             }
         }
 
-        /** Any state of the queue that has a claim also has all claims that are still ahead of it, however old it is. */
+        /**
+         * Signals the waiters whose turn has come. The claims may be outdated: any state of the queue that has a claim
+         * also has all claims that are still ahead of it.
+         */
         void signal(Collection<String> claims, Optional<String> source) {
             Map<String, Integer> ahead = new HashMap<>();
             waiters.values().forEach(waiter -> ahead.put(claimOf(waiter).rule().rivals(), 0));
@@ -140,7 +143,7 @@ final class ClaimQueues implements TurnSignals {
                     .whenComplete((none, failure) -> readEnded(failure));
         }
 
-        /** A waiter that may not see its turn would block the queue. */
+        /** Fails the waiters if the read was denied. A waiter that cannot see its turn would block the queue. */
         private void readEnded(@Nullable Throwable failure) {
             List<Waiter> waiting;
             synchronized (ClaimQueues.this) {
@@ -191,7 +194,7 @@ final class ClaimQueues implements TurnSignals {
             }
         }
 
-        /** The read shows whether the reason lasts. */
+        /** Reads the queue, which shows whether the watch's failure is permanent. */
         @Override
         public void ended(CanvassException reason) {
             synchronized (ClaimQueues.this) {

@@ -42,7 +42,7 @@ abstract class Claimant {
      */
     abstract Ticket ticket(Reply reply);
 
-    /** The members of a heartbeat's item. */
+    /** The JSON fields that renew this place in a {@link Heartbeat}. */
     abstract Map<String, ?> renewal(String lease, long token);
 
     abstract Request release(long token);
@@ -58,7 +58,7 @@ abstract class Claimant {
         return ttl().compareTo(DEFAULT_TTL) > 0 ? DEFAULT_TTL : ttl();
     }
 
-    /** Whether a grant that took this long leaves too little of the TTL to begin with. */
+    /** Whether a grant took so long that too little of its TTL is left to start the work. */
     final boolean isStale(long tookNanos) {
         return tookNanos > Math.max(ttl().toNanos() / 2, MIN_STALE.toNanos());
     }

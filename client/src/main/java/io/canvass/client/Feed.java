@@ -23,7 +23,10 @@ interface Feed {
     /** Whether a new stream would have to repeat events. */
     boolean isLoading();
 
-    /** Whether all has arrived that the listener is promised before the watch's start returns. Thread-safe. */
+    /**
+     * Whether the listener's initial events have all arrived, so that the call that starts the watch may return.
+     * Thread-safe.
+     */
     boolean hasBegun();
 
     /**
@@ -35,7 +38,10 @@ interface Feed {
 
     long revision();
 
-    /** Whether the client can do without this watch. It then takes a node's refusal, and frees its room at once. */
+    /**
+     * Whether the client can do without this watch. A full node's refusal of such a watch is final, and closing the
+     * watch replaces the stream at once, to free the node's resources.
+     */
     default boolean isOptional() {
         return false;
     }

@@ -18,11 +18,14 @@ import java.util.stream.Collectors;
  * with it, and from then on they fall due together. Thread-safe.
  */
 final class Heartbeat {
-    /** With this much time left, a renewal lets the node wait a tenth of a second for those of other clients. */
+    /**
+     * With this much time left, the node may delay a renewal by a tenth of a second, to batch it with those of other
+     * clients.
+     */
     private static final Duration AMPLE = Duration.ofSeconds(3);
     /** A node's limit. */
     private static final int MAX_LEASES = 100;
-    /** With its headers, such a request still takes a node's fast path. */
+    /** A body of this size, with its headers, is still small enough for a node's fast path. */
     private static final int MAX_BYTES = 6000;
 
     private final Calls calls;
@@ -33,7 +36,7 @@ final class Heartbeat {
 
     /** What a renewal has shown. */
     enum Standing {
-        /** The lease was renewed, and nothing is known of a place. */
+        /** The lease was renewed, and the answer says nothing about a place in a queue. */
         RENEWED,
         HOLDING,
         WAITING,
@@ -48,8 +51,8 @@ final class Heartbeat {
      */
     record Item(Map<String, ?> members, Optional<String> cluster, Duration left, boolean hurried, boolean background) {
         /**
-         * A request has the least time of its items, so an item that is nearly out of time must not share one with
-         * items that have more than twice as much.
+         * Items with the same result may share a request. A request's timeout is the shortest of its items, so an item
+         * that is nearly out of time must not share one with items that have more than twice as much.
          */
         private List<Object> group() {
             return List.of(cluster, Long.highestOneBit(Math.min(left.toMillis(), AMPLE.toMillis())));
@@ -138,7 +141,8 @@ final class Heartbeat {
 
     private CompletableFuture<Reply> request(List<Item> items) {
         Duration left = items.stream().map(Item::left).min(Comparator.naturalOrder()).orElseThrow();
-        // A random idempotency key needs a lock of the whole JVM, which the application's threads can hold up for seconds.
+        // No idempotency key: a random UUID needs a JVM-wide lock, which the application's threads can hold for
+        // seconds.
         Request request = Request.of("PUT", "/v1/heartbeat")
                 .harmlessToRepeat()
                 .json(Map.of("leases", items.stream().map(Item::members).toList()))

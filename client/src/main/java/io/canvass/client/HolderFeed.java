@@ -27,7 +27,7 @@ final class HolderFeed implements Feed {
     /** @param value what the listener gets */
     record Reading(Optional<String> holder, Optional<String> value) {}
 
-    /** @param identity finds a reading's {@code holder} in an event's */
+    /** @param identity converts the holder in an event to the {@code holder} of a {@link Reading} */
     HolderFeed(String path, Function<JsonObject, Optional<String>> identity, Supplier<Reading> read, HolderListener listener) {
         this.path = path;
         this.identity = identity;

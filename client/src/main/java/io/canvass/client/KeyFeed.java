@@ -40,7 +40,7 @@ final class KeyFeed implements Feed {
     @Override
     public void accepted(Optional<String> answering) {
         if (cluster.isPresent() && answering.isPresent() && !cluster.equals(answering)) {
-            // A proxy has dropped the request's header.
+            // The node would have refused the request, so a proxy has dropped the header with the expected cluster.
             throw changed();
         }
         if (answering.isPresent()) {
@@ -122,7 +122,8 @@ final class KeyFeed implements Feed {
 
     @Override
     public void recover(CanvassException refusal) {
-        // A cluster without an identity, or with a reused one, is recognized if it has not reached a revision that it reported.
+        // A new cluster may have no ID, or the old one. It is then recognized by lacking a revision that the watch has
+        // already seen.
         boolean replaced = refusal.type().equals(CanvassException.CLUSTER_CHANGED) || (begun && refusal.type().equals("revision-in-future"));
         if (target.hasInitial() && replaced && (begun || target.cluster().isEmpty())) {
             cluster = Optional.empty();

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * renewals do not wait behind them. Thread-safe.
  */
 final class Leftovers {
-    /** The store ends further ones by itself. */
+    /** Further removals are dropped. Their locks and leases expire in the store. */
     static final int MAX_WAITING = 10_000;
 
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);

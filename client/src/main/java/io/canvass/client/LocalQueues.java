@@ -173,7 +173,7 @@ final class LocalQueues {
     }
 
     private boolean grant(Waiter waiter, HeldLock held) {
-        // In this order, a client that begins to close either sees the thread or is seen here.
+        // The thread is recorded before the check, so a concurrent close either sees the thread or is noticed here.
         held.handTo(waiter.thread());
         return !calls.holdings().isClosing() && waiter.result().complete(Optional.of(held));
     }

@@ -89,7 +89,7 @@ final class Probes {
     }
 
     /**
-     * Sends one probe, and returns what distrusts its connection.
+     * Sends one probe. Running the result makes later attempts avoid the probe's connection.
      *
      * @param good gets the result on a worker. Completing it cancels the probe
      */

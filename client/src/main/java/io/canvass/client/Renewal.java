@@ -213,7 +213,10 @@ final class Renewal {
         });
     }
 
-    /** A lease that outlasts outages also has the time that a holder would need to stop. */
+    /**
+     * The timeout of a renewal. One that outlasts outages may also use the last fifth of the TTL, in which a holder
+     * would stop.
+     */
     private synchronized long timeoutNanos() {
         if (endsWithItsTime()) {
             return Math.max(1, leftNanos());
@@ -242,7 +245,7 @@ final class Renewal {
             return;
         }
         if (!isCurrent()) {
-            // The timer may be late, and the holder may have seen the gap.
+            // The timer may be late, and the holder may already have seen that the lock was not held.
             setSuspended(true);
         }
         boolean shortened = nextTtlNanos < ttlNanos;

@@ -99,7 +99,7 @@ public final class SharedLock {
                 result.completeExceptionally(Results.reason(failure));
                 return;
             }
-            // In this order, a client that begins to close either sees the thread or is seen here.
+            // The thread is recorded before the check, so a concurrent close either sees the thread or is noticed here.
             held.ifPresent(lock -> lock.handTo(thread));
             if (calls.holdings().isClosing() || !result.complete(held)) {
                 held.ifPresent(HeldLock::abandon);

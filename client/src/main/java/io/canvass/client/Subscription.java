@@ -17,7 +17,9 @@ import org.jspecify.annotations.Nullable;
  * methods need the monitor of the client's groups.
  */
 final class Subscription {
-    /** A stream that brings more characters before it has caught up replaces no other one. */
+    /**
+     * A new stream that sends more characters than this before it has caught up does not replace the running stream.
+     */
     private static final int MAX_READ_AHEAD = 1 << 20;
 
     final URI route;
@@ -42,7 +44,7 @@ final class Subscription {
             return kind.equals("progress");
         }
 
-        /** A node ends the stream after a compacted watch. */
+        /** A node ends the stream after it has reported that a watch's revision is compacted. */
         boolean isLast() {
             return kind.equals("compacted");
         }
@@ -56,7 +58,8 @@ final class Subscription {
         this.served = new HashSet<>(watches);
         this.running = replaced == null ? Set.of() : Set.copyOf(replaced.served);
         this.returns = calls.nodes().spread().returns();
-        // Only a request for several watches reports when they have caught up, and refuses one for good on a full node.
+        // Only the request for several watches reports when they have caught up, and lets a full node refuse a single
+        // watch.
         this.caughtUp = watches.size() == 1 && replaced == null && !this.watches.get(0).feed().isOptional();
         this.request = withOptions(caughtUp ? this.watches.get(0).feed().request() : requestForAll());
     }
@@ -144,7 +147,7 @@ final class Subscription {
             return false;
         }
         if (answered.add(watch)) {
-            // A refusal may only mean that this is another cluster.
+            // The cluster is checked first, because a refusal may only mean that this is another cluster.
             watch.feed().accepted(cluster);
             if (event.kind().equals("refused")) {
                 JsonObject problem = event.json().object("error").orElse(JsonObject.EMPTY);

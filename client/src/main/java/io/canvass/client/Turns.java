@@ -21,7 +21,7 @@ final class Turns implements TurnSignals {
     static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final Calls calls;
-    /** Begins the ID of each place. With its counter, it leaves an owner 1,000 bytes. */
+    /** The prefix of each place's ID. It is short, so that the ID leaves 1,000 bytes for the owner's name. */
     private final String client = Long.toUnsignedString(UUID.randomUUID().getLeastSignificantBits(), Character.MAX_RADIX);
     // Guarded by this.
     private final Set<Waiter> waiters = new HashSet<>();
@@ -35,7 +35,7 @@ final class Turns implements TurnSignals {
         this.calls = calls;
     }
 
-    /** The ID of another place. */
+    /** Returns a new ID for a place in a queue. */
     synchronized String nextId() {
         return client + "-" + Long.toString(places++, Character.MAX_RADIX);
     }

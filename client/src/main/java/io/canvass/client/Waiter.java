@@ -77,7 +77,7 @@ final class Waiter implements Open {
         renewal.hurry();
     }
 
-    /** Reports the turn of a place of which a heartbeat shows only the lease. The next renewal begins the turn. */
+    /** Reports the turn of a {@link Claim}, whose heartbeat shows only its lease. The next renewal begins the turn. */
     void reachedFront() {
         if (!atFront.getAndSet(true)) {
             hurry();

@@ -21,19 +21,22 @@ import org.jspecify.annotations.Nullable;
  * then reads it. The monitor of the client's groups guards the groups and the feeds of their watches.
  */
 final class WatchGroup {
-    /** A longer request costs the node more, and a proxy may refuse it. This also keeps the node's limit of watches. */
+    /**
+     * A longer request costs the node more, and a proxy may refuse it. This also keeps a request within the node's
+     * limit of watches.
+     */
     private static final int MAX_REQUEST_CHARS = 3000;
-    /** For a watch's revision, and for the escaping of its target. */
+    /** Characters reserved in the request for a watch's revision, and for the escaping of its target. */
     private static final int SPARE_CHARS = 40;
     /** The pause after a failed replacement, unless a new watch needs one. */
     private static final long KEEP_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final Calls calls;
     private final WatchGroups groups;
-    /** The thread that opens a stream uses it, and otherwise the thread that reads one. */
+    /** Used by the thread that is opening a stream, or else by the thread that reads the current one. */
     private final WatchRoutes routes;
     private final CountDownLatch ended = new CountDownLatch(1);
-    /** With the characters that each takes in the request. */
+    /** The watches, each with the number of characters that it takes in the request. */
     private final Map<Watch, Integer> members = new LinkedHashMap<>();
     private boolean reserved;
     private @Nullable Subscription current;

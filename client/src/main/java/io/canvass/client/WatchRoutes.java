@@ -93,7 +93,7 @@ final class WatchRoutes {
         Optional.ofNullable(suspects.remove(route)).ifPresent(calls.connections()::distrust);
         WatchStream stream = new WatchStream(calls, route, request, credentials.token());
         sent.accept(stream);
-        // The connection is a suspect until a node has answered on it.
+        // If no node answers on this connection, the route's next attempt avoids it.
         stream.pool().ifPresent(pool -> suspects.put(route, pool));
         Reply reply = awaitReply(stream);
         suspects.remove(route);
