@@ -48,7 +48,7 @@ final class EtcdLoad implements AutoCloseable {
     private final String token;
     private final List<ManagedChannel> channels;
 
-    /** @param ports the recording node's first */
+    /** @param ports the nodes' etcd ports, with that of the recording node first */
     EtcdLoad(List<Integer> ports, SslBundle trust, String token) {
         // Without a configuration, Netty would log every frame.
         LoggingSystem.get(EtcdLoad.class.getClassLoader()).setLogLevel(LoggingSystem.ROOT_LOGGER_NAME, LogLevel.WARN);
@@ -118,7 +118,9 @@ final class EtcdLoad implements AutoCloseable {
         }
     }
 
-    /** A slow machine can lose its leader, which is no reason to go without a cache. */
+    /**
+     * Tolerates temporary errors. On a slow machine the cluster can lose its leader, which must not fail the training.
+     */
     private static void requireTransient(Status status) {
         if (status.getCode() != Status.Code.UNAVAILABLE && status.getCode() != Status.Code.RESOURCE_EXHAUSTED) {
             throw status.asRuntimeException();

@@ -35,8 +35,8 @@ final class TrainingCluster implements AutoCloseable {
     static final List<String> NO_MACHINE_CODE = List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTAdapterCaching");
 
     /**
-     * A node compiles each method as the training did. These are busy only during the start, which optimizing them would slow
-     * down.
+     * Compiler directives that exclude startup code from optimization. A node compiles each method as the training did,
+     * and optimizing these methods would only slow down its start.
      */
     private static final String START_UP_CODE = """
             [{match: ["org/springframework/*.*", "org/hibernate/*.*", "jdk/internal/classfile/*.*", "jdk/internal/constant/*.*",

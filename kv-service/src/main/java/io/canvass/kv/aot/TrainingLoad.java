@@ -65,7 +65,10 @@ final class TrainingLoad {
         send("DELETE", node + "/v1/kv/train/first", "");
     }
 
-    /** The same for the etcd port. The JSON gateway reaches the handlers of gRPC, and the peer port loads its transport. */
+    /**
+     * Makes the node load the classes of the etcd port. The JSON gateway reaches the gRPC handlers, and the peer port
+     * loads gRPC's transport.
+     */
     void touchEtcdCalls(int port) throws IOException {
         String put = "{\"key\":\"dHJhaW4=\",\"value\":\"dg==\"}";
         String base = "https://127.0.0.1:" + port + "/v3/";

@@ -23,7 +23,7 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
     private static final long SWEEP_MILLIS = 250;
     private static final int LEAST_READ_BYTES = 1 << 10;
 
-    /** A paused connection keeps its last read. */
+    /** Small, because a paused connection keeps the bytes of its last read in memory. */
     private static final int MAX_READ_BYTES = 16 << 10;
 
     private static final int ACCEPT_QUEUE = 4096;
@@ -42,7 +42,7 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
         this.port = port;
     }
 
-    /** Closing the result's channel also sends the HTTP/2 clients away. */
+    /** Closing the returned channel also tells the HTTP/2 clients to disconnect. */
     ChannelFuture listen(InetSocketAddress address) {
         ChannelFactory<ServerChannel> sockets = loops::newServerChannel;
         return loops.keepingAlive(new ServerBootstrap())

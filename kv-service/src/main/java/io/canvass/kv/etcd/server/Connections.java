@@ -34,7 +34,9 @@ final class Connections {
     private final CallMeters meters;
     private final Set<Connection> open = new HashSet<>();
 
-    /** Idle connections, longest first. Searching for each new connection would take quadratic time. */
+    /**
+     * Idle connections, the longest idle first. A new search for each accepted connection would take quadratic time.
+     */
     private final Deque<Connection> spare = new ArrayDeque<>();
 
     private boolean searched;

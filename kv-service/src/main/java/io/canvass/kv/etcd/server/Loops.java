@@ -51,7 +51,7 @@ final class Loops {
         return workers;
     }
 
-    /** Makes the clock stand while any of these loops does. */
+    /** Makes the clock stop while any of these loops is stalled. */
     void drive(ClientClock clock, BooleanSupplier hasConnections) {
         clock.follow(acceptor, StreamSupport.stream(workers.spliterator(), false).toList(), hasConnections);
     }

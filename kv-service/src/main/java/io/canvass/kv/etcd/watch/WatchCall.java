@@ -28,7 +28,7 @@ final class WatchCall implements StreamObserver<WatchRequest> {
     /** After this time, a stream lets other streams take their turn. */
     private static final long STEP_NANOS = Duration.ofMillis(2).toNanos();
 
-    /** After this many deliveries on the event loop, a thread sends the others. */
+    /** After this many deliveries on the event loop, another thread sends the rest. */
     private static final int QUICK_DELIVERIES = 8;
 
     private final Calls.Stream<Object> stream;

@@ -53,7 +53,7 @@ public final class ProblemReplies {
         }
     }
 
-    /** The problem's detail, and what raises the limit that it reports. */
+    /** The problem's detail, followed by advice on how to raise the exceeded limit. */
     public String detailOf(Problem problem) {
         return problem.detail() + capacity.map(report -> report.remedy(problem.limit())).orElse("");
     }

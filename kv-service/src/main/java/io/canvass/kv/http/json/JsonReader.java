@@ -95,7 +95,7 @@ public final class JsonReader implements AutoCloseable {
 
     /** Like {@link #end}, for one line of NDJSON. */
     public void endOfLine() {
-        // The body was split at single bytes, so only the first line of UTF-16 could be read.
+        // The body was split at newline bytes, which would break every line of UTF-16 after the first.
         if (!Charset.forName(input.getEncoding()).equals(StandardCharsets.UTF_8)) {
             throw notUtf8();
         }

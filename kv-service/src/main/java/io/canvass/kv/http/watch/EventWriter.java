@@ -32,7 +32,10 @@ public abstract class EventWriter implements StreamEvents {
     private final HttpServletResponse response;
     /** Server-sent events, for a browser's {@code EventSource}. Otherwise one JSON object per line, which begins with its type. */
     private final boolean sse;
-    /** The number of the watch, if the stream has several. Their events have no IDs, because each has its position. */
+    /**
+     * The number of the watch, if the stream has several. Their events have no IDs, because each watch has its own
+     * position.
+     */
     private OptionalInt watch = OptionalInt.empty();
 
     /** @throws ProblemException 406 if {@code Accept} excludes both formats, 400 if it is malformed */
@@ -67,7 +70,7 @@ public abstract class EventWriter implements StreamEvents {
         response.setHeader("X-Accel-Buffering", "no");
     }
 
-    /** After a stream has ended, its client should choose a node again. */
+    /** Closes the connection after the stream, so that the client chooses a node again. */
     void begin() {
         response.setHeader("Connection", "close");
     }

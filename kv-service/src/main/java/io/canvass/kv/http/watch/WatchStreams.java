@@ -158,7 +158,7 @@ final class WatchStreams implements Endpoints {
                 watch.out().number(number);
                 starts.add(() -> watch.out().connected(reads.view(), watch.id()));
             } catch (RuntimeException e) {
-                // A client can do without its turns, because its heartbeat shows them too.
+                // Almost any error refuses only the watch of turns, because the client's heartbeat shows its turns too.
                 Problem problem = Refusals.problemOf(e)
                         .filter(own -> OWN_FAULTS.contains(own.status()) || (isTurns && own.status() != 401))
                         .orElseThrow(() -> e);

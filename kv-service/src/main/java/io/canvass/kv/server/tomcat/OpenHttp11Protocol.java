@@ -79,7 +79,7 @@ public final class OpenHttp11Protocol extends Http11NioProtocol implements FastP
         return withoutJmx ? null : super.getDomain();
     }
 
-    /** Initializing needs the domain. */
+    /** Tomcat needs the JMX domain while it initializes, so {@link #getDomain} hides it only afterwards. */
     @Override
     public void init() throws Exception {
         withoutJmx = false;

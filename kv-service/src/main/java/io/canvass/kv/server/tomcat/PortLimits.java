@@ -25,7 +25,7 @@ import org.springframework.util.function.SingletonSupplier;
 /** Applies the node's {@link Capacity} to Tomcat's ports, and reports what the HTTP port uses. */
 @Component
 final class PortLimits implements MeterBinder {
-    /** The management port has only the endpoint's spare threads, and these. */
+    /** The management port's limit of active requests. The endpoint adds its spare threads. */
     private static final int MANAGEMENT_REQUESTS = 4;
 
     private static final long MANAGEMENT_SLOW_CLIENT_BYTES = 1 << 20;

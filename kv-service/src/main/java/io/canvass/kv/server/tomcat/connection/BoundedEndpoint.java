@@ -42,13 +42,16 @@ public class BoundedEndpoint extends NioEndpoint {
 
     /** Threads beyond the active requests, which answer probes and refuse the other requests. */
     static final int SPARE_THREADS = 32;
-    /** Sockets that may be closed but still have their descriptor, even if no descriptors are spare. */
+    /** How many closed sockets may still hold their descriptors, in addition to the spare descriptors. */
     private static final int LEAST_CLOSING = 16;
-    /** With fewer connections than the active requests divided by this number, idle ones keep their buffers. */
+    /**
+     * Idle connections keep their buffers while the number of connections is at most the limit of active requests
+     * divided by this.
+     */
     private static final int WARM_SHARE = 4;
     private static final int SHORT_QUEUE = 32;
 
-    /** On a nearly full port, requests that wait for a processor may hold the connections divided by this number. */
+    /** On a nearly full port, the requests that wait for a CPU may hold the limit of connections divided by this. */
     private static final int QUEUE_SHARE = 10;
 
     private static final int BUFFER_BYTES = 8 << 10;
@@ -107,7 +110,7 @@ public class BoundedEndpoint extends NioEndpoint {
         exceeded = onExceeded;
         threads = new Semaphore(chosen.activeRequests() + SPARE_THREADS, true);
         stalls = new Stalls(chosen.slowClientBytes(), () -> onExceeded.accept(SLOW_CLIENTS));
-        // The additional connection is the one that waits for its place.
+        // The additional connection is the one that has been accepted, and waits for another one to close.
         setMaxConnections(chosen.connections() + 1);
     }
 
@@ -152,7 +155,7 @@ public class BoundedEndpoint extends NioEndpoint {
         return clock;
     }
 
-    /** Virtual threads read the requests, so the port does not listen while they wait for a processor. */
+    /** Starts the port's clock. Virtual threads read the requests, so the clock stops while they wait for a CPU. */
     @Override
     public void startInternal() throws Exception {
         ticker = new GuardedScheduler("kv-http-clock");
@@ -266,7 +269,10 @@ public class BoundedEndpoint extends NioEndpoint {
         return scheduler.getQueuedVirtualThreadCount() > 0;
     }
 
-    /** Whether a request would get a thread soon. Those that wait for a carrier have not taken their permits yet. */
+    /**
+     * Whether a request would get a thread soon. Virtual threads that wait for a carrier have not taken their permits
+     * yet.
+     */
     boolean hasFreeThread() {
         return scheduler.getQueuedVirtualThreadCount() < Math.min(threads.availablePermits(), SHORT_QUEUE);
     }

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 public final class Connection {
     private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
     private static final Logger HANDSHAKES = LoggerFactory.getLogger("org.apache.tomcat.util.net.NioEndpoint.handshake");
-    /** Tomcat would keep at least 64 KiB for a client that has not taken the last byte. */
+    /** Tomcat buffers unsent output in blocks of 64 KiB by default, even if only one byte is left. */
     private static final int UNSENT_BLOCK_BYTES = 1024;
     /** The buffers of the socket and the response. With TLS, they take three times as much. */
     private static final long OUTPUT_BYTES = 16 << 10;
@@ -38,7 +38,7 @@ public final class Connection {
     private volatile boolean used;
     private volatile @Nullable AwaitedHeaders headers;
 
-    /** Tomcat's real start time identifies the request. The other time is that of the port's clock. */
+    /** The request's start, in real time, identifies the request. {@code sinceNanos} is a time of the port's clock. */
     private record AwaitedHeaders(long requestStartNanos, long sinceNanos) {}
 
     Connection(BoundedEndpoint endpoint, LazyBuffers buffers) {
@@ -159,7 +159,7 @@ public final class Connection {
         }
     }
 
-    /** For how long the port has listened for the rest of that request's headers. Any thread may ask. */
+    /** How long the rest of that request's headers has been awaited, by the port's clock. Thread-safe. */
     public long awaitedHeadersNanos(long requestStartNanos) {
         AwaitedHeaders known = headers;
         return known == null || known.requestStartNanos() != requestStartNanos
@@ -244,7 +244,7 @@ public final class Connection {
             if (wrapper().getCurrentProcessor() instanceof Processor processor && isServing(processor)) {
                 return false;
             }
-            // Without a place, it has had input since it was chosen.
+            // A connection that is no longer in the idle list has had input since it was chosen.
             if (idlePlace.get() == null || endpoint.isLent(wrapper()) || arrivedBytes() > 0) {
                 return false;
             }

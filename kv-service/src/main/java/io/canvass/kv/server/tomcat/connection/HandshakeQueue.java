@@ -21,7 +21,10 @@ import java.util.function.Supplier;
 public final class HandshakeQueue {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long LONGEST_YIELD_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-    /** Handshakes keep a quarter of their threads' time, so that probes and new clients reach a busy node. */
+    /**
+     * While requests wait, a handshake is followed by a pause of this many times its duration. Handshakes thus keep a
+     * quarter of their threads' time, and probes and new clients still reach a busy node.
+     */
     private static final int YIELD_FACTOR = 3;
 
     /** What came of a connection's turn. */
@@ -83,7 +86,7 @@ public final class HandshakeQueue {
         }
     }
 
-    /** For how long the oldest connection has been waiting. A pause of the process is no crowd, and does not count. */
+    /** How long the oldest connection has been waiting. A pause of the process does not count. */
     public Duration longestWait() {
         Waiting oldest = waiting.peekFirst();
         return Duration.ofNanos(oldest == null ? 0 : listeningNanos.getAsLong() - oldest.sinceListeningNanos());
@@ -102,7 +105,7 @@ public final class HandshakeQueue {
         return waitedNanos.sum() / 1e9;
     }
 
-    /** Takes a time in proportion to the result. */
+    /** Takes linear time. */
     public int size() {
         return waiting.size();
     }

@@ -126,7 +126,7 @@ final class Overtaking {
         if (input > LazyBuffers.NARROW_READ_BYTES) {
             return false;
         }
-        // The request may have waited. A client that has given it up has sent it to another node.
+        // The client may have given up while the request waited, and sent it to another node.
         if (socket instanceof LeanChannel.Secure secure && secure.hasClientLeft()) {
             wrapper.close();
             return true;

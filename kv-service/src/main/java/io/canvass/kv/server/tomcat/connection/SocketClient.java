@@ -101,7 +101,10 @@ public final class SocketClient extends ClientConnection {
         }
     }
 
-    /** Tomcat dates reads and writes in real time, and its poller may notice a ready socket late. */
+    /**
+     * Asks the socket itself, because Tomcat's times include pauses of the process, and its poller may notice a ready
+     * socket late.
+     */
     private boolean waitsForClient(SocketChannel channel, int operation) {
         if (!socket.interestOpsHas(operation)) {
             return false;
@@ -110,7 +113,7 @@ public final class SocketClient extends ClientConnection {
             channel.register(selector, operation);
             return selector.selectNow() == 0;
         } catch (IOException _) {
-            // A node without free descriptors needs to be rid of stalled clients most.
+            // Probably no descriptor is free, and then it matters most to disconnect stalled clients.
             return true;
         }
     }

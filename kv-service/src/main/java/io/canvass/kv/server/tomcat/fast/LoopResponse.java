@@ -86,7 +86,7 @@ final class LoopResponse extends HttpServletResponseWrapper implements KeptConne
         sentLength += length;
     }
 
-    /** Whether only the end of the connection ends the body. */
+    /** Whether the body has no declared length, so that closing the connection marks its end. */
     private boolean isEndless() {
         return committed && declaredLength == UNKNOWN;
     }

@@ -28,11 +28,13 @@ record SimpleRequest(String method, String target, List<String> headers, int hea
     private static final Pattern WAITING = Pattern.compile(String.join("|",
             "GET /v1(/(locks|elections|turns)(64)?/[^?]+)?/watch(\\?.+)?",
             "GET /v1/kv(64)?/[^?]+\\?(.+&)?wait=.*",
-            // Tomcat would close a holder's connection after a refusal for overload.
+            // On the fast path, because Tomcat would close a holder's connection after a refusal for overload.
             "PUT /v1/(locks|elections)(64)?/[^?]+(\\?.+)?",
             "POST " + LEASES));
 
-    /** What each instance of a fleet sends. Other parameters may make a write block. */
+    /**
+     * The renewals and leased writes that every application instance sends. Other parameters may make a write block.
+     */
     private static final Pattern OF_LEASE =
             Pattern.compile("POST /v1/leases/[0-9a-f]+/keepalive|PUT /v1/kv(64)?/[^?]+\\?lease=[0-9a-f]+");
 
@@ -162,7 +164,10 @@ record SimpleRequest(String method, String target, List<String> headers, int hea
         return at;
     }
 
-    /** Reads the bytes, which is several times faster than the text. That counts for a JWT. */
+    /**
+     * Scans the bytes, which is several times faster than scanning a string. That matters for a long header, such as a
+     * JWT.
+     */
     private static int skipPrintable(byte[] bytes, int from, int end) {
         int at = from;
         while (at < end && bytes[at] >= ' ' && bytes[at] <= '~') {

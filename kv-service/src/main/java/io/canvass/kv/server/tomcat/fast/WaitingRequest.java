@@ -12,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A request that may wait, and that has no processor of Tomcat. A processor consists of about 180 objects, and thousands of
- * them make a full garbage collection outlast the election timeout. Each step runs on a virtual thread, with the connection's lock.
+ * A request that may wait, and that holds no Tomcat processor. A processor consists of about 180 objects, and thousands
+ * of them make a full garbage collection outlast the election timeout. Each step runs on a virtual thread, with the
+ * connection's lock.
  */
 final class WaitingRequest {
     private static final Logger LOG = LoggerFactory.getLogger(WaitingRequest.class);
