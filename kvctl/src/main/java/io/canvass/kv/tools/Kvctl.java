@@ -146,7 +146,10 @@ public final class Kvctl {
         return run(new Output(System.out), err, args);
     }
 
-    /** The JVM decodes arguments by the locale. It replaces invalid bytes with U+FFFD, but ISO 8859-1 has none. */
+    /**
+     * The JVM decodes arguments by the locale. In UTF-8, invalid bytes become U+FFFD. Other encodings may hide them, so
+     * only ASCII is trusted there.
+     */
     private static boolean isIntact(String argument) {
         return "UTF-8".equals(System.getProperty("sun.jnu.encoding"))
                 ? argument.indexOf('\ufffd') < 0

@@ -143,7 +143,10 @@ final class RestoreCommand implements Callable<Integer> {
         }
     }
 
-    /** The installed node would start without the data, and form an empty cluster. */
+    /**
+     * Refuses a directory that the installed node does not read. That node would start without the data, and form an
+     * empty cluster.
+     */
     private void requireDirectoryOfNode() {
         if (source.isEmpty() || nodeId.isEmpty()) {
             throw new ToolException(ExitStatus.USAGE, "With --data-dir, name a snapshot and the --node-id.");

@@ -40,8 +40,8 @@ final class AuthApi {
     }
 
     /**
-     * The path of something that must exist. Proxies log paths, and a declared token looks like any long name. So such
-     * a name is sent only if the cluster lists it.
+     * The path of a role or principal that must exist. A user may pass a token's secret as the name by mistake, and
+     * proxies log paths. So a name that could be a secret is sent only if the cluster lists it.
      */
     static String existing(ClusterClient client, String root, String name) {
         if (name.length() < Secrets.MIN_CHARACTERS || Secrets.hasFormOfToken(name) || isListed(client, root, name)) {

@@ -110,7 +110,7 @@ public final class BackupOptions {
             }
             return new FolderDestination(Path.of(location), 0);
         }
-        // Only uploads name an encryption.
+        // The last two settings, for encryption, apply only to uploads.
         KvProperties.S3 settings = new KvProperties.S3(endpoint, region, pathStyle, credentialsFile, caFile,
                 roleArn, webIdentityTokenFile, stsEndpoint, proxy, proxyCredentialsFile, "", "");
         try {

@@ -61,7 +61,7 @@ public final class Output extends PrintWriter {
         }
     }
 
-    /** Like text, a failure shows in {@link #checkError}. */
+    /** As with text, {@link #checkError} reports a failure. */
     public void writeBytes(byte[] bytes) {
         flush();
         stream.write(bytes, 0, bytes.length);

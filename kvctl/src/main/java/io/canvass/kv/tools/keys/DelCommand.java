@@ -68,7 +68,10 @@ public final class DelCommand extends StoreCommand {
         return inSteps ? client.deleteInSteps(KeyRange.prefix(text)) : client.deletePrefix(text);
     }
 
-    /** A prefix that has nothing but locks and leased keys is aimed at them. A lock that is taken later is missed. */
+    /**
+     * Refuses a prefix that mixes locks or leased keys with other data. If it has no other data, the user means to
+     * delete them. A lock that is taken after this check is missed.
+     */
     private void requireNoLockAmongData(CanvassClient client, String text) {
         Optional<Entry> lock = Optional.empty();
         boolean data = false;
@@ -85,7 +88,7 @@ public final class DelCommand extends StoreCommand {
                 }
             }
         } catch (DeniedException _) {
-            // A delete needs only the right to write.
+            // Skip the check, because a delete needs only the right to write.
             return;
         }
         if (lock.isPresent() && data) {

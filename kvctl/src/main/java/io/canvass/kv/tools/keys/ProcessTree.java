@@ -28,7 +28,10 @@ public final class ProcessTree {
     private static final int MAX_SIGNAL = 64;
 
     private final ProcessBuilder builder;
-    /** Unique in its name, so that a nested run does not overwrite it. */
+    /**
+     * The name of the environment variable that marks the processes. It is unique, so that a nested run does not
+     * overwrite it.
+     */
     private final String marker = "CANVASS_LOCK_" + UUID.randomUUID().toString().replace("-", "");
     // Guarded by this.
     private Optional<Process> root = Optional.empty();

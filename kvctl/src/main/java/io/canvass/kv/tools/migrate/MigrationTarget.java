@@ -141,7 +141,7 @@ final class MigrationTarget implements AutoCloseable {
         return Math.min(STEP_BYTES, limits.getMaxStepBytes() - STEP_OVERHEAD_BYTES);
     }
 
-    /** Divides items among steps. There is always one part, and only an only part can be empty. */
+    /** Divides items among steps. No part is empty, except the single part of an empty list. */
     <T extends MessageLite> List<List<T>> parts(List<T> items) {
         List<List<T>> parts = new ArrayList<>();
         int from = 0;

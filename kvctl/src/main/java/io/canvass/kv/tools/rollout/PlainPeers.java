@@ -12,7 +12,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Finds the members that would not start on this release, because they have authentication and peers without TLS. */
 final class PlainPeers {
-    /** How the members accept this kvctl. A port that requires certificates reports its authentication as off. */
+    /** Whether kvctl has a certificate. A port that requires certificates reports its authentication as off. */
     enum Caller {
         WITH_CERTIFICATE,
         WITHOUT_CERTIFICATE
@@ -58,7 +58,10 @@ final class PlainPeers {
         }
     }
 
-    /** A member that calls its port open has the setting that allows it. One that trusts loopback says closed. */
+    /**
+     * A member that reports its peer port as open has the setting that allows it. A member that only trusts loopback
+     * reports it as closed.
+     */
     private static boolean trustsLoopback(Preflight nodes, JsonNode member) throws InterruptedException {
         try {
             JsonNode security = nodes.report(member.path("url").asString(""), SECURITY);

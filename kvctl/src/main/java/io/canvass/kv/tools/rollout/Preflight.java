@@ -252,14 +252,18 @@ final class Preflight {
         return List.copyOf(leaving.values());
     }
 
-    /** A node of this release refuses such a member, so the first node that restarts could not rejoin. */
+    /**
+     * Finds members below the oldest supported protocol version. A node of this release refuses them, so the first node
+     * that restarts could not rejoin.
+     */
     private Optional<Check> belowFloor(JsonNode cluster) throws InterruptedException {
         String source = cluster.path("source").path("id").asString("");
         List<String> below = new ArrayList<>();
         for (JsonNode member : cluster.path("members")) {
             String id = member.path("id").asString("");
             if (id.equals(source) && protocolOf(member) > Commands.FLOOR) {
-                // The floor is in force already. The member list still has the old version of a member that is absent.
+                // The cluster already enforces the oldest supported version. The member list still has the old version
+                // of an absent member.
                 return Optional.empty();
             }
             announced(member, id.equals(source)).filter(version -> version < Commands.FLOOR)
@@ -276,7 +280,10 @@ final class Preflight {
                 + " by node (docs/runbooks/upgrade.md)", Subject.ONE_BY_ONE));
     }
 
-    /** The member list omits version 0, and has only a recorded version for its source. Such members are asked. */
+    /**
+     * A member's protocol version. The member list omits version 0, and has only a recorded version for the node that
+     * answered, so those members are asked directly.
+     */
     private Optional<Integer> announced(JsonNode member, boolean isSource) throws InterruptedException {
         Optional<Integer> listed = Optional.of(protocolOf(member)).filter(version -> version > 0);
         if (!isSource && (listed.isPresent() || !member.path("connected").asBoolean(false))) {
@@ -402,12 +409,13 @@ final class Preflight {
                 .toList());
         if (!sentences.isEmpty()) {
             String detail = (sentences.size() == 1 ? "alarm: " : "alarms: ") + String.join(" ", sentences);
-            // A migration may need a rollout that raises the limit on values, and backups one that corrects their settings.
+            // A rollout may be the fix: it can raise the limit on values for a migration, or correct the settings of
+            // backups.
             sentences.removeIf(alarm -> alarm.startsWith("MIGRATING") || alarm.startsWith("BACKUP_FAILED")
                     || alarm.startsWith("STARTED_EMPTY"));
-            // The node can still return, and the rollout may bring its new certificate.
+            // The node can still rejoin, and the rollout may bring its new certificate.
             sentences.removeIf(alarm -> alarm.startsWith("CERTIFICATE_EXPIRING"));
-            // The tolerance decides whether the rollout needs that link.
+            // The check of the failure tolerance decides whether the rollout needs that link.
             sentences.removeIf(alarm -> alarm.startsWith("LINK_BROKEN"));
             // A slow leader still serves, and the rollout may bring the cure.
             sentences.removeIf(alarm -> alarm.startsWith("LEADER_SLOW"));
@@ -418,7 +426,7 @@ final class Preflight {
 
     private void snapshot(JsonNode cluster) throws InterruptedException {
         Path file = limits.snapshot();
-        // A path has lost one of the two slashes.
+        // A Path turns s3:// into s3:/.
         if (file == null || file.toString().startsWith("s3:/") || Files.isDirectory(file)) {
             scheduledBackup(cluster.path("leader").path("url").asString(nodes.url()));
             return;

@@ -46,7 +46,10 @@ public final class AccessCommand {
             description = "Create and update the roles and principals that a file declares, and delete those that have"
                     + " left it. Safe to repeat.")
     static final class Apply implements Callable<Integer> {
-        /** The refusal of a node of 238c4bf9. The chart's Job meets such nodes in a rollout, and must try again. */
+        /**
+         * How a node of build 238c4bf9 refuses the newer fields. The chart's Job meets such nodes in a rollout, and
+         * must try again.
+         */
         private static final Pattern KNOWS_NO_NAMES =
                 Pattern.compile("member '(name|formerly)', which is not known here. Known: roles, tokens");
 
@@ -102,7 +105,7 @@ public final class AccessCommand {
 
         private JsonNode send(String body) {
             try (Session session = cluster.session()) {
-                // A session repeats requests only after its first answer, and this one needs no leader.
+                // A session retries only after its first answer, so begin with a request that needs no leader.
                 session.get("/v1/auth/whoami");
                 Answer answer = session.send(
                         new Message("POST", "/v1/auth/apply?dry-run=" + dryRun + "&prune=" + prune + "&overlap=" + Math.ceilDiv(overlap.toMillis(), 1000) + "s")

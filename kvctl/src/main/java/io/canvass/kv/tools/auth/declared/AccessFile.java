@@ -20,7 +20,10 @@ import tools.jackson.databind.node.ObjectNode;
 /** Turns a file of declared access into the body of {@code POST /v1/auth/apply}. The node checks its meaning. Single use. */
 final class AccessFile {
     private static final String TOKEN_FILE = "tokenFile";
-    /** As in {@code roles[0].rights[0].prefix}. With the size, it limits what YAML aliases can expand to. */
+    /**
+     * The depth of {@code roles[0].rights[0].prefix}. Together with the size limit, it bounds what YAML aliases can
+     * expand to.
+     */
     private static final int MAX_DEPTH = 5;
     private static final int MAX_CHARACTERS = 4 << 20;
 

@@ -91,7 +91,7 @@ final class CommittedFiles {
                 }
             }
         }
-        // A file that is there has another spelling than the key.
+        // If the file exists, its name is only spelled differently from the key.
         return entries.get().getOrDefault(name, List.of()).stream()
                 .filter(entry -> !entry.mode().equals(FileMode.GITLINK)
                         && !Files.isRegularFile(FileNames.resolve(commit.top(), entry.name())))

@@ -22,7 +22,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  */
 final class FileNames {
     private static final int MAX_PART_BYTES = 255;
-    /** A URL takes no longer key. */
+    /** The longest key that a node accepts in a URL. */
     private static final int MAX_KEY_BYTES = 1024;
 
     private FileNames() {}
@@ -46,7 +46,7 @@ final class FileNames {
         return Optional.empty();
     }
 
-    /** @param included the names of {@code --hidden}. They never open Git's or pull's own folder */
+    /** @param included the names of {@code --hidden}. They cannot include {@code .git} or {@code .kvctl} */
     static boolean isHidden(String name, List<String> included) {
         return Stream.of(name.split("/", -1)).anyMatch(
                 part -> part.startsWith(".") && (!included.contains(part) || part.matches("(?i)\\.(git|kvctl)")));

@@ -35,7 +35,10 @@ import org.springframework.util.PatternMatchUtils;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
 
-/** The running instances of a folder, which a push asks and waits for. Silence never counts as a yes. */
+/**
+ * The running application instances that import a folder, which a push asks and waits for. Silence never counts as
+ * acceptance.
+ */
 final class Fleet implements AutoCloseable {
     /** The exit status if the push is stored, but not every instance has applied it. */
     static final int NOT_APPLIED = 7;
@@ -84,7 +87,7 @@ final class Fleet implements AutoCloseable {
         List<String> unread = new ArrayList<>();
     }
 
-    /** @param refusal empty for a yes */
+    /** @param refusal empty if the instance accepts */
     private record Answer(Report report, String refusal, List<String> files) {}
 
     Fleet(CanvassClient client, StoredFiles stored, List<Change> changes, Options options) {
@@ -158,9 +161,9 @@ final class Fleet implements AutoCloseable {
     }
 
     /**
-     * Returns who has applied the revision. Without changes, these are all instances.
+     * Waits until the instances have applied the revision. If the push has changed nothing, it waits for all instances.
      *
-     * @throws ToolException unless all have
+     * @throws ToolException if one has not applied it
      */
     Verdict await(long revision) {
         return collect(NOT_APPLIED, "The store has the files, as revision " + revision + ".", report ->
@@ -195,7 +198,7 @@ final class Fleet implements AutoCloseable {
                 break;
             }
         }
-        // An instance that cannot start must not block its repair, so it is only named.
+        // An instance that cannot start must not block the push that repairs it, so it is only listed.
         List<String> starting = silent.stream().filter(Instance::starting).map(Instance::name).sorted().toList();
         starting.forEach(concerned::remove);
         List<String> unread = unread(concerned, answers);
@@ -215,7 +218,10 @@ final class Fleet implements AutoCloseable {
                 olderStarters(), incomplete);
     }
 
-    /** The starter of 238c4bf9 reports beside the folder. It is not asked, and its silence is no yes. */
+    /**
+     * The instances with the starter of build 238c4bf9, which reports beside the folder. They are not asked, and do not
+     * count as accepting.
+     */
     private List<String> olderStarters() {
         String prefix = stored.prefix().replaceFirst("/\\z", ".canvass/instances/");
         return !StoredFiles.mayRead(client, prefix) ? List.of()
@@ -256,7 +262,7 @@ final class Fleet implements AutoCloseable {
     private List<String> unread(Map<String, Report> concerned, Map<String, Answer> answers) {
         Set<String> read = new HashSet<>();
         answers.values().forEach(answer -> read.addAll(answer.files()));
-        // An instance no longer reads a file whose import the push has removed.
+        // The earlier reports count too, because an instance no longer reads a file whose import this push has removed.
         return keys.stream()
                 .filter(key -> !read.contains(key) && concerned.values().stream().noneMatch(first -> first.reads(key)))
                 .map(this::name).toList();
@@ -280,7 +286,8 @@ final class Fleet implements AutoCloseable {
         List<String> missing = options.expected.stream()
                 .filter(name -> running.stream().noneMatch(report -> report.is(name))).toList();
         String[] allowed = options.unread.toArray(String[]::new);
-        // An application that is down may read single keys of any name, so only a running one excuses a README.
+        // An unread file such as a README is tolerated only if an instance runs, because a stopped application may read
+        // keys of any name.
         List<String> refused = unread.stream().filter(name -> !PatternMatchUtils.simpleMatch(allowed, name)
                 && (running.isEmpty() || name.matches("(?si).*\\.(ya?ml|properties)|(.*/)?data"))).toList();
         if (!missing.isEmpty()) {

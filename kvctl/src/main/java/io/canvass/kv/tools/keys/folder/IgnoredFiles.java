@@ -25,14 +25,14 @@ import io.canvass.kv.tools.cli.ToolException;
  * {@code .gitignore} of every folder above counts.
  */
 final class IgnoredFiles {
-    /** Only a pattern for every name matches this one. */
+    /** A file name that only a pattern for all names, such as {@code *}, matches. */
     private static final String UNLIKELY_NAME = "q7zj4xk";
 
     private final Path root;
     private final Map<Path, Scope> scopes = new HashMap<>();
     /** The normalized names in the index, by the top of their checkout. */
     private final Map<Path, NavigableSet<String>> tracked = new HashMap<>();
-    /** How many files with rules do not count, from the outermost on. */
+    /** The number of ignore files that are skipped, from the outermost on. */
     private int skipped;
 
     /**
@@ -80,7 +80,10 @@ final class IgnoredFiles {
         problems.requireNone("Nothing was pushed. Move these files out of the folder, or name them in --ignored.");
     }
 
-    /** The user has named this folder, so rules that ignore all of it do not pick secrets. Inner rules still count. */
+    /**
+     * Skips the rules that ignore the whole folder. The user has named the folder, so they do not mark secrets. Inner
+     * rules still count.
+     */
     private void skipRulesForWholeFolder(Collection<String> names) throws IOException {
         while (scope(root).matches(root.resolve(UNLIKELY_NAME)) && containsAllVisible(names)) {
             skipped++;
@@ -88,7 +91,10 @@ final class IgnoredFiles {
         }
     }
 
-    /** A file such as {@code .gitkeep} is no sign that Git picks among the files. */
+    /**
+     * Whether Git ignores all files that are not hidden. An exception for a file such as {@code .gitkeep} does not
+     * count.
+     */
     private boolean containsAllVisible(Collection<String> names) throws IOException {
         for (String name : names) {
             if (!FileNames.isHidden(name, List.of()) && !contains(name)) {
@@ -120,7 +126,10 @@ final class IgnoredFiles {
         return (scope.matches(entry) && !isTracked(top, entry)) || (!root.startsWith(top) && isIgnored(top));
     }
 
-    /** An inner checkout is tracked if it is a submodule, or if a file in it is. A zero sorts right after a slash. */
+    /**
+     * An inner checkout is tracked if it is a submodule, or if a file in it is tracked. The character '0' sorts right
+     * after '/'.
+     */
     private boolean isTracked(Path top, Path entry) throws IOException {
         NavigableSet<String> names = tracked.get(top);
         if (names == null) {

@@ -65,7 +65,8 @@ public final class InstancesCommand implements Callable<Integer> {
         Table table = new Table("INSTANCE", "PROFILES", "REVISION", "COMMIT", "STATE", "PROBLEM");
         for (Report report : reports) {
             String state = state(report, stored);
-            // An instance hears only of the files that it reads, so a current one also has the later pushes.
+            // An instance sees only changes of the files that it reads, so a current one counts as having the later
+            // pushes too.
             long reached = state.equals("current") ? Long.MAX_VALUE : report.revision();
             Optional<Push> push = pushes.reversed().stream().filter(one -> one.revision() <= reached).findFirst()
                     .filter(one -> one.commit().isObject());
@@ -97,7 +98,7 @@ public final class InstancesCommand implements Callable<Integer> {
         }
     }
 
-    /** Without its count, a report does not show that all values are in use. */
+    /** A report without {@code restartCount} does not show that all values are in use, so its state is unknown. */
     private static String state(Report report, StoredFiles stored) {
         Report.State state = report.refused() > 0 ? Report.State.REFUSED : report.state(report.needed(stored));
         return report.isStarting() ? "starting"

@@ -107,8 +107,8 @@ final class KeptFiles {
     }
 
     /**
-     * @param renewed these are kept for the whole time from now on
-     * @param others these are written only if they have no copy
+     * @param renewed contents whose copies get the whole TTL from now on
+     * @param others contents that are written only if they have no copy
      */
     void keep(Collection<Bytes> renewed, Collection<Bytes> others, Duration ttl) {
         Map<String, Bytes> wanted = new HashMap<>();

@@ -23,13 +23,14 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Moves the kept files of format 1 into the reserved prefix. 238c4bf9 stored them beside the folder, in one leased key
- * for each push. Each becomes a {@linkplain Push#isPartial partial} record, whose copies end when that key would have.
+ * Moves the kept files of format 1 into the reserved prefix. Build 238c4bf9 stored them beside the folder, in one
+ * leased key for each push. Each such key becomes a {@linkplain Push#isPartial partial} record, whose copies expire
+ * when the key would have.
  */
 final class OldCopies {
     private OldCopies() {}
 
-    /** A token that may not read them has kept none. */
+    /** Does nothing if the token may not read the old copies, because it then cannot have kept any. */
     static void move(CanvassClient client, String folder, KeptFiles kept, boolean dryRun, Consumer<String> notes) {
         String prefix = folder.substring(0, folder.length() - 1) + ".canvass-undo/";
         if (!StoredFiles.mayRead(client, prefix)) {
@@ -38,7 +39,7 @@ final class OldCopies {
         for (Entry old : client.list(prefix).filter(entry -> entry.lease().isPresent()).toList()) {
             String warning = "Warning: " + Printable.key(old.key()) + " is not moved to " + FolderKeys.PREFIX + ". ";
             try {
-                // Only the owner of a lease can see its time, and no copy may outlive that.
+                // Only the owner of a lease can see its TTL, and the new copy must not outlive that.
                 Optional<LeaseInfo> lease = dryRun ? Optional.empty() : old.lease().flatMap(client.admin()::lease);
                 if (lease.isPresent()) {
                     move(client, folder, kept, old, lease.get().ttl());

@@ -249,7 +249,7 @@ public final class PullCommand implements Callable<Integer> {
         return problem.isEmpty();
     }
 
-    /** Does not repeat the last message. An empty one says that its problem is over. */
+    /** Prints a warning unless it repeats the last one. An empty message marks the problem as over. */
     private void warn(String message) {
         if (!message.isEmpty() && !message.equals(lastWarning)) {
             (Output.PROGRAM + ": " + message).lines().map(Printable::text)

@@ -32,11 +32,12 @@ import io.canvass.raft.core.Bytes;
  * The differences between a folder and a prefix, and the transaction that removes them.
  *
  * <p>One comparison of the whole prefix notices every key that was written since the read. It misses deletions, so each
- * key is also compared by itself. If the transaction cannot hold that, only the keys to update are, and a second read
- * looks for other deletions. One that follows this read does not fail the push. It is kept, as if it had come later.
+ * key is also compared by itself. If the transaction is too large for that, only the keys to update are compared, and a
+ * second read looks for other deletions. A deletion after this read does not fail the push. The key stays deleted, as
+ * if the deletion had followed the push.
  */
 final class PushPlan {
-    /** The exit status after a concurrent change, as of {@code kvctl undo}. */
+    /** The exit status after a concurrent change. {@code kvctl undo} uses the same one. */
     static final int CONFLICT = 5;
 
     private static final int MAX_ATTEMPTS = 20;
@@ -225,7 +226,10 @@ final class PushPlan {
         return transaction;
     }
 
-    /** The prefix without ShedLock's folders, which each run of a job writes to. A zero sorts right after a slash. */
+    /**
+     * The prefix without ShedLock's folders, which each run of a job writes to. The character '0' sorts right after
+     * '/'.
+     */
     private List<KeyRange> comparedRanges() {
         List<String> folders = stored.spared().stream()
                 .flatMap(entry -> Printable.utf8(entry.keyBytes()).flatMap(StoredFiles::shedLockFolder).stream())

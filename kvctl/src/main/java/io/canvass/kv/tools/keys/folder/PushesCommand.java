@@ -47,7 +47,7 @@ public final class PushesCommand implements Callable<Integer> {
             List<Push> pushes = new Pushes(client, folder, notes).withOldCopies(false).list().reversed();
             Table table = new Table("PUSH", "TIME", "BY", "COMMIT", "AUTHOR", "SUBJECT");
             for (Push push : pushes) {
-                // The node has recorded these two, so no push can claim them.
+                // The time and the author come from the node's history, so a push cannot forge them.
                 Optional<AuthoredVersion> written = push.isPartial() ? Optional.empty()
                         : client.authoredHistory(push.entry().key(), ReadOption.limit(1)).stream().findFirst();
                 String time = written.flatMap(AuthoredVersion::time).map(Instant::toString).orElse("");

@@ -66,7 +66,10 @@ public final class RecordedFolder {
         return state;
     }
 
-    /** The keys at a revision, if the nearest folder above them that has records has one of that state. */
+    /**
+     * The keys at a revision, from the push records of the nearest folder above them that has any. Empty if no such
+     * folder has records.
+     */
     public static Optional<RecordedFolder> at(CanvassClient client, KeySpan span, long revision, boolean dryRun,
             Consumer<String> notes) {
         String start = Printable.utf8(span.start().array()).orElse("");
@@ -96,7 +99,10 @@ public final class RecordedFolder {
         return Optional.empty();
     }
 
-    /** No push has recorded these keys, so an undo must not call them unchanged. */
+    /**
+     * Refuses if a key that pushes leave alone has changed since the revision. No record has its old value, so an undo
+     * cannot restore it.
+     */
     private void requireUnchangedSpared(long revision) {
         for (Entry entry : stored.spared()) {
             if (span.contains(Bytes.wrap(entry.keyBytes())) && entry.revision() > revision && entry.lease().isEmpty()
@@ -107,7 +113,7 @@ public final class RecordedFolder {
         }
     }
 
-    /** The previous push, if this one found the folder as that one left it. */
+    /** The previous push, if the folder did not change between the two pushes. */
     private static Optional<Push> sourceOf(Push push, List<Push> recorded) {
         return recorded.reversed().stream().filter(one -> one.revision() < push.revision()).findFirst()
                 .filter(one -> !one.text(Push.AFTER).isEmpty() && one.text(Push.AFTER).equals(push.text(Push.BEFORE)));
@@ -126,7 +132,8 @@ public final class RecordedFolder {
                 oldest.revisions().putAll(replaced.revisions());
             }
         }
-        // A key that was created later may have been deleted by hand in between.
+        // Only the keys that the next revision created are known to be new. A later one may have existed, and been
+        // deleted by hand.
         stored.managed().stream().filter(file -> file.createRevision() == revision + 1)
                 .forEach(file -> oldest.hashes().remove(Bytes.wrap(file.keyBytes())));
         for (Bytes key : oldest.hashes().keySet()) {
@@ -176,7 +183,7 @@ public final class RecordedFolder {
         return sorted(Stream.concat(stored.managed().stream(), stored.spared().stream()).map(RecordedFolder::value));
     }
 
-    /** The recorded files, and the keys that a push leaves alone as they are now. */
+    /** The recorded files, and the current values of the keys that a push leaves alone. */
     public Iterator<StoredValue> earlier() {
         return sorted(Stream.concat(
                 files.entrySet().stream().map(file -> new StoredValue(file.getKey(), file.getValue(), 0, 0, 0, 0)),

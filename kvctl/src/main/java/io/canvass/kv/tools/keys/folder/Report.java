@@ -12,9 +12,9 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * What a running instance has written about a folder. The Spring Boot starter's {@code Reporter} is the other side.
+ * What a running instance has written about a folder. The Spring Boot starter's {@code Reporter} writes it.
  *
- * @param principal the node has checked it, unlike the rest. Empty without authentication
+ * @param principal the writer, which is the only part that the node has checked. Empty without authentication
  * @param written the revision of the report's own key
  */
 record Report(String instance, String principal, long written, JsonNode json) {
@@ -105,14 +105,19 @@ record Report(String instance, String principal, long written, JsonNode json) {
         return place.endsWith("/") ? key.startsWith(place) : key.equals(place);
     }
 
-    /** The last change of a stored file that the instance reads. It hears of no other revisions. */
+    /**
+     * The revision that the instance must reach: the last change of a stored file that it reads. It sees no other
+     * revisions.
+     */
     long needed(StoredFiles stored) {
         long lastWrite = stored.managed().stream().filter(file -> reads(file.key())).mapToLong(Entry::revision).max()
                 .orElse(1);
         return hasDeletedKey(stored) ? Math.max(lastWrite, revision() + 1) : lastWrite;
     }
 
-    /** A deleted key has no revision, but the instance has then found more keys than there are. */
+    /**
+     * A deletion leaves no revision to compare. It shows in the report, which counts more keys than the store has now.
+     */
     private boolean hasDeletedKey(StoredFiles stored) {
         return Math.max(revision(), refused()) < stored.revision() && json.path("found").propertyStream()
                 .anyMatch(found -> found.getValue().asLong(0) > Stream.concat(stored.managed().stream(),

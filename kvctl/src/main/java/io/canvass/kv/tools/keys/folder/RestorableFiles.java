@@ -41,7 +41,9 @@ final class RestorableFiles {
         }
     }
 
-    /** Like Git, this trusts an unchanged size and time. Only they match for a file that a filter has rewritten. */
+    /**
+     * Like Git, this trusts an unchanged size and time. If a filter has rewritten the file, its hash would not match.
+     */
     private static boolean isUnmodified(Path file, DirCacheEntry entry) throws IOException {
         if (!entry.isMerged() || entry.isAssumeValid() || entry.isSkipWorkTree() || entry.isIntentToAdd()
                 || !Files.isRegularFile(file, NOFOLLOW_LINKS) || !Files.isReadable(file)

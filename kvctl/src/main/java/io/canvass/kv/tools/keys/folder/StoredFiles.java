@@ -63,7 +63,7 @@ record StoredFiles(String prefix, List<String> hidden, long revision, List<Entry
         }
     }
 
-    /** Asks for the rights, because a refused read would be audited. */
+    /** Checks the token's rights instead of trying a read, because a refused read would be audited. */
     static boolean mayRead(CanvassClient client, String prefix) {
         return may(client, Auth.Right::reads, prefix);
     }

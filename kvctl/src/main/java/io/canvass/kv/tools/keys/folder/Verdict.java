@@ -22,7 +22,10 @@ import io.canvass.kv.tools.cli.Printable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** What the yes of the instances covers. Its first line has no qualification only if it covers everything. */
+/**
+ * Describes what the instances have accepted or applied. Its first line has a caveat unless their answers cover
+ * everything.
+ */
 final class Verdict {
     private static final int MAX_NAMES = 100;
 
@@ -97,7 +100,10 @@ final class Verdict {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** A shared file has properties for other applications. The same name in another file is another value. */
+    /**
+     * The properties that no instance reads. A shared file has properties for several applications, so the answers
+     * about the same file are combined.
+     */
     private Set<String> readByNobody() {
         Map<List<String>, Set<String>> readByFiles = new HashMap<>();
         agreed.stream().map(Report::answer).forEach(answer -> Stream.of("checked", "unchecked").forEach(field ->
@@ -120,7 +126,7 @@ final class Verdict {
         return add("unreadFiles", "Files that no running instance reads", unreadFiles);
     }
 
-    /** A list without its count may be incomplete too. */
+    /** Names the instances that have shortened these lists. A list without its count may be incomplete too. */
     private boolean addCut(Function<Report, JsonNode> part, String... fields) {
         return add("shortened", "Did not list all such properties", agreed.stream()
                 .filter(report -> Stream.of(fields).anyMatch(field -> part.apply(report).path(field + "Count")

@@ -43,7 +43,10 @@ import picocli.CommandLine.Spec;
                 + " keys are overwritten, and none is deleted. Exit status 4 if the import stops after it began to write.")
 public final class ImportCommand implements Runnable {
     private static final Comparator<Item> BY_KEY = Comparator.comparing(item -> item.key().array(), Arrays::compareUnsigned);
-    /** The node most likely refuses the largest value, or a key at either end, which may lie outside the caller's rights. */
+    /**
+     * Finds the items that the node is most likely to refuse: the largest value, and the first and last key, which may
+     * lie outside the caller's rights.
+     */
     private static final List<Comparator<Item>> RISKS = List.of(Comparator.comparingInt(item -> item.value().size()), BY_KEY.reversed(), BY_KEY);
 
     @Spec

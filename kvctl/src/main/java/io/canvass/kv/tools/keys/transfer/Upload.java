@@ -32,7 +32,10 @@ final class Upload {
         this.session = session;
     }
 
-    /** Asks whether the node would accept the key. It checks both branches of a transaction, and this one never runs. */
+    /**
+     * Asks whether the node would accept the key. The node checks both branches of a transaction, and this else branch
+     * never runs.
+     */
     void check(Item item) {
         Map<String, Object> transaction = Map.of("else", List.of(Map.of("put", item.json())));
         try {

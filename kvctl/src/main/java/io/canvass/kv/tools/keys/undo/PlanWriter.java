@@ -119,7 +119,10 @@ final class PlanWriter {
         }
     }
 
-    /** Has the batch repeated if a line failed on the server's side. Other lines may have been written, so the outcome is unknown. */
+    /**
+     * Turns a line's server error into a 503, so that the batch is repeated. Other lines may have been written, so the
+     * outcome is unknown.
+     */
     private static Answer failedLineOr(Answer answer) {
         return answer.status() != HttpURLConnection.HTTP_OK ? answer : results(answer).stream()
                 .filter(line -> line.status() >= HttpURLConnection.HTTP_INTERNAL_ERROR)

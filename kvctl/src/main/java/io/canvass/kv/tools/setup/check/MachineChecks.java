@@ -92,7 +92,7 @@ final class MachineChecks {
         }
     }
 
-    /** A node that still waits for the other initial voters has notes, but no lock yet. */
+    /** A node that still waits for the other initial voters has a membership file, but no directory lock yet. */
     private boolean mayBeRunning() throws IOException {
         if (!RocksRaftStore.isFormatted(properties.raftDirectory())) {
             return Files.exists(properties.membershipFile());
