@@ -26,9 +26,11 @@ final class HealthCheck {
     private static final String DEFAULT_KEY = "health";
     /** Never DOWN, because an outage or a mistyped value would then take all instances out of a load balancer. */
     private static final String STALE = "STALE";
-    /** A probe that gets no answer fails too, and that of Kubernetes waits for a second. */
+    /** Shorter than the one second after which a Kubernetes probe fails. */
     private static final Duration DEFAULT_TIMEOUT = Duration.ofMillis(500);
-    /** A late read goes on for so long, because only then the client gives up on a silent node. */
+    /**
+     * A late read is cancelled only after this delay, because the client needs that long to give up on a silent node.
+     */
     private static final Executor AFTER_FAILOVER = CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS);
 
     private final CanvassClient client;

@@ -43,7 +43,10 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringUtils;
 
-/** Finds the beans that a change concerns. Spring's own expect none, unless a refresh uses them. */
+/**
+ * Finds the beans that a change concerns. Spring's own properties beans are not updated, unless a refresh-scoped bean
+ * uses them.
+ */
 final class Beans {
     private final ConfigurableListableBeanFactory factory;
 
@@ -105,7 +108,7 @@ final class Beans {
                             .results().forEach(match -> names.add(match.group())));
                 }
             } catch (IllegalStateException | LinkageError e) {
-                // The class refers to a missing one. The reads of the start still show its names.
+                // The class refers to a missing class. The lookups recorded at startup still show its property names.
             }
         }
         return names;
@@ -200,7 +203,10 @@ final class Beans {
         return prefixes;
     }
 
-    /** Such a setter would give a proposed value to the application. */
+    /**
+     * Whether the bean has a setter for a static field. Binding a copy would then give a proposed value to the
+     * application.
+     */
     boolean setsStaticField(String bean) {
         return fields(bean).anyMatch(field -> Modifier.isStatic(field.getModifiers())
                 && !Modifier.isFinal(field.getModifiers())
@@ -241,7 +247,7 @@ final class Beans {
                                         .noneMatch(ConfigChangedEvent.class::equals)));
     }
 
-    /** The changed properties that something has read only once, or may have, sorted. */
+    /** The changed properties that were, or may have been, read only once. Sorted by name. */
     List<String> needingRestart(Difference difference) {
         List<Name> changed = difference.names().stream().sorted().map(Name::of).toList();
         Set<String> fixed = Name.lettersOf(prefixes().entrySet().stream()
@@ -250,18 +256,22 @@ final class Beans {
                 .toList());
         Set<String> followed = Name.lettersOf(factory.containsBean(SpringCloud.BEAN)
                 ? factory.getBean(SpringCloud.BEAN, SpringCloud.class).followed() : List.of());
-        // A bean with a longer prefix, such as that for Eureka's TLS, is not part of what follows.
+        // A refresh does not reach a bean with a longer prefix than the followed one, such as that for Eureka's TLS.
         Predicate<Name> inFixedBean = name -> !name.isStarters() && fixed.stream().filter(name::isUnder)
                 .anyMatch(prefix -> followed.stream().noneMatch(part -> part.startsWith(prefix) && name.isUnder(part)));
         Imports imports = Imports.of(factory);
         Set<String> once = Name.lettersOf(imports.reads().atStartup());
         once.addAll(Name.lettersOf(injectedNames(factory::containsSingleton)));
-        // A binder asks only for those names below a prefix that exist.
+        // A name below one that was read counts too, because a binder looks up only the names below a prefix that
+        // exist.
         return changed.stream().filter(inFixedBean.or(name -> !name.isStarters() && name.isUnder(once))
                 .or(name -> imports.activation().wasNeededEarly(name.text()))).map(Name::text).toList();
     }
 
-    /** A component of Spring Cloud also reads names that no bean has. Gateway copies its former names at the start. */
+    /**
+     * Adds the prefix of the whole Spring Cloud component, which also reads names that no bean has. For example,
+     * Gateway copies its former property names at startup.
+     */
     private static Stream<String> withComponent(String prefix) {
         return Stream.of(prefix, prefix.replaceFirst("^(spring\\.cloud\\.[^.]+).*", "$1")).distinct();
     }
@@ -304,7 +314,10 @@ final class Beans {
         }
     }
 
-    /** Whether the bean has an init method that its snapshots need. If it has a destroy method too, the init method starts something. */
+    /**
+     * Whether the bean has an init method that its snapshots need. If it has a destroy method too, the init method is
+     * assumed to start a resource.
+     */
     boolean derivesValues(String bean) {
         Class<?> type = type(bean);
         BeanDefinition definition = factory.getMergedBeanDefinition(bean);

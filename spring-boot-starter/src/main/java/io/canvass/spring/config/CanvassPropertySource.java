@@ -38,7 +38,8 @@ final class CanvassPropertySource extends EnumerablePropertySource<Location> imp
 
     /** Whether changes reach the environment through the source of this name. A library may have replaced it, or cache its values. */
     static boolean isLive(String name, Imports imports, ConfigurableEnvironment environment) {
-        // The source returns the visible values for its own name. Only the second question shows a cache.
+        // The source returns the visible values when asked for its own name. It is asked twice, because only the second
+        // lookup shows a cache.
         return Stream.of(new HashMap<>(imports.visible()), new HashMap<>(imports.visible())).allMatch(marker -> imports.with(
                 marker, () -> environment.getPropertySources().stream().anyMatch(found -> isSame(found.getProperty(name), marker))));
     }

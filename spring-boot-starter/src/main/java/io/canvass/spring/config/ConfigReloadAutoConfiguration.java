@@ -133,7 +133,8 @@ public final class ConfigReloadAutoConfiguration {
     static class ForMicrometer {
         @Bean
         MeterBinder canvassConfigGauges(ObjectProvider<Reloader> reloaders, ConfigurableApplicationContext context) {
-            // The reloader needs the client, which needs the registries. So only a reading asks for it.
+            // The reloader needs the client, which needs the registries. So the reloader is looked up only when a gauge
+            // is read.
             return imports(context).entries().isEmpty() ? registry -> {} : registry -> {
                 Gauge.builder("canvass.config.revision", () -> reloaders.getObject().revision())
                         .description("The revision of the configuration in use").register(registry);

@@ -47,7 +47,8 @@ final class Copies extends DefaultListableBeanFactory {
     static Copies trial(ConfigurableListableBeanFactory application, Imports imports, Set<String> beans, StandIns standIns) {
         Copies copies = bound(application, imports, beans);
         copies.standIns = Optional.of(standIns);
-        // The application's processor would take each @Resource from the application.
+        // The application's post-processor would inject the application's beans for each @Resource, instead of the
+        // copies.
         if (copies.getBeanPostProcessors().removeIf(CommonAnnotationBeanPostProcessor.class::isInstance)) {
             CommonAnnotationBeanPostProcessor resources = new CommonAnnotationBeanPostProcessor();
             resources.setBeanFactory(copies);
@@ -79,7 +80,7 @@ final class Copies extends DefaultListableBeanFactory {
         this.processors = processors;
         this.initialized = initialized;
         copyConfigurationFrom(application);
-        // Spring evaluates an expression in the result, so a proposal must not fill it.
+        // Spring evaluates any SpEL expression in the result, so proposed values must not fill these placeholders.
         addEmbeddedValueResolver(text -> Trial.current().isEmpty() ? application.resolveEmbeddedValue(text)
                 : imports.withPublished(() -> Optional.ofNullable(application.resolveEmbeddedValue(text)))
                         .orElse(null));

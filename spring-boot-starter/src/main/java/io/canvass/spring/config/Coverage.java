@@ -29,7 +29,7 @@ final class Coverage {
     private final Difference difference;
     private final List<Name> changed;
     private final NavigableMap<String, List<Name>> byLetters;
-    // These have the letters of names.
+    // Both sets hold names in the form of Name.letters().
     private final Set<String> bound = new HashSet<>();
     private final Set<String> leftOut = new HashSet<>();
     private final Set<Map.Entry<String, Class<?>>> completed = new HashSet<>();

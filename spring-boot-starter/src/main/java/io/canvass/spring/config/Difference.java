@@ -139,7 +139,10 @@ final class Difference {
             return lines;
         }
 
-        /** An answer must not show whether an unused value can be decrypted. */
+        /**
+         * Whether a stored value is inactive or outranked. An encrypted value is not compared, because the answer to a
+         * proposal must not show whether an unused value can be decrypted.
+         */
         boolean hides(Stored line) {
             return !all().containsKey(line.name()) || !(Secrets.isEncrypted(line.value())
                     || imports.with(contents, () -> resolve(line::value)).equals(all().get(line.name())));

@@ -94,12 +94,12 @@ final class ImportReader {
             return create(imports, Provenance.Kind.FALLBACK_COPY, readCopy(imports));
         }
         Optional<Imports> saved = completeCopy(imports, snapshot.cluster());
-        // Not by default: a new version of the application with stricter classes would start on old values.
+        // Off by default, because a new version of the application with stricter classes would start on old values.
         boolean fromHistory = binder.bind(FROM_HISTORY, Boolean.class).orElseGet(() -> false);
         Imports read;
         try {
             if (saved.isPresent()) {
-                // What an instance that runs with the copy would refuse.
+                // Throws if an instance that runs with the fallback copy would refuse this snapshot.
                 var unused = saved.get().parse(snapshot);
             }
             read = create(imports, Provenance.Kind.STORE, snapshot);
@@ -126,7 +126,10 @@ final class ImportReader {
         return read;
     }
 
-    /** Goes back at once for an invalid log level, which would stop the start before {@link HistoryCheck} runs. */
+    /**
+     * Offers earlier values to {@link HistoryCheck}. Switches to them at once if a log level is invalid, which would
+     * stop the start before that check runs.
+     */
     private void offer(Imports read, Stream<Imports.Earlier> newestFirst) {
         Iterator<Imports.Earlier> usable =
                 newestFirst.filter(values -> read.with(values.contents(), () -> LogLevels.areValid(read))).iterator();
@@ -155,7 +158,10 @@ final class ImportReader {
         return lastValidBefore(client, imports, current, now);
     }
 
-    /** The revisions before this one, and then the copy. Each is read only when {@link HistoryCheck} asks for it. */
+    /**
+     * The revisions before this one, and then the fallback copy. Each is read only when {@link HistoryCheck} asks for
+     * it.
+     */
     private Stream<Imports.Earlier> before(
             Feed.Revision start, List<Import> imports, Snapshot now, Optional<Imports> saved) {
         Stream<Imports.Earlier> history = Stream.iterate(Optional.of(start), Optional::isPresent, later -> {
@@ -189,7 +195,10 @@ final class ImportReader {
         return Optional.empty();
     }
 
-    /** The revision before the last write of a malformed file, or else of any file. If all parse, of any key. */
+    /**
+     * The revision before the last write of a malformed file, or else of any file. If the snapshot parses, writes of
+     * single keys count too.
+     */
     private long beforeLastSuspect(CanvassClient client, List<Import> imports, Feed.Revision revision) {
         List<Location> files = revision.snapshot().texts().keySet().stream()
                 .filter(location -> location.format() != Location.Format.KEYS).toList();

@@ -24,7 +24,7 @@ final class Imports {
     private final Secrets secrets;
     private final LogLevels logLevels = new LogLevels();
     private final Reads reads = new Reads();
-    // Each application has its own, and a value stays only for the length of a call.
+    // Not static, because each application has its own. A value stays only for the length of a call.
     @SuppressWarnings("ThreadLocalUsage")
     private final ThreadLocal<Map<Location, Content>> candidate = new ThreadLocal<>();
     private volatile Map<Location, Content> current = Map.of();

@@ -44,7 +44,7 @@ record Name(String text, String letters, BitSet ends) {
                 || ends.stream().limit(MAX_DEPTH).anyMatch(end -> prefixes.contains(letters.substring(0, end)));
     }
 
-    /** The starter itself checks and applies these. */
+    /** Whether the starter itself checks and applies this property. */
     boolean isStarters() {
         return isUnder(Set.of("logginglevel", "logginggroup", "springconfig"));
     }

@@ -32,7 +32,7 @@ final class ProposedFiles {
         this.proposal = proposal;
     }
 
-    /** One read for each watch serves most locations. */
+    /** Reads the proposed files with one request for each watched prefix, which covers most locations. */
     void readWatched(List<Import> imports) {
         imports.forEach(entry -> entry.locations().stream().map(entry::watched)
                 .map(watched -> folder.startsWith(watched) ? folder : watched).filter(this::isUnread)

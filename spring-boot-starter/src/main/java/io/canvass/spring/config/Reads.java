@@ -13,7 +13,7 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 
 /** Records the names that the start and each refresh-scoped bean read, whether they exist or not. Thread-safe. */
 final class Reads {
-    // Each application has its own, and a value stays only for the length of a call.
+    // Not static, because each application has its own. A value stays only for the length of a call.
     @SuppressWarnings("ThreadLocalUsage")
     private final ThreadLocal<Inputs> current = new ThreadLocal<>();
     private final Set<Thread> binding = ConcurrentHashMap.newKeySet();
@@ -58,7 +58,7 @@ final class Reads {
         starting = true;
     }
 
-    /** From now on, code that looks up a name is expected to do so again. */
+    /** Later lookups do not count as read once: code that looks up a name after startup is expected to do so again. */
     void startEnds() {
         starting = false;
     }
@@ -69,12 +69,12 @@ final class Reads {
         }
     }
 
-    /** Leaves out the lookups for a properties bean or for the refresh scope. */
+    /** The names read at startup, except for a properties bean or a refresh-scoped bean. */
     Set<String> atStartup() {
         return atStartup;
     }
 
-    /** Leaves out the lookups for a properties bean. */
+    /** The names that refresh-scoped beans have read, except for a properties bean. */
     Set<String> inScope() {
         return inScope;
     }

@@ -126,8 +126,8 @@ final class Reloader implements ConfigStatus {
     }
 
     /**
-     * The watches also see keys that are no configuration, such as locks and reports. If these raised the number, each
-     * report could cause the next.
+     * Keeps the last revision number if the configuration is unchanged. The watches also see other keys, such as locks
+     * and reports. If these raised the number, each report could cause the next.
      */
     private Feed.Revision numbered(Feed.Revision revision) {
         long written = Objects.requireNonNull(feed).lastWrite(revision.snapshot());

@@ -81,7 +81,10 @@ final class Reporter implements Runnable {
         reloader.observe(wakeUps::release);
     }
 
-    /** What each import has before its file name or {@code {application}}. A file outside any folder has none. */
+    /**
+     * The folders to report on: the part of each import before its file name or {@code {application}}. A file outside
+     * any folder has none.
+     */
     static List<String> folders(Imports imports, Binder binder) {
         boolean reports = binder.bind(SETTING, Boolean.class).orElseGet(() -> false);
         return imports.entries().stream().filter(entry -> reports)
@@ -100,7 +103,7 @@ final class Reporter implements Runnable {
         return name.replace("%", "%25").replace("/", "%2F");
     }
 
-    /** Whether this key is a report, a proposal or a push's copy. 238c4bf9 stored them beside the folder. */
+    /** Whether this key is a report, a proposal or a push's copy. Build 238c4bf9 stored them beside the folder. */
     static boolean owns(String key) {
         return key.startsWith(RESERVED) || key.contains(".canvass/instances/") || key.contains(".canvass/proposal")
                 || key.contains(".canvass-undo/");
@@ -145,8 +148,8 @@ final class Reporter implements Runnable {
     }
 
     /**
-     * If the principal has too many reports, this tells a push that some are missing. The store has a reserve for that
-     * empty key.
+     * If the principal has too many reports, writes an empty key that tells a push that some are missing. The store
+     * reserves space for that key.
      */
     static boolean noteRefusal(CanvassClient client, String key, @Nullable Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
@@ -192,7 +195,7 @@ final class Reporter implements Runnable {
                 }
                 answerProposal();
                 byte[] report = report("");
-                // The key repeats a write that fails, but only an update returns the reason.
+                // A registered key retries a failed write by itself, but only an update returns the reason.
                 if (!Arrays.equals(report, written)
                         || (!key.isRegistered() && update.isDone() && System.nanoTime() - nextUpdateNanos >= 0)) {
                     update = update(key, report);
@@ -263,7 +266,10 @@ final class Reporter implements Runnable {
         }
     }
 
-    /** It reads no keys, so that a kvctl that does not know this state does not wait for a start that may fail. */
+    /**
+     * The report of an instance that is starting. Its {@code reads} is empty, so that an older kvctl does not wait for
+     * a start that may fail.
+     */
     static byte[] starting(Imports imports, String application, String folder, String end) {
         return report(imports, application, ",\"revision\":0,\"refusedRevision\":0,\"problem\":\"\",\"reads\":[]"
                 + ",\"starting\":true,\"willRead\":" + keys(imports.locations().stream(), folder) + end);
@@ -284,7 +290,7 @@ final class Reporter implements Runnable {
                 + json(imports.activation().profiles()) + fields + "}").getBytes(StandardCharsets.UTF_8);
     }
 
-    /** The number of keys in each place. Only this shows that the instance still has a deleted key. */
+    /** The number of keys in each location. Only this shows that the instance still has a deleted key. */
     private String found(Reloader.Progress progress) {
         return progress.latest().stream().flatMap(latest -> latest.snapshot().texts().entrySet().stream())
                 .filter(place -> place.getKey().key().startsWith(folder) && !place.getValue().isEmpty())

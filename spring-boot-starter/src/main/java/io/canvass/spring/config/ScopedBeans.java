@@ -69,7 +69,7 @@ final class ScopedBeans {
             }
             collect(bean, inputs, used.computeIfAbsent(bean, absent -> new HashSet<>()));
         });
-        // A bean's set contains the sets of all beans that it uses.
+        // A bean's set contains the sets of all beans that it uses, so sorting by size puts those beans first.
         return used.entrySet().stream().filter(bean -> !Collections.disjoint(bean.getValue(), changed))
                 .sorted(Comparator.comparingInt(bean -> bean.getValue().size())).map(Map.Entry::getKey).toList();
     }
@@ -81,7 +81,10 @@ final class ScopedBeans {
                 .filter(bean -> !cloud.spares(bean)).sorted().toList();
     }
 
-    /** A bean may read values at its first use and keep them: if it keeps a way to look them up, or has one and was not seen to use it. */
+    /**
+     * Whether the bean may read values at its first use and keep them. That is assumed if a field can look them up, or
+     * if an injected dependency can and no read was recorded.
+     */
     private boolean readsUnseen(String bean, Reads.Inputs read) {
         if (!factory.containsBeanDefinition(bean)) {
             return false;

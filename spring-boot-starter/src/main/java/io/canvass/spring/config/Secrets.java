@@ -78,7 +78,7 @@ final class Secrets {
         return byCloud;
     }
 
-    /** False if the application has said that it takes the encrypted text. */
+    /** False if the application has turned decryption off, and so accepts the encrypted text. */
     boolean mustBeDecrypted() {
         return mustBeDecrypted;
     }
@@ -87,7 +87,7 @@ final class Secrets {
         return decryptor.isPresent();
     }
 
-    /** Whether the key has fitted any value. */
+    /** Whether the key has decrypted any value. */
     synchronized boolean hasDecrypted() {
         return decryptedAny;
     }
@@ -129,7 +129,8 @@ final class Secrets {
     private Document decrypt(Document document, Map<String, Document> winners) {
         Map<String, String> values = new HashMap<>();
         document.encrypted().forEach((name, text) -> decrypt(text)
-                // Spring Cloud would fail on this outranked list, or copy it above all other sources.
+                // In an outranked list, an undecryptable value becomes empty. Spring Cloud would fail on it, or copy
+                // the list above all other sources.
                 .or(() -> Optional.of("").filter(empty -> isInOutrankedList(name, document, winners)))
                 .ifPresent(value -> values.put(name, value)));
         return document.with(values);
@@ -177,7 +178,10 @@ final class Secrets {
         return StringUtils.trimAllWhitespace(text).toLowerCase(Locale.ROOT);
     }
 
-    /** Replaces each secret that the text has as a whole. A shorter one than four characters would match by chance. */
+    /**
+     * Replaces each secret that the text has as a whole. Secrets of fewer than four characters are skipped, because
+     * they would match by chance.
+     */
     synchronized String mask(String text) {
         List<String> longestFirst = plain.values().stream().map(String::strip)
                 .flatMap(secret -> Stream.concat(

@@ -38,7 +38,9 @@ final class SpringCloudBridge implements SpringCloud, ApplicationListener<Enviro
         this.routes = routes;
     }
 
-    /** Spring Cloud's own would undo the levels that were set through Actuator, at each change of the store. */
+    /**
+     * Spring Cloud's own rebinder would undo the levels that were set through Actuator, at each change of the store.
+     */
     static final class ManualLoggingRebinder extends LoggingRebinder {
         @Override
         public void onApplicationEvent(EnvironmentChangeEvent event) {

@@ -43,7 +43,10 @@ final class TrialBinding extends AbstractBindHandler {
         this.coverage = coverage;
     }
 
-    /** The type, or its element, if the conversion to it or a class that validates the result may load something. */
+    /**
+     * The type or its element type, if converting a value to it, or validating the result, may load something such as a
+     * class or a file.
+     */
     static Optional<Class<?>> loaded(ResolvableType type) {
         return LOADED.stream().anyMatch(kind -> kind.isAssignableFrom(type.toClass())) ? Optional.of(type.toClass())
                 : Stream.of(type.getComponentType(), type.asCollection().getGeneric(0), type.asMap().getGeneric(0),

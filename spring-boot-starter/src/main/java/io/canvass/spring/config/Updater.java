@@ -45,7 +45,7 @@ final class Updater {
     private final Lock turn = new ReentrantLock(true);
     /** The warnings of the applied revision. Used only by the reloader's thread. */
     private List<String> warned;
-    /** Not taken from the imports, which the context may share with its parent. Guarded by the turn. */
+    /** Not taken from the imports, which the context may share with its parent. Guarded by {@link #turn}. */
     private Map<Location, Content> applied;
     private final Map<Location, Content> initial;
     private volatile List<String> restart = List.of();
@@ -212,7 +212,7 @@ final class Updater {
             components.forEach(bean -> properties.copyChanges(bean, from, imports.visible()));
             Map<String, Throwable> failed = new LinkedHashMap<>();
             cloud.ifPresent(present -> failed.putAll(present.rebind(components)));
-            // Asked after each publication, because other threads create beans too.
+            // Asked again each time that values are published, because other threads create beans too.
             outdated.addAll(beans.outdated(difference, changed));
             outdated.addAll(components.isEmpty() ? List.of() : beans.ofSpringCloud());
             failed.putAll(beans.recreate(outdated));

@@ -86,7 +86,10 @@ final class TrialFailure {
                 || decrypted.stream().anyMatch(quotes -> quotes.test(message));
     }
 
-    /** The values that are mounted, have a sensitive name, or fill a placeholder of the files, also through others. */
+    /**
+     * The values that are mounted, have a sensitive name, or fill a placeholder of the files, directly or through other
+     * placeholders.
+     */
     private List<String> secrets() {
         List<Property> properties = properties();
         Set<String> placeholders = new HashSet<>();

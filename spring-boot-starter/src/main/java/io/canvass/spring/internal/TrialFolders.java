@@ -118,7 +118,10 @@ final class TrialFolders {
         return read.values();
     }
 
-    /** The verdict names the files anyway, and a name may match a placeholder's value, such as a profile. */
+    /**
+     * Removes the files' keys from a message. The verdict names them anyway, and a key may match a placeholder's value,
+     * such as a profile.
+     */
     String withoutKeys(String message) {
         return read.keySet().stream().reduce(message, (text, key) -> text.replace(key, ""));
     }

@@ -200,7 +200,10 @@ public final class TrialStart {
         });
     }
 
-    /** The files can have settings that the trial has replaced. The job need not have the values of placeholders. */
+    /**
+     * Validates the files' values for the settings that the trial has replaced. Values with placeholders are skipped,
+     * because the CI job may be unable to resolve them.
+     */
     private static void checkReplaced(ConfigurableEnvironment environment) {
         Binder files = new Binder(ConfigurationPropertySources.from(environment.getPropertySources().stream()
                 .filter(source -> source.getName().contains("canvass:")).toList()));

@@ -39,7 +39,7 @@ public final class Leadership implements Context {
     private volatile boolean handedOver;
     /** The lock, while this instance leads. */
     private volatile @Nullable HeldLock term;
-    /** Present also during a suspension. */
+    /** The lock's events for the leading thread. Present also during a suspension. */
     private volatile Optional<BlockingQueue<Turn>> currentTurns = Optional.empty();
     private volatile Optional<String> denial = Optional.empty();
 
@@ -165,7 +165,9 @@ public final class Leadership implements Context {
         }
     }
 
-    /** Slow listeners can make the turns stale: the lock may have been suspended again, or lost, or given up. */
+    /**
+     * Slow listeners can make the queued events stale: the lock may have been suspended again, or lost, or given up.
+     */
     private static boolean awaitResumption(HeldLock held, BlockingQueue<Turn> turns) {
         for (Turn turn = next(turns); turn != Turn.ENDED; turn = next(turns)) {
             if (turn == Turn.RESUMED && turns.isEmpty() && held.isHeld()) {
