@@ -95,14 +95,14 @@ public final class Node implements AutoCloseable {
 
     private final Deque<AutoCloseable> started = new ArrayDeque<>();
 
-    /** The settings, and what follows from them. */
+    /** The settings, and the plan and limits that are derived from them. */
     public record Settings(KvProperties kv, ClusterPlan plan, Capacity capacity, HistoryLimit history) {}
 
     /**
-     * What watches the node from outside.
+     * The parts outside the node that observe it.
      *
-     * @param alarms those of parts outside the node, such as its certificates
-     * @param alarmService tells peers the alarms, also after the replica has halted
+     * @param alarms the alarms of parts outside the node, such as its certificates
+     * @param alarmService reports the alarms to peers, even after the replica has halted
      */
     public record Observers(Spans spans, ExpiryListener expiries, List<Alarms> alarms, AlarmService alarmService) {}
 

@@ -121,7 +121,7 @@ public record KvProperties(
         return Objects.requireNonNullElse(etcd.maxTxnOps(), txn.maxOps() == Txn.DEFAULT_OPS ? Etcd.DEFAULT_TXN_OPS : txn.maxOps());
     }
 
-    /** The most entries in all lists together: three full ones, and as many as one more in nested transactions. */
+    /** The most entries in all lists together: enough for three full lists, and a fourth in nested transactions. */
     public int etcdTxnEntries() {
         return Math.max(txn.maxOps(), 4 * etcdTxnListEntries());
     }
@@ -365,7 +365,7 @@ public record KvProperties(
             return Math.toIntExact(maxSize.toBytes());
         }
 
-        /** Changes only the default. */
+        /** Raises the limit only if it has its default value. */
         private Value raisedTo(DataSize size) {
             return maxSize.equals(DEFAULT) && size.compareTo(DEFAULT) > 0 ? new Value(Collections.min(List.of(size, LARGEST))) : this;
         }
@@ -399,7 +399,7 @@ public record KvProperties(
         private static final String RATE_RANGE = "must be from 0 to 1000000";
         private static final DataSize DEFAULT_SIZE = DataSize.ofMegabytes(2);
 
-        /** Changes only the default. */
+        /** Raises the limit only if it has its default value. */
         private Request raisedTo(DataSize size) {
             return maxSize.equals(DEFAULT_SIZE) && size.compareTo(maxSize) > 0
                     ? new Request(timeout, maxInFlight, size, maxRate, headTimeout, bodyTimeout)

@@ -10,12 +10,12 @@ import io.canvass.raft.storage.RocksRaftStore;
 import io.canvass.raft.transport.PeerTls;
 
 /**
- * Who can act as a peer. The peer port has no tokens: any caller may join, and the leader trusts the requests that a
- * member forwards. So without TLS, the port may admit only callers that have full access to the API anyway: the users
- * of this machine, while there is no authentication. Thread-safe.
+ * Decides who can act as a peer. The peer port has no tokens: any caller may join, and the leader trusts the requests
+ * that a member forwards. So without TLS, the port may admit only callers that have full access to the API anyway: the
+ * users of this machine, while there is no authentication. Thread-safe.
  *
- * <p>A single node with authentication accepts no peer. A running cluster is never split by this rule: it refuses the
- * start, or the request, that would bring authentication and such peers together.
+ * <p>A single node with authentication accepts no peer. This rule never splits a running cluster: it refuses the start
+ * or the request that would combine authentication with peers that have no TLS.
  */
 public final class PeerExposure implements RaftListener {
     private static final String REMEDY = "set up TLS between nodes, with kvctl init or as in docs/operate/tls.md. If"
@@ -27,7 +27,10 @@ public final class PeerExposure implements RaftListener {
     private final String nodeId;
     private final boolean loopback;
     private final boolean requiresTls;
-    /** The modes {@code accept} and {@code dial} count, because a running cluster has no other way to TLS. */
+    /**
+     * Whether the settings configure peer TLS or allow insecure peers. The modes {@code accept} and {@code dial} count
+     * as TLS, because a running cluster needs them to move to TLS.
+     */
     private final boolean settingsDecide;
     private final boolean alwaysAuthenticates;
 
@@ -55,9 +58,9 @@ public final class PeerExposure implements RaftListener {
     /**
      * Called once, when the stores are open and the port is not.
      *
-     * @param members the latest in the log
+     * @param members the latest configuration in the log
      * @param authEnabled whether the state says that etcd's {@code auth enable} has run
-     * @param replayed whether the state has all that the log had at the start
+     * @param replayed whether the state includes all entries that the log had at startup
      * @throws InvalidSettingException if the node has authentication, and other members without TLS
      */
     public void opened(Configuration members, BooleanSupplier authEnabled, BooleanSupplier replayed) {

@@ -46,7 +46,7 @@ public final class SettingsDryRun implements AutoCloseable {
         MemoryPlan.of(properties.memory().total(), UNKNOWN_MEMORY_BYTES, 0);
     }
 
-    /** Not a component, so that a node does not find it. */
+    /** Not a component, so that a node's component scan does not find it. */
     @EnableConfigurationProperties(KvProperties.class)
     @Import({SettingsCheck.class, SslAutoConfiguration.class})
     static final class Binding {}
@@ -86,7 +86,7 @@ public final class SettingsDryRun implements AutoCloseable {
         application.setBannerMode(Banner.Mode.OFF);
         application.setLogStartupInfo(false);
         application.setRegisterShutdownHook(false);
-        // Binding then fails outside of run(), which would log its own report.
+        // With lazy beans, a binding error is thrown outside run(), which would log its own report.
         application.setLazyInitialization(true);
         application.setEnvironment(withoutLogFile());
         ConfigurationFiles.attach(application);

@@ -6,7 +6,8 @@ import com.google.protobuf.ByteString;
 import io.canvass.proto.kv.v1.Ticket;
 
 /**
- * Who holds a place in the queue of a lock or election. A request renews a place only if both parts are the same.
+ * The holder of a place in the queue of a lock or election. A request renews a place only if its name and ID both
+ * match.
  *
  * @param name the owner or candidate
  * @param id tells apart the acquisitions that have one name; may be empty
@@ -35,7 +36,7 @@ public record Claimant(String name, String id) {
         return end > 0 ? Optional.of(id.substring(0, end)) : Optional.empty();
     }
 
-    /** The owner of the ticket in the store, which compares it as bytes. */
+    /** The name and ID as the ticket's owner in the store, which compares owners as bytes. */
     public ByteString stored() {
         ByteString stored = ByteString.copyFromUtf8(name);
         return id.isEmpty()

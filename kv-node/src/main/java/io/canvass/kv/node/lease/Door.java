@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 import io.canvass.raft.runtime.Leadership;
 
 /**
- * Tells the leader how long new connections wait for this node, because a holder that has to reconnect cannot renew
- * meanwhile. Thread-safe.
+ * Reports to the leader how long new client connections wait for this node, because a lease holder that has to
+ * reconnect cannot renew meanwhile. Thread-safe.
  */
 public final class Door {
     private volatile Supplier<Duration> longestWait = () -> Duration.ZERO;
@@ -18,7 +18,7 @@ public final class Door {
         longestWait = oldest;
     }
 
-    /** Call it on every tick. It sends nothing while the door is free. */
+    /** Call it on every tick. It reports nothing while the wait is too short to hinder renewals. */
     void report(Leadership leadership, Hindrances own, BiConsumer<Leadership, Duration> remote) {
         Duration waited = longestWait.get();
         if (waited.toNanos() < Hindrances.LEAST_NANOS || leadership.leader().isNone()) {

@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Measures for how long holders could not renew, because lease time must not run meanwhile. Their renewals then wait
- * where the leader cannot see them: on followers, in sockets, before a TLS handshake, and in the clients.
+ * Measures hindrances: periods in which holders could not renew their leases. Leases must not run out meanwhile. Their
+ * renewals then wait where the leader cannot see them: on followers, in sockets, before a TLS handshake, and in the
+ * clients.
  *
  * <ul>
  *   <li>A short hindrance delays all expiries by more than its length. The delay stays in force for a while afterwards,
@@ -26,7 +27,7 @@ final class Hindrances {
     /** An ordinary failover takes less, even with a split vote. */
     private static final int OUTAGE_TIMEOUTS = 5;
 
-    /** A backlog of renewals can need several entries, each as slow as the one that stalled. */
+    /** A backlog of renewals can need this many log entries, each as slow as the one that stalled. */
     private static final int BACKLOG_ENTRIES = 3;
 
     private static final long MAX_BACKLOG_NANOS = Duration.ofSeconds(10).toNanos();
@@ -42,7 +43,7 @@ final class Hindrances {
      */
     record Verdict(long delayNanos, OptionalLong outageEndNanos) {}
 
-    /** At most four for each check for expired leases during the last {@link #MAX_RECOVERY_NANOS}. */
+    /** Each check for expired leases adds at most three delays. Each stays for at most {@link #MAX_RECOVERY_NANOS}. */
     private final List<Delay> delays = new ArrayList<>();
 
     /** When this node last knew a leader that could renew leases; empty if it has known none since its start. */
@@ -54,7 +55,7 @@ final class Hindrances {
     private long lastRefusalNanos;
     /** The longest series of refusals since the last verdict. */
     private long refusedForNanos;
-    /** The longest wait at a node's door since the last verdict. */
+    /** The longest wait of a new connection at any node, since the last verdict. */
     private long doorNanos;
 
     /** Records that a renewal was not replicated, as during a leadership transfer or under overload. */
@@ -100,7 +101,7 @@ final class Hindrances {
         }
         delay(Math.max(stalledNanos, unreachedNanos), nowNanos);
         delay(refusedForNanos, lastRefusalNanos);
-        // Anyone can crowd a door for any time, and the grace has a bound.
+        // Any client can keep connections waiting indefinitely, so a long wait earns only the limited grace.
         delay(isOutage(doorNanos, timeoutNanos) ? 0 : doorNanos, nowNanos);
         refusedForNanos = 0;
         doorNanos = 0;

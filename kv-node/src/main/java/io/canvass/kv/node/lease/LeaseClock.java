@@ -38,7 +38,7 @@ import io.canvass.proto.kv.v1.RenewResponse;
  * <p>The caller supplies monotonic time in nanoseconds, with any origin. Thread-safe.
  */
 public final class LeaseClock {
-    /** Shorter leases get a checkpoint only for their grace. */
+    /** A lease with a shorter TTL gets a checkpoint only to record its grace. */
     private static final long LONG_TTL_NANOS = TimeUnit.MINUTES.toNanos(1);
     /** A long lease is idle after this time plus a fraction of its TTL. */
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(15);
@@ -84,7 +84,7 @@ public final class LeaseClock {
             return new Timed(id, ttlNanos, renewals, owner, phase, deadlineNanos, nanos, idleNanos, recordedMillis);
         }
 
-        /** A lease that is ending stays so, and one with a grace is contested already. */
+        /** Changes the phase, except that an ending lease stays ending, and a grace is not replaced by CONTESTED. */
         Timed in(Phase next) {
             return phase == Phase.ENDING || (phase.hasGrace() && next == Phase.CONTESTED)
                     ? this
@@ -104,7 +104,10 @@ public final class LeaseClock {
             return until(nanos).idleAt(nanos - ttlNanos + idleAfterNanos());
         }
 
-        /** A leader that fails before the checkpoint prolongs the lease by this time. */
+        /**
+         * The time from a renewal to the checkpoint. A leader that fails in between prolongs the lease by up to this
+         * time.
+         */
         long idleAfterNanos() {
             return IDLE_NANOS + ttlNanos / IDLE_FRACTION;
         }
@@ -177,15 +180,15 @@ public final class LeaseClock {
             return lease.in(Phase.LIVE).in(phase).until(leaseTime.nanos(lease.recordedMillis()));
         }
         long addedNanos = lease.ttlNanos() >= LONG_TTL_NANOS ? Math.min(repeatNanos, MAX_ADDED_NANOS) : repeatNanos;
-        // This leader may not last either, so the lease is idle at once. Those with the oldest renewals come first.
+        // This leader may fail soon too, so the checkpoint is due at once. Leases with the oldest renewals come first.
         long idleNanos = lease.idleNanos() - lease.idleAfterNanos();
         return lease.in(Phase.LIVE).recorded(0).until(nowNanos + addedNanos + lease.ttlNanos()).idleAt(idleNanos);
     }
 
     /**
-     * Puts off the deadlines of the next minute. Call it after {@link #lead}, if the cluster has had no leader for long.
-     * A crash loop cannot repeat the grace: a checkpoint records that of a short lease, and that of a long lease always
-     * counts from its recorded deadline.
+     * Postpones the deadlines of the next minute. Call it after {@link #lead}, if the cluster had no leader for a long
+     * time. A crash loop cannot repeat the grace: a checkpoint records a short lease's grace, and a long lease's grace
+     * always counts from its recorded deadline.
      */
     public void grace(long nowNanos) {
         try (Held _ = lock.hold()) {
@@ -426,8 +429,8 @@ public final class LeaseClock {
     }
 
     /**
-     * The lease's remaining time without a grace, on which no holder may count, or 0 if it has expired. Empty if the
-     * lease is unknown or this node is not the leader.
+     * The lease's remaining time, or 0 if it has expired. A grace is not included, because no holder may rely on it.
+     * Empty if the lease is unknown or this node is not the leader.
      */
     public OptionalLong remainingNanos(long lease, long nowNanos) {
         try (Held _ = lock.hold()) {

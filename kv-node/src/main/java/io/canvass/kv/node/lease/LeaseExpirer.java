@@ -53,7 +53,9 @@ final class LeaseExpirer {
     /** The margin in recorded deadlines covers a delay this short, so it does not hold back the lease time. */
     private static final long COVERED_DELAY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** A checkpoint during such a delay would record an old time, and put off the one that records the present. */
+    /**
+     * No checkpoint is made during a delay this long. It would record an old time, and postpone the next checkpoint.
+     */
     private static final long LONG_DELAY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaseExpirer.class);
@@ -76,12 +78,12 @@ final class LeaseExpirer {
     /**
      * @param tick the interval between checks for expired leases
      * @param electionTimeout the replica's election timeout
-     * @param wallMillis gives the deleted versions their time, and decides no expiry
+     * @param wallMillis the wall clock, which timestamps the deletions but decides no expiry
      */
     record Timing(Duration tick, Duration electionTimeout, LongSupplier wallMillis) {}
 
     /**
-     * What keeps renewals from the leader's log.
+     * The delays that keep renewals from reaching the leader's log.
      *
      * @param stalledFor the age of the oldest write that the leader has received but not applied
      * @param unreachedFor how long a voter's calls to the leader have been unanswered, or a member's detour has not
@@ -168,7 +170,7 @@ final class LeaseExpirer {
         }
     }
 
-    /** For how long the process could not listen since the last tick. Renewals from that time may wait in its sockets. */
+    /** How long the process was paused since the last tick. Renewals from that time may still wait in its sockets. */
     private long takePause(long now) {
         long before = pausedNanos;
         listening.tick(now);

@@ -42,7 +42,7 @@ public final class LeaseService extends LeasesGrpc.LeasesImplBase {
         return new RenewalStream((ServerCallStreamObserver<RenewResponse>) responses).start();
     }
 
-    /** Returns false if it has failed the call instead. */
+    /** Answers one renewal. Returns false if it has ended the call with an error instead. */
     private boolean answer(RenewRequest request, StreamObserver<RenewResponse> responses) {
         Optional<RaftAccess> raft = gate.admit(request.getClusterId(), responses);
         if (raft.isEmpty()) {

@@ -34,7 +34,7 @@ public final class LeaseTimes implements StoreObserver, LoggedRenewals {
 
     private final LeaseClock clock = new LeaseClock();
     private final Hindrances hindrances = new Hindrances();
-    /** When each thread began to read the lease of a lock. If the disk hangs, that renewal is not yet in the log. */
+    /** When each thread began to look up a lock's lease. If the disk hangs, that renewal does not reach the log. */
     private final Map<Thread, Long> lookups = new ConcurrentHashMap<>();
 
     private final LongSupplier nanoTime;
@@ -62,7 +62,7 @@ public final class LeaseTimes implements StoreObserver, LoggedRenewals {
         return clock;
     }
 
-    /** A state whose changes the clock has. The store's own state can be ahead of the clock. */
+    /** The latest state whose changes the lease clock has received. The store's own state can be ahead of it. */
     StoreState reached() {
         return reached;
     }

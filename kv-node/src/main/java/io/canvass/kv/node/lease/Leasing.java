@@ -32,7 +32,7 @@ public final class Leasing {
         return door;
     }
 
-    /** For the peer port. */
+    /** The gRPC service for the peer port. */
     public LeaseService service() {
         return service;
     }

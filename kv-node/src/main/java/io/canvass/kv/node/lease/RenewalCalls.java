@@ -29,13 +29,13 @@ import org.slf4j.LoggerFactory;
  * Asks the leader's {@link LeaseService} to restart TTLs. It keeps one stream for each epoch, because a gRPC call for
  * each request would cost more than the rest of the renewal. A request that fails or is not sent counts as declined.
  *
- * <p>Thread-safe without a lock, for which the peer port's thread would have to wait behind virtual threads.
+ * <p>Thread-safe without a lock, because the peer port's thread would wait for a lock behind virtual threads.
  */
 final class RenewalCalls implements LeaseRenewer.RemoteLeader {
-    /** Limits the memory for requests to a paused leader. A leader that is only busy must not reach it. */
+    /** Limits the memory for requests to a paused leader. The requests to a leader that is only busy must fit. */
     private static final int MAX_OPEN_BYTES = 4 << 20;
 
-    /** The objects of a request that waits for its answer, roughly. */
+    /** Estimated heap overhead per unanswered request. */
     private static final int OVERHEAD_BYTES = 1000;
 
     private static final Logger LOG = LoggerFactory.getLogger(RenewalCalls.class);
@@ -47,7 +47,7 @@ final class RenewalCalls implements LeaseRenewer.RemoteLeader {
 
     /** Runs a task at once, or leaves it to the thread that is running one. */
     private final Executor serial = new SynchronizationContext((_, bug) -> LOG.error("Renewing leases failed", bug));
-    // Only its tasks use these fields.
+    // Only the tasks of {@link #serial} use these fields.
     private long epoch;
     private @Nullable Connection current;
 
@@ -65,7 +65,7 @@ final class RenewalCalls implements LeaseRenewer.RemoteLeader {
         return send(leadership, command, 0);
     }
 
-    /** Tells the leader for how long a client has been waiting at this node's door. */
+    /** Reports to the leader how long a new client connection has been waiting for this node. */
     void reportDoor(Leadership leadership, Duration waited) {
         Command none = Command.newBuilder().setLeasesRenew(LeasesRenew.getDefaultInstance()).build();
         CompletableFuture<?> _ = send(leadership, none, (int) Math.min(waited.toMillis(), Integer.MAX_VALUE));

@@ -48,7 +48,8 @@ public final class ForwardService extends ForwardGrpc.ForwardImplBase {
     public void limitResults(ToLongFunction<Command> sizes, ResultMemory memory) {
         results = command -> {
             long bytes = sizes.applyAsLong(command);
-            // A tagged write succeeds without the memory, so it does not overtake the leader's own requests.
+            // A tagged write can succeed without a reservation, so it does not overtake the leader's own waiting
+            // requests.
             return bytes > 0 && command.hasTag() && memory.hasWaiters() ? Optional.empty() : memory.reserveNow(bytes);
         };
     }

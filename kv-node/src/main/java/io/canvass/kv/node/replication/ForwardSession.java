@@ -44,7 +44,8 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
     private final Executor readers;
     private final Delays delays;
 
-    // Only its tasks use the fields below and the response observer. Unlike a lock, it never makes the peer port's thread wait.
+    // Only this executor's tasks use the fields below and the response observer. Unlike a lock, it never makes the peer
+    // port's thread wait.
     private final Executor serial = new SynchronizationContext((_, bug) -> LOG.error("Answering a forwarded write failed", bug));
     private int unanswered;
     private int owedRequests;

@@ -69,12 +69,12 @@ public final class Forwarding implements AutoCloseable {
         service = new ForwardService(host, maxInFlight, space, loggedRenewals, spans, delays);
     }
 
-    /** For the peer port. */
+    /** The gRPC service for the peer port. */
     public ForwardService service() {
         return service;
     }
 
-    /** For the replica. */
+    /** The listener to register with the replica. */
     public RaftListener listener() {
         return leaders;
     }
@@ -82,7 +82,7 @@ public final class Forwarding implements AutoCloseable {
     /**
      * Called once, when the replica is open.
      *
-     * @param ticks runs the pings and the fences
+     * @param ticks runs {@link ForwardProgress} and {@link FenceSender}
      */
     public Started start(
             RaftAccess raft, PeerAccess peers, ObservedStore machine, Capacity capacity, ResultMemory results, GuardedScheduler ticks) {

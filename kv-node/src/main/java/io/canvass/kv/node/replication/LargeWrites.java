@@ -15,10 +15,12 @@ import io.canvass.proto.kv.v1.Result;
 
 /**
  * Keeps this node's large writes out of the log until the cluster is about to take them. Every small write, read and
- * renewal waits for the entries before it, so a queue of large writes belongs here, where those can pass it.
+ * renewal waits for the entries before it, so a queue of large writes belongs here, where the small requests can
+ * overtake it.
  *
  * <p>A window limits the bytes in flight. It shrinks while writes take much longer than the fastest one, and grows
- * otherwise. So distance and slow syncs cost no throughput. Thread-safe: only the thread of {@link Delays} has state.
+ * otherwise. So long round trips and slow syncs cost no throughput. Thread-safe: only the thread of {@link Delays} uses
+ * the queue and the window.
  */
 final class LargeWrites {
     static final int SMALL_BYTES = 16 << 10;
@@ -26,9 +28,9 @@ final class LargeWrites {
     /** Three such windows take 0.6 s to reach two followers over a link of 20 Mbit/s. */
     private static final long LEAST_WINDOW_BYTES = 256 << 10;
 
-    /** A write may take twice as long as the fastest one, and this much longer. */
+    /** The window shrinks if a write takes longer than twice the fastest one plus this time. */
     private static final long QUEUE_NANOS = Duration.ofMillis(200).toNanos();
-    /** Even the fastest write may have waited for the CPU, or behind those of other nodes. */
+    /** Caps that time, because even the fastest write may have waited for the CPU or behind other nodes' writes. */
     private static final long LONGEST_NANOS = Duration.ofMillis(800).toNanos();
 
     private final Delays delays;
@@ -40,7 +42,10 @@ final class LargeWrites {
     private long windowBytes = FIRST_WINDOW_BYTES;
     private long openBytes;
     private long applied;
-    /** Since the leader changed or nothing was in flight. A later sample would include the queue that it limits. */
+    /**
+     * The fastest write since the leader changed or nothing was in flight. A more recent minimum would include the
+     * queueing that the window should limit.
+     */
     private long fastestNanos;
     private long fastestEpoch;
 
@@ -82,8 +87,8 @@ final class LargeWrites {
     }
 
     /**
-     * A refusal is better than the unknown outcome of an attempt that the deadline cuts off. But if no write got
-     * through, load is not the reason, and only an attempt finds the true one.
+     * A refusal is better than the unknown outcome of an attempt that the deadline cuts off. But if no other write was
+     * applied, load is not the cause, and only an attempt finds the real cause.
      */
     private void overdue(Write write, boolean othersWereApplied) {
         if (!waiting.remove(write)) {

@@ -66,7 +66,7 @@ public interface RaftAccess extends AutoCloseable {
     /** Does no I/O. The leader contact age is kept across role changes, so a candidate reports it too. */
     RaftStatus status();
 
-    /** The same as in {@link #status}, but cheap enough to call for every request. */
+    /** Like {@link RaftStatus#damaged}, but cheap enough to call for every request. */
     default boolean isDamaged() {
         return status().damaged();
     }
@@ -99,7 +99,7 @@ public interface RaftAccess extends AutoCloseable {
         return Optional.empty();
     }
 
-    /** Who reaches whom. Cheap. */
+    /** Which members reach each other directly. Cheap. */
     default Links links() {
         return Links.NONE;
     }
@@ -118,7 +118,7 @@ public interface RaftAccess extends AutoCloseable {
     /** The most recent answers to other nodes' vote requests, oldest first. */
     List<VoteAnswer> voteAnswers();
 
-    /** The most recent times out of contact that {@link #elections} lacks, oldest first. */
+    /** The most recent periods out of contact that {@link #elections} does not show, oldest first. */
     default List<Lapse> lapses() {
         return List.of();
     }
@@ -159,7 +159,9 @@ public interface RaftAccess extends AutoCloseable {
     /** This replica's latest configuration, which is in effect even if it is not committed. */
     Configuration configuration();
 
-    /** The protocol version that the state needs. A restored cluster has recorded no other yet. Cheap. */
+    /**
+     * The protocol version that the state needs. A restored cluster has not recorded its members' versions yet. Cheap.
+     */
     default int versionInUse() {
         return Commands.FLOOR;
     }

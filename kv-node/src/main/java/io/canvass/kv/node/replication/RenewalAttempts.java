@@ -11,18 +11,20 @@ import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Result;
 
 /**
- * Tries a renewal without the log first. The write that follows otherwise waits for a leader, gives every refusal, and
- * does not need this node's disk. Renewing twice is harmless, so the first answer counts.
+ * Tries a renewal without the log first. The fallback is a write through the log, which waits for a leader, reports any
+ * refusal, and does not need this node's disk. Renewing twice is harmless, so the first answer counts.
  *
  * <p>A write helps an overdue renewal if this node's disk or the leader hangs. In a cluster that is only busy, it is
- * slower still and adds to the load. So one overdue renewal at a time tries the log, and the others follow only if that
- * has ended sooner than its first attempt. Thread-safe without a lock, for which a replica thread would have to wait.
+ * slower still and adds to the load. So one overdue renewal at a time tries the log, and the others follow only if its
+ * write ended before its first attempt. Thread-safe without a lock, so that no replica thread has to wait.
  */
 final class RenewalAttempts {
     private final UnloggedRenewals unlogged;
     private final Duration patience;
     private final Delays delays;
-    /** The latest trial of the log. It completes with whether other overdue renewals should follow. */
+    /**
+     * The latest trial, in which one overdue renewal uses the log. It completes with whether the others should follow.
+     */
     private final AtomicReference<CompletableFuture<Boolean>> trial =
             new AtomicReference<>(CompletableFuture.completedFuture(false));
 
@@ -33,7 +35,9 @@ final class RenewalAttempts {
         this.delays = delays;
     }
 
-    /** @param logged a command that renews the same leases, not yet started, with this timeout */
+    /**
+     * @param logged the write that renews the same leases through the log; it has this timeout, and is not started yet
+     */
     CompletableFuture<Result> start(Command command, WriteAttempt logged, Duration timeout) {
         Renewal renewal = new Renewal(logged);
         long halfNanos = timeout.toNanos() / 2;

@@ -16,8 +16,8 @@ public interface UnloggedRenewals {
     }
 
     /**
-     * Starts a renewal without blocking. The future has no time limit, and may complete on a replica thread. If it is empty or fails,
-     * the command must go through the log. Of a single lease, the result has only the ID and the TTL.
+     * Starts a renewal without blocking. The future has no time limit, and may complete on a replica thread. If it is
+     * empty or fails, the command must go through the log. For a single lease, the result has only the ID and the TTL.
      */
     CompletableFuture<Optional<Result>> renew(Command command);
 }

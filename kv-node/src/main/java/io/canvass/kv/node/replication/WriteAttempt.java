@@ -49,7 +49,7 @@ final class WriteAttempt {
     private final int requiredVersion;
     /** The parsed command, kept only if it may renew a lease. */
     private final Optional<Command> renewal;
-    /** The parsed command, kept only if the leader may have to mark it. */
+    /** The parsed command, kept only if the leader may have to pass it to {@link VersionGate#marked}. */
     private final Optional<Command> markable;
     private final boolean hasIdempotencyKey;
     private final boolean needsSpace;
@@ -85,7 +85,7 @@ final class WriteAttempt {
             WriteFates<Result> fates,
             LeaderPatience patience,
             LongConsumer heard) {
-        /** Creates an instance without tracing, whose caller reports the log to {@link #fates}. */
+        /** Creates an instance without tracing. The caller must report the applied entries to {@link #fates}. */
         Context(
                 String nodeId,
                 RaftAccess raft,
@@ -310,7 +310,10 @@ final class WriteAttempt {
         }
     }
 
-    /** Leaves a success to the attempt's fate, and waits out the failures that concern only the leader. */
+    /**
+     * Passes a success on to {@link WriteFates}. Retries after a refusal that may end when the leader recovers or hands
+     * over.
+     */
     private void leaderAnswered(HandedOver handedOver, WriteFates<Result>.Attempt attempt, WriteResponse response) {
         switch (response.getRefusal()) {
             case OUTCOME_UNKNOWN, UNRECOGNIZED -> attempt.answerLost();

@@ -51,7 +51,7 @@ public final class HostRule {
             return true;
         }
         String name = nameOf(host);
-        // Nobody can register a name under these two. Containers reach their host as host.docker.internal and the like.
+        // No one can register a name under .localhost or .internal. Containers use host.docker.internal for their host.
         return name.indexOf('.') < 0 || name.endsWith(".localhost") || name.endsWith(".internal")
                 || names.contains(name);
     }
@@ -79,7 +79,7 @@ public final class HostRule {
         return true;
     }
 
-    /** Without the port and a trailing dot, in lower case. */
+    /** The host's name in lower case, without the port or a trailing dot. */
     private static String nameOf(String host) {
         int colon = host.indexOf(':');
         int end = colon < 0 ? host.length() : colon;

@@ -45,7 +45,7 @@ public record Issuer(String name, String iss, KvProperties.Issuer settings, Owne
                 OwnerRule.of(settings));
     }
 
-    /** Like {@link #of}, without the files. */
+    /** Like {@link #of}, but does not read the files. */
     public static void checkSettings(String name, KvProperties.Issuer settings) {
         if (!AuthValidity.isIssuerName(name)) {
             throw invalid("NAME", name, "that is not an issuer's name", "use 1 to 32 lowercase letters, digits or '-'");
@@ -97,7 +97,7 @@ public record Issuer(String name, String iss, KvProperties.Issuer settings, Owne
                 return claims;
             }
         } catch (ParseException _) {
-            // Its message might quote the token.
+            // Drop the exception, because its message might quote the token.
         }
         throw new IOException("it has no JWT with an issuer and an expiry");
     }

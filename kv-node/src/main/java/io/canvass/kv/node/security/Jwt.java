@@ -25,7 +25,7 @@ public final class Jwt {
     /** Both ports allow 16 KiB of headers, and a path may need 3 KiB of them. */
     public static final int MAX_CHARACTERS = 12 << 10;
 
-    /** A node accepts a token for so long after its expiry. */
+    /** A node accepts a token for this long after its expiry. */
     public static final int CLOCK_SKEW_SECONDS = 60;
 
     private static final Pattern UNPRINTABLE = Pattern.compile("[\\\\\\p{Cc}\\p{Cf}\\p{Cs}\\p{Z}&&[^ ]]");
@@ -101,7 +101,7 @@ public final class Jwt {
         return subject;
     }
 
-    /** Names the caller for people. The slash keeps it from passing for a principal's name. */
+    /** The caller's name for display. It has a slash, so it cannot be mistaken for a principal's name. */
     String label() {
         return label;
     }
@@ -137,7 +137,9 @@ public final class Jwt {
         return match;
     }
 
-    /** Whether the credential is an identity's that names its owner, and this token has its issuer and claims. */
+    /**
+     * Whether the credential is an identity that names its owner, and this token has the identity's issuer and claims.
+     */
     public boolean matches(Principal.Credential credential) {
         return credential instanceof Principal.Credential.Claims wanted
                 && wanted.issuer().equals(issuer)
@@ -150,7 +152,7 @@ public final class Jwt {
         return "The token's claims from the issuer '" + issuer + "': " + claims.describe(all) + ".";
     }
 
-    /** Anyone with an account can read this, so it must not depend on the values that identities require. */
+    /** Any user of the issuer can read this message, so it must not reveal the values that identities require. */
     private String mismatch(AuthState state) {
         return describe(state.principals().values().stream().flatMap(principal ->
                 principal.credential() instanceof Principal.Credential.Claims wanted && wanted.issuer().equals(issuer)

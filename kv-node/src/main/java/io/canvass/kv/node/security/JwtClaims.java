@@ -26,7 +26,7 @@ final class JwtClaims {
     private static final Pattern EDITABLE = Pattern.compile("((given|family|middle)_|nick|preferred_user)?name|email"
             + "|phone_number|profile|picture|website|gender|birthdate|zoneinfo|locale"
             + "|(address\\.|user_metadata\\.|custom:).*");
-    /** Any user of the provider can have these. */
+    /** Claims that identify no one, because any user of the provider can have them. */
     static final Set<String> COMMON =
             Set.of("iss", "aud", "email_verified", "phone_number_verified", ENTRA_VERIFIED);
 
@@ -79,7 +79,7 @@ final class JwtClaims {
                 || (EDITABLE.matcher(name).matches() && !requiresVerified(name, required)));
     }
 
-    /** Whether these claims include that the provider has verified the named one. */
+    /** Whether the required claims demand that the provider has verified the named claim. */
     static boolean requiresVerified(String name, Map<String, String> required) {
         return flags(name).map(required::get).anyMatch("true"::equals);
     }

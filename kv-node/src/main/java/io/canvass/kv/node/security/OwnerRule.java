@@ -23,7 +23,7 @@ public final class OwnerRule {
 
     /** A person's groups at GitLab. A job in any project has those of the person who started it. */
     private static final String GITLAB_GROUPS = "groups_direct";
-    /** The {@code sub} of a person at GitLab. A job's names its project. */
+    /** The {@code sub} of a person at GitLab. A job's {@code sub} names its project instead. */
     private static final Pattern GITLAB_PERSON = Pattern.compile("\\d+");
     private static final Set<String> OF_GITLAB_PERSON = Set.of(GITLAB_GROUPS, "iss", "aud", "name", "nickname",
             "preferred_username", "email", "email_verified", "website", "profile", "picture");
@@ -32,8 +32,8 @@ public final class OwnerRule {
     private static final String GITLAB_OWNER = "(job_|source_)?(project|namespace)_(id|path)|ci_config_ref_uri";
 
     /**
-     * The public services, with the claims that name a tenant. Any other claim counts as open to all, so that a new one
-     * admits nobody. These three only seem to name a tenant:
+     * The public services, with the claims that name a tenant. Any other claim counts as open to all, so that a newly
+     * added claim grants no access. These three only seem to name a tenant:
      *
      * <ul>
      *   <li>{@code job_workflow_ref}, because any repository can call a public reusable workflow;
@@ -56,14 +56,18 @@ public final class OwnerRule {
             new Service("accounts\\.google\\.com", "sub or hd",
                     "(sub|hd|email|google\\.compute_engine\\.(project_id|project_number|instance_id))=.*|azp=\\d+"));
 
-    /** What counts at any other issuer: the subject, and the IDs and paths that an issuer gives to only one tenant. */
+    /**
+     * The claims that name an owner at any other issuer: the subject, and IDs and paths that only one tenant can have.
+     */
     private static final Pattern OWNERS = Pattern.compile("(?s)(sub|[ot]id|hd|" + GITLAB_OWNER
             + "|(org|organi[sz]ation|tenant|account|enterprise|owner|project|repository)(_id|Id|Uuid)"
             + "|(org|organization)_slug|repository_owner(_id)?|terraform_(organization_id|full_workspace)"
             + "|oidc\\.circleci\\.com/project-id|kubernetes\\.io\\.(namespace|(serviceaccount|pod|secret)\\.uid))=.*"
             + "|(repository|workflow_ref)=.+/.+");
 
-    /** The URLs that name one tenant. The tenant that Entra leaves out holds everybody's personal accounts. */
+    /**
+     * The URLs that name one tenant. One Entra tenant is excluded, because it holds all personal Microsoft accounts.
+     */
     private static final Pattern ONE_TENANT = Pattern.compile("https?://[^/]+(/.+)?/realms/[^/]+"
             + "|https://(login\\.microsoftonline\\.(com|us)|sts\\.windows\\.net|[^/]+\\.ciamlogin\\.com)"
             + "/(?!9188040d-6c67-4c5b-b112-36a304b66dad)[0-9a-f-]{36}/(v2\\.0)?"
@@ -95,7 +99,7 @@ public final class OwnerRule {
         return new OwnerRule(settings.url(), Optional.ofNullable(settings.singleTenant()), settings.ownerClaims());
     }
 
-    /** For an issuer whose settings say nothing about its tenants. An empty URL stands for an unknown one. */
+    /** For an issuer whose settings say nothing about its tenants. An empty URL stands for an unknown issuer. */
     public static OwnerRule ofUrl(String url) {
         return new OwnerRule(url, Optional.empty(), List.of());
     }
@@ -116,7 +120,7 @@ public final class OwnerRule {
         return Optional.of(String.join(", ", Stream.concat(ownerClaims.stream(), Stream.of(known)).toList()));
     }
 
-    /** What else can give the identity an owner, as sentences that begin with a space; empty if nothing should. */
+    /** Other ways to give the identity an owner, as sentences that begin with a space; empty if none is safe. */
     public String otherRemedies(String issuerName, Map<String, String> required) {
         String prefix = KvProperties.Issuer.PREFIX + "." + issuerName;
         return isShared() || isOfPod(required)

@@ -51,7 +51,9 @@ public final class Security {
     private final AuditLog audit;
     private final AtomicReference<TokenIndex> tokens = new AtomicReference<>(new TokenIndex(AuthState.EMPTY));
     private final Secrets secrets = new Secrets(this::isKnownSecret);
-    /** Empty once the node has caught up, because asking is too costly for each request. */
+    /**
+     * Reports whether the node has caught up. Cleared once it has, because the check is too costly for each request.
+     */
     private volatile Optional<BooleanSupplier> catchingUp = Optional.empty();
 
     private Security(
@@ -65,7 +67,7 @@ public final class Security {
         this.audit = audit;
     }
 
-    /** Authentication as the settings ask for it. */
+    /** Creates the authentication that the settings ask for. */
     public static Security of(
             KvProperties.Security settings, Supplier<AuthState> auth, AdminFile file, Optional<JwtVerifier> jwts,
             LongSupplier clockMillis, AuditLog audit) {
@@ -114,7 +116,7 @@ public final class Security {
 
     /**
      * The claim that this identity lacks to name its owner. While it lacks one, it matches nothing. Empty if this node
-     * does not know the issuer, because only its settings can tell.
+     * does not know the issuer, because the answer depends on the issuer's settings.
      */
     public Optional<String> missingClaim(Principal.Credential credential) {
         return credential instanceof Principal.Credential.Claims claims
@@ -145,7 +147,7 @@ public final class Security {
         return jwts.isPresent() ? jwts.get().sources() : List.of();
     }
 
-    /** Whether this node checks such a token as a JWT. */
+    /** Whether this node would verify the token as a JWT. */
     public boolean takesForJwt(String token) {
         return jwts.isPresent() && Jwt.resembles(token);
     }
@@ -228,7 +230,7 @@ public final class Security {
         return state.roles().containsKey(text) || state.principals().containsKey(text);
     }
 
-    /** Replaced secrets count too, and so does the part of an issued token after its name. */
+    /** Whether the text is a token's secret. Replaced secrets count too, as does the part of a token after its name. */
     private boolean isKnownSecret(String text) {
         TokenIndex index = tokens.updateAndGet(last -> last.at(auth.get()));
         return isInAdminFile(text) || index.has(Tokens.hashOfUnnamed(text)) || index.has(Tokens.sha256(text));
@@ -357,8 +359,8 @@ public final class Security {
     }
 
     /**
-     * Like {@link #requireKnown}, but returns the denial's message. A rejected token or certificate is audited. Having none
-     * is no attempt to get access, and is not audited. Neither is a password that was meant for a proxy.
+     * Like {@link #requireKnown}, but returns the denial's message. A rejected token or certificate is audited. A
+     * request without credentials is not audited, and neither is a password that was meant for a proxy.
      */
     public Optional<String> whyUnknown(Call call) {
         if (call.caller() instanceof Caller.Nobody nobody && offersNothing(nobody)) {
@@ -450,7 +452,10 @@ public final class Security {
         return follows ? followingFolders(signed) : signed;
     }
 
-    /** Whether a granted permission has no grant of its own. Only then does a command need the newer protocol. */
+    /**
+     * Whether the caller has this permission only through its rights to a folder (see {@link FolderKeys}). Only then
+     * does a command need the newer protocol.
+     */
     public boolean comesFromFolder(Caller caller, RequiredPermission need) {
         AuthState state = auth.get();
         return caller instanceof Caller.Known known && FolderKeys.contains(need.span().start())
@@ -491,7 +496,7 @@ public final class Security {
         return Authorship.newBuilder().setAuthor(author).setTimeMillis(clockMillis.getAsLong()).build();
     }
 
-    /** Whether the caller may join grants, and the command needs that. */
+    /** Whether etcd's rules apply to the caller, and the command needs several grants to cover a range together. */
     private boolean joinsGrants(Caller.Known known, Command command) {
         AuthState state = auth.get();
         return known.sharesLeases() && principal(state, known)

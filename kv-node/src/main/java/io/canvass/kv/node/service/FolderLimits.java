@@ -7,7 +7,10 @@ import io.canvass.kv.store.model.FolderKeys;
 import io.canvass.proto.kv.v1.Put;
 import io.canvass.raft.core.Bytes;
 
-/** The limits of the reserved prefix. Its copies of secrets must end, and its readers load all reports and records. */
+/**
+ * The limits on keys under the reserved prefix of {@link FolderKeys}. Copies of files may hold secrets, so they need a
+ * lease. Reports and records must be small, because readers load all of them.
+ */
 final class FolderLimits {
     private static final int MAX_REPORT_BYTES = 256 << 10;
     private static final int MAX_RECORD_BYTES = 16 << 10;

@@ -64,7 +64,7 @@ public final class GuardedQueries implements KvQueries {
     @Override
     public Optional<Lookup> getCached(Bytes key) {
         boolean allowed = !security.isOn() || security.may(security.current().caller(), RequiredPermission.on(Right.READ, key));
-        // A large value needs memory, for which the caller must be able to wait.
+        // A large value needs a memory reservation, and this caller cannot wait for one.
         return allowed ? queries.getCached(key).filter(found -> ResultBytes.of(found) <= Admitted.SMALL_BYTES) : Optional.empty();
     }
 
@@ -83,7 +83,7 @@ public final class GuardedQueries implements KvQueries {
         return scan(() -> queries.range(query), ResultBytes::of);
     }
 
-    /** The view is closed with the current request at the latest. */
+    /** Pins the current state. The view is closed when the current request ends, at the latest. */
     @Override
     public PinnedView pin() {
         return pin(() -> {});

@@ -54,7 +54,7 @@ public final class LastAdmin {
         return Optional.of(WARNING);
     }
 
-    /** @throws Refusal if the caller is an admin only by this identity, and its JWT lacks the new claims */
+    /** @throws Refusal if only this identity makes the caller an admin, and its JWT lacks the new claims */
     public void requireNoLockout(AuthState state, String identity, Principal.Credential.Claims claims) {
         Caller caller = security.current().caller();
         Optional<Jwt> excluded = caller.jwt().filter(jwt -> !jwt.matches(claims));

@@ -38,7 +38,7 @@ public final class LeaseBudget {
     private final Sources from;
     private final ReadBarrier reads;
     private final Security security;
-    // The leases that all writes so far have reserved. The difference is in flight.
+    // The leases reserved by all writes that have begun, and by all that have ended. The difference is in flight.
     private final AtomicLong begun = new AtomicLong();
     private final AtomicLong ended = new AtomicLong();
 
@@ -73,8 +73,8 @@ public final class LeaseBudget {
     }
 
     /**
-     * Lets the command pass the state machine's own limit, if that is near and its caller holds few leases. The entry
-     * carries this decision, so that all replicas agree.
+     * Lets the command exceed the state machine's limit on leases, if the count is near that limit and the caller holds
+     * few leases. The entry carries this decision, so that all replicas agree.
      */
     Command withReserve(Command command) {
         int limit = (int) ApplyLimits.MAX_LEASES;
@@ -86,7 +86,7 @@ public final class LeaseBudget {
                 : command;
     }
 
-    /** The applied leases of the command's caller. A migration counts as the holder of all. */
+    /** The number of applied leases of the command's caller. A migration counts as holding all leases. */
     private long held(Command command) {
         Optional<Principal> author =
                 command.hasAuthority() ? security.auth().author(command.getAuthority()) : Optional.empty();
@@ -138,7 +138,9 @@ public final class LeaseBudget {
         return demand.added();
     }
 
-    /** @param endedBefore read before the stored leases were counted, so that no write is missing from both */
+    /**
+     * @param endedBefore read before the stored leases were counted, so that every write counts as stored or in flight
+     */
     private boolean take(Command command, LeaseDemand demand, long endedBefore, LeaseLimit.Budget budget) {
         long held = held(command);
         // The leases in flight may all be this caller's.

@@ -38,18 +38,22 @@ import io.canvass.proto.kv.v1.Result;
  * the next one. A renewal never joins a batch that was already sent, because its TTL must start after its arrival.
  * Batches may overtake each other, which is safe because no renewal brings a deadline forward.
  *
- * <p>Each batch gets the whole request timeout. With that of its oldest renewal, a backlog would fail every batch
- * before a distant leader could answer, and so would never end. Thread-safe.
+ * <p>Each batch gets the whole request timeout. If it got only the remaining time of its oldest renewal, every batch of
+ * a backlog would fail before a distant leader could answer, and the backlog would never end. Thread-safe.
  */
 public final class Renewals {
     public static final int PER_BATCH = ApplyLimits.MAX_RENEWED_LEASES;
 
     static final int MAX_WAITING = 100_000;
 
-    /** For each principal. With more, a busy node's batches would be small, and each costs a read. */
+    /**
+     * Maximum batches in flight per principal. With more, a busy node's batches would be small, and each costs a read.
+     */
     static final int MAX_BATCHES = 4;
 
-    /** So many {@link Pace#UNHURRIED} renewals are sent at once. More would hold up the thread that answers them. */
+    /**
+     * Maximum number of {@link Pace#UNHURRIED} renewals sent together. More would hold up the thread that answers them.
+     */
     static final int MAX_GATHERED = 64;
 
     private static final long GATHER_NANOS = Duration.ofMillis(100).toNanos();
@@ -68,7 +72,7 @@ public final class Renewals {
     /** The principals that have a batch in flight, or wait to repeat one. Guarded by this. */
     private final Map<Command, Lane> lanes = new HashMap<>();
 
-    /** The unhurried renewals of each principal. They leave together, and so share a read. Guarded by this. */
+    /** The unhurried renewals of each principal. They are sent together, and so share a read. Guarded by this. */
     private Map<Command, List<Renewal>> gathered = new LinkedHashMap<>();
 
     public enum Pace {
@@ -87,7 +91,7 @@ public final class Renewals {
 
     /** The fields are guarded by the enclosing instance. */
     private static final class Lane {
-        /** A command without leases, which says who renews them. */
+        /** A command without leases, which identifies the principal that renews them. */
         final Command principal;
 
         final Deque<Renewal> waiting = new ArrayDeque<>();
@@ -132,7 +136,7 @@ public final class Renewals {
         if (unanswered.get() + leases.size() > MAX_WAITING) {
             throw Budgets.overloaded(MAX_WAITING + " lease renewals are waiting on this node", "lease renewals", MAX_WAITING);
         }
-        // The leases run while the request waits for its next step.
+        // The leases' TTLs keep running while the request waits for its next step.
         Admitted.current().ifPresent(Admitted::markUrgent);
         long deadlineNanos = timers.host().nanoTime() + timeout.toNanos();
         List<CompletableFuture<Renewed>> answers = new ArrayList<>(leases.size());
@@ -264,7 +268,7 @@ public final class Renewals {
         synchronized (this) {
             ended(lane, batch, Optional.empty());
         }
-        // Before the answers, so that a client's next renewal finds the lane free.
+        // Proceed before answering, so that a client's next renewal finds the lane free.
         proceed(lane);
         if (!result.hasLeasesRenewed()) {
             // The command is valid, so either a migration is running or the principal has lost its right.
@@ -299,13 +303,13 @@ public final class Renewals {
             }
             over.addAll(takeOverdue(lane));
         }
-        // A failure that is reported at once must not spin.
+        // Pause first, so that an immediate failure does not cause a busy loop.
         Future<?> _ = timers.after(RETRY_NANOS, () -> timers.host().execute(() -> proceed(lane)));
         fail(over, known.<Throwable>map(this::explained).orElse(failure));
     }
 
     /** Call it with the lock. Afterwards no sweep changes the batch. */
-    @SuppressWarnings("ReferenceEquality") // Two batches that have lost all their renewals are equal.
+    @SuppressWarnings("ReferenceEquality") // Two empty batches are equal, so compare by identity.
     private static void ended(Lane lane, List<Renewal> batch, Optional<ReplicationException> failure) {
         lane.sent.removeIf(sent -> sent == batch);
         lane.failure = failure;
@@ -319,7 +323,7 @@ public final class Renewals {
         }
     }
 
-    /** Answers the renewals whose own time is up, although their batch goes on. */
+    /** Fails the renewals whose own timeout has passed, even if their batch is still in flight. */
     private void sweep(Lane lane) {
         List<Renewal> over;
         Optional<ReplicationException> failure;

@@ -46,7 +46,10 @@ public final class Wait implements AutoCloseable {
         this.number = waits.begun.incrementAndGet();
     }
 
-    /** Lets the node's check of all waits wake this one, which costs less than a timer. The test must not block. */
+    /**
+     * Makes the periodic check of {@link Waits} wake this wait when the test holds, which costs less than a timer. The
+     * test must not block.
+     */
     public void wakeWhen(BooleanSupplier test) {
         due = test;
     }
@@ -112,7 +115,7 @@ public final class Wait implements AutoCloseable {
         outage.complete(reason);
     }
 
-    /** Whether the node cannot serve, even if the next check has yet to end this wait. */
+    /** Whether the node cannot serve, even if the periodic check has not ended this wait yet. */
     public boolean isShed() {
         return outage.isDone() || waits.outage().isPresent();
     }

@@ -125,7 +125,7 @@ public final class Waits {
         }
     }
 
-    /** A node that stops, is removed or is damaged reports that instead. */
+    /** Why the node cannot serve. Empty if it is stopping, removed or damaged, because those have their own errors. */
     Optional<String> outage() {
         return outages.cannotServe().filter(_ -> !stopping && membershipFailure().isEmpty());
     }

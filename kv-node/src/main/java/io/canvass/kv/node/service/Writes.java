@@ -142,7 +142,9 @@ public final class Writes {
         return new Series(this, key, inFlight.hold(key));
     }
 
-    /** Starts a write as it is. A request that starts several must limit how many it has in flight. */
+    /**
+     * Starts a write without an idempotency key. A request that starts several must limit how many it has in flight.
+     */
     public Pending<Result> begin(Command command, Repeat repeat) {
         Pending<Result> write = start(command, repeat);
         return new Pending<>(write.done(), () -> accepted(write.get()));
@@ -196,7 +198,7 @@ public final class Writes {
     /**
      * Renews a holder's lease. See {@link Replication#renew}.
      *
-     * @param acquire names the holder's token, so it adds nothing to the store and passes no budget
+     * @param acquire has the holder's token, so it adds nothing to the store and needs no budget
      */
     public Result renew(long lease, Command acquire) {
         Command logged = authorized(acquire);
@@ -223,8 +225,8 @@ public final class Writes {
     }
 
     /**
-     * Checks a command as {@link #begin} does, and estimates its result from this node's store. An invalid one has
-     * none.
+     * Checks a command as {@link #begin} does, and estimates its result's size from this node's store; 0 if it is
+     * invalid.
      */
     long resultBytes(Command command) {
         limits.check(command);
@@ -252,7 +254,7 @@ public final class Writes {
         return replicate(security.trusted(Command.newBuilder().setLockRelease(place).build()), Repeat.SAFE).get();
     }
 
-    /** Like {@link #withdraw(LockRelease)}, for a waiter that is a key. */
+    /** Like {@link #withdraw(LockRelease)}, for etcd's locks and elections, where each waiter is a key. */
     public Result withdraw(Txn deletion, Optional<Duration> within) {
         Command command = security.trusted(Command.newBuilder().setTxn(deletion).build());
         return await(propose(command, within.orElse(timeout)), Attempt.REPEATABLE_WRITE);

@@ -85,7 +85,7 @@ public final class WatchGroup implements AutoCloseable {
 
     /** Admits the memory for deliveries. If a method throws, the poll can be repeated. */
     public interface Meter {
-        /** False if another limit than that on open watches covers the group. */
+        /** False if the group does not count towards the limit on open watches, because another limit covers it. */
         default boolean takesPlaces() {
             return true;
         }
@@ -121,7 +121,8 @@ public final class WatchGroup implements AutoCloseable {
     /**
      * Adds a watcher. If its first revision is compacted, a poll ends it, unless it has missed nothing.
      *
-     * @param askedAt a watcher without a first revision starts after this one, if the store is past it and has its history
+     * @param askedAt a watcher without a first revision starts after this revision, if the store is past it and has its
+     *     history
      * @throws WatchRefusedException if too many watches are open, the node is stopping or the group is closed
      */
     public synchronized Added add(long id, Watcher.Options options, long askedAt) {

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Reads the change feed once for all watches on this node, and passes each change to the matching subscribers. It has
  * its own platform thread, which the apply thread wakes but never waits for. The apply thread passes on a small batch
- * by itself if that takes less than waking the other. Thread-safe.
+ * by itself if that is faster than waking the hub's thread. Thread-safe.
  */
 public final class WatchHub implements StoreObserver, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WatchHub.class);
@@ -474,7 +474,7 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
         return meters;
     }
 
-    /** Also true for a group that takes no place. */
+    /** Whether any watcher or signal is subscribed, even one that does not count among the open watches. */
     public boolean hasSubscribers() {
         return needed != Long.MAX_VALUE;
     }

@@ -20,7 +20,7 @@ public final class AlarmService extends AlarmsGrpc.AlarmsImplBase {
     private static final Logger LOG = LoggerFactory.getLogger(AlarmService.class);
     private final Host host;
     private final ServiceGate<NodeAlarms> gate = new ServiceGate<>();
-    /** Opens later, because a report needs the metrics. */
+    /** Opens later than {@link #gate}, because a report needs the metrics. */
     private final ServiceGate<Reporter> reports = new ServiceGate<>();
 
     public AlarmService(Host host) {
@@ -40,7 +40,7 @@ public final class AlarmService extends AlarmsGrpc.AlarmsImplBase {
     public void tell(AlarmsRequest request, StreamObserver<AlarmsResponse> responses) {
         gate.admit(request.getClusterId(), responses).ifPresent(alarms -> {
             if (request.getStatus() || request.getElections()) {
-                // This thread also carries Raft's messages, and the first report has many classes to load.
+                // Switch threads: this one also carries Raft's messages, and the first report loads many classes.
                 reports.admit(request.getClusterId(), responses).ifPresent(
                         reporter -> host.execute(() -> respond(responses, answer(alarms, reporter, request))));
             } else {

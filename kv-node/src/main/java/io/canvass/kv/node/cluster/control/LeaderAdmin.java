@@ -204,7 +204,7 @@ final class LeaderAdmin {
             throw new RaftException.ChangeRefused(MemberChange.Refusal.WOULD_LOSE_QUORUM);
         }
         Tolerance linked = answering.withBroken(links.missing());
-        // A change that keeps the voters, such as that of an address, may be the repair.
+        // Allow a change that keeps the same voters, such as a new address, because it may repair the link.
         if (linked.failures() < 0 && !Set.copyOf(voters).equals(Set.copyOf(replicating().voters()))) {
             throw new RefusedException(AdminRefusals.of(MemberChange.Refusal.WOULD_LOSE_QUORUM),
                     "After the change no voter would reach a majority: " + String.join("; ", linked.linkFaults()));
@@ -257,7 +257,9 @@ final class LeaderAdmin {
         return reply(0).build();
     }
 
-    /** What replication alone shows. Only the voters that pass are worth asking about themselves. */
+    /**
+     * The tolerance, judged by replication alone. Only the voters that are healthy in it are asked for their faults.
+     */
     private Tolerance replicating() {
         return health.tolerance(raft.status(), Map.of());
     }

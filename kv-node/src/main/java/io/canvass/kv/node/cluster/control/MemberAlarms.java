@@ -26,11 +26,11 @@ import io.canvass.proto.kv.v1.AlarmsResponse;
 /**
  * Queries each current member directly, so it works without a leader. Blocks the calling thread.
  *
- * <p>Four classes ask the members about themselves. They share no report, because each needs another rule for silence.
- * This one never reuses an answer: a request may clear alarms, and a silent voter must count as faulty before another
- * one stops. {@code SharedSurveys} shows a slow member's previous answer, so that pages do not wait.
- * {@code PeerInfoCache} forgets a member that disconnects, because the leader writes its answers to the log.
- * {@code EtcdUrls} keeps a silent member's answer, even on disk.
+ * <p>Four classes query the members. They share no answers, because each treats a silent member differently. This one
+ * never reuses an answer: a request may clear alarms, and a silent voter must count as faulty before another one stops.
+ * {@code SharedSurveys} shows a slow member's previous answer, so that pages do not wait. {@code PeerInfoCache} forgets
+ * a member that disconnects, because the leader writes its answers to the log. {@code EtcdUrls} keeps a silent member's
+ * answer, even on disk.
  */
 final class MemberAlarms implements ClusterAlarms {
     /** Maximum concurrent queries on this node. */

@@ -35,7 +35,7 @@ public record VoterHealth(Duration electionTimeout, long maxLag) {
     }
 
     /**
-     * The tolerance as this replica sees it. Unless it leads, it does not know their lag.
+     * The tolerance as this replica sees it. Only a leader knows the voters' lag.
      *
      * @param reported the problems that members report themselves, by node ID
      */
@@ -82,7 +82,7 @@ public record VoterHealth(Duration electionTimeout, long maxLag) {
         return report != null && report.roundTrips().containsKey(voter);
     }
 
-    /** Whether the member's node runs on another data directory than the member's. */
+    /** Whether the member's node now runs with a different directory ID than the configuration lists. */
     static boolean hasLostDisk(RaftStatus status, ReplicaKey member) {
         return Stream.concat(Stream.of(status.self()), status.peers().stream().map(RaftStatus.Peer::seen))
                 .anyMatch(seen -> seen.nodeId().equals(member.nodeId()) && !seen.matches(member));

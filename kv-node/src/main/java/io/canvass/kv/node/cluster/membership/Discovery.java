@@ -208,7 +208,7 @@ final class Discovery implements MembersService.Node, AutoCloseable {
         }
     }
 
-    /** The first node that forms a cluster has heard from all voters, and tells the later ones. */
+    /** The first node that forms a cluster has heard every voter's version, and passes the lowest on to the others. */
     private int initialVersionAt(BootstrapDecision end) {
         return answers.values().stream().mapToInt(NodeInfo::initialVersion).filter(told -> told > 0).min()
                 .orElseGet(() -> end instanceof BootstrapDecision.Form

@@ -47,7 +47,7 @@ public final class EtcdUrls implements AutoCloseable {
     private final Map<String, String> urls = new ConcurrentHashMap<>();
     /** The latest query of each peer. Guarded by this. */
     private final Map<String, Query> queries = new HashMap<>();
-    /** What the notes contain. Used only by {@link #tick}, after the start. */
+    /** The URLs that are saved on disk. After the start, only {@link #tick} uses this field. */
     private Map<String, String> saved = Map.of();
     private boolean saveFailed;
 
@@ -149,7 +149,9 @@ public final class EtcdUrls implements AutoCloseable {
         return answered;
     }
 
-    /** Returns whether the peer named its own URL. What it says about others may be outdated, so it only fills gaps. */
+    /**
+     * Returns whether the peer reported its own URL. Its URLs of other members may be outdated, so they only fill gaps.
+     */
     private boolean learn(String peer, EtcdUrlsResponse told, Set<String> members) {
         told.getUrlsMap().forEach((member, url) -> {
             if (member.equals(peer)) {

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MemberCalls implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofSeconds(1);
-    /** Longer than a first call, so that a slow handshake can finish for the next one. */
+    /** Longer than the first call's timeout, so that a slow handshake can finish in time for the next call. */
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(3);
 
     private static final int MAX_ANSWER_BYTES = 1 << 20;

@@ -133,16 +133,16 @@ final class NodeBootstrapper implements Bootstrapper {
         }
     }
 
-    /** Needs no limit: Spring interrupts this thread when the process is asked to stop. */
+    /** Needs no timeout: Spring interrupts this thread when the process is asked to stop. */
     private static BootstrapDecision await(Discovery discovery) throws InterruptedException, ExecutionException {
         do {
             try {
                 return discovery.decision().get(1, TimeUnit.SECONDS);
             } catch (TimeoutException _) {
-                // The nodes that answer at once may still refuse this start.
+                // Do not report the start yet: an answer from a running node may still refuse it.
             }
         } while (discovery.waitsFor().isEmpty());
-        // The operator may start the next node only when this start has returned.
+        // Report the start now, because the operator may wait for it before starting the next node.
         Systemd.reportStarted();
         return discovery.decision().get();
     }

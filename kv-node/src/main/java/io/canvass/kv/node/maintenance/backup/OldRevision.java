@@ -17,8 +17,8 @@ import io.canvass.raft.storage.OfflineRaftStore;
 import io.canvass.raft.storage.StorageException;
 
 /**
- * Finds the revision that a stopped node has reached. After a crash, its state can lack the raise of an earlier
- * restore, so the log counts too. Missing or damaged data is a reason to restore, and so proves nothing.
+ * Finds the revision that a stopped node has reached. After a crash, its state can lack an earlier restore's raise of
+ * the revision, so the log is read too. Missing or damaged data is skipped, because it is a reason to restore.
  */
 final class OldRevision {
     private long revision;
@@ -34,7 +34,7 @@ final class OldRevision {
             old.revision = state.revision();
             appliedIndex = state.appliedIndex();
         } catch (StoreException _) {
-            // The log may still have the raise.
+            // The log may still have the entry that raised the revision.
         }
         try {
             OfflineRaftStore.read(DataPaths.raft(data), appliedIndex, old::pass);
@@ -44,7 +44,7 @@ final class OldRevision {
         return new ReachedRevision(old.revision, "The data in " + data);
     }
 
-    /** Leaves out the writes, because the clock outruns them. */
+    /** Applies only the raises. Writes are ignored, because the clock-based revision grows faster than they do. */
     private void pass(Entry entry) {
         if (entry.kind() == EntryKind.COMMAND) {
             RaiseRevision raise = Commands.parse(entry.data()).getRaiseRevision();

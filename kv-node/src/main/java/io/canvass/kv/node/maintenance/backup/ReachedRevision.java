@@ -5,7 +5,7 @@ import io.canvass.kv.store.model.ClockRaise;
 /**
  * A revision that clients may have seen. A restored cluster must begin above it, or fencing tokens would fall.
  *
- * @param source what proves it, as the subject of a sentence
+ * @param source where the revision was found, as the subject of a sentence
  */
 public record ReachedRevision(long revision, String source) {
     public static final ReachedRevision NONE = new ReachedRevision(0, "");
@@ -15,11 +15,11 @@ public record ReachedRevision(long revision, String source) {
     }
 
     /**
-     * The bump that the error names is rounded up, so that it also fits the data of the other voters.
+     * The {@code --bump} that the error suggests is rounded up, so that it also fits the data of the other voters.
      *
      * @param ofSnapshot the revision of the snapshot that is restored
      * @param next the revision from which the restored cluster would continue
-     * @throws IllegalArgumentException if that is too low
+     * @throws IllegalArgumentException if {@code next} is not above this revision
      */
     void requireBelow(long ofSnapshot, long next) {
         if (revision >= next) {

@@ -64,7 +64,7 @@ public final class ReplacingRestore {
             FileSystemUtils.deleteRecursively(replacement);
             restored = restoreInto.apply(replacement).run(snapshot, ReachedRevision.NONE, progress);
             requireNewRevisions(restored, reached, replacement);
-            // From here on the marker keeps the node from starting, so the lock's directory can be moved.
+            // From here on, the 'restoring' directory stops the node from starting, so the lock is no longer needed.
             Files.createDirectories(DataPaths.restoring(dataDir));
             Directories.sync(dataDir);
         }
@@ -96,7 +96,7 @@ public final class ReplacingRestore {
                 .orElseThrow(() -> new IOException("A running node uses " + dataDir + ". Nothing was changed. Stop the node first."));
     }
 
-    /** Opening the old state rewrites some of its files, so this waits until the snapshot is verified. */
+    /** Opening the old state rewrites some of its files, so call this only after the snapshot is verified. */
     private void requireNewRevisions(Restore.Restored restored, ReachedRevision reached, Path replacement)
             throws IOException {
         try {

@@ -56,7 +56,7 @@ final class ReplicaChecks implements AutoCloseable {
     private long earlierIndex;
     /** The voters that reported low disk space in the last round. */
     private Set<String> disksLow = Set.of();
-    /** By node ID. Empty unless this node is the leader. */
+    /** The peers' disks, by node ID. Empty unless this node is the leader. */
     private volatile Map<String, DiskSpace> peerDisks = Map.of();
 
     ReplicaChecks(

@@ -124,7 +124,7 @@ public final class Replica implements RaftAccess, PeerAccess {
         Map<String, String> peers = addresses(plan);
         peers.remove(plan.nodeId());
         if (hasLog) {
-            // Healing receives a state before the stores open.
+            // Restrict the permissions now, because healing receives a state before the stores open.
             hideData(properties);
         }
         hooks.forEach(hook -> hook.beforeOpen(formation, peers));
@@ -273,7 +273,9 @@ public final class Replica implements RaftAccess, PeerAccess {
         return raftStore.bootstrap();
     }
 
-    /** For what {@link RaftAccess} lacks. Commands go through {@link #propose}, which checks their results. */
+    /**
+     * For the methods that {@link RaftAccess} lacks. Commands must use {@link #propose}, which checks their results.
+     */
     public RaftNode<?> node() {
         return node;
     }

@@ -33,13 +33,15 @@ final class CertificateWatch implements Alarms, MeterBinder, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateWatch.class);
     private static final Duration SOON = Duration.ofDays(30);
     private static final Duration VERY_SOON = Duration.ofDays(7);
-    /** A certificate with a shorter life is renewed by a program, usually after half or two thirds of it. */
+    /**
+     * A certificate with a shorter lifetime is usually renewed automatically, after half or two thirds of that time.
+     */
     private static final Duration SHORT_LIFE = Duration.ofDays(3);
     private static final Duration INTERVAL = Duration.ofSeconds(10);
     private static final double SECONDS_OF_A_DAY = Duration.ofDays(1).toSeconds();
 
     private final Clock clock;
-    /** By bundle. The node's own certificate comes first. */
+    /** The certificate chains, by bundle name. The node's own certificate comes first. */
     private final Map<String, List<X509Certificate>> paths = new ConcurrentSkipListMap<>();
     private final Map<String, Warned> warned = new ConcurrentHashMap<>();
     private final GuardedScheduler executor = new GuardedScheduler("kv-certificates");

@@ -28,7 +28,7 @@ final class WindowsPemFiles implements ProtocolResolver {
             Path file = location.startsWith(ResourceUtils.FILE_URL_PREFIX) ? ResourceUtils.getFile(location).toPath() : Path.of(location);
             return Files.isRegularFile(file) && PemContent.isPresentInText(TextFile.read(file)) ? decoded(file) : null;
         } catch (IOException | InvalidPathException _) {
-            // Spring Boot reads a binary key store, and reports a file that it cannot use.
+            // Leave it to Spring Boot, which reads binary key stores and reports unusable files.
             return null;
         }
     }

@@ -66,15 +66,15 @@ final class AccessPlan {
                 && isUnwanted(Kind.of(principal), principal.name());
     }
 
-    /** For an entry that is not declared. */
+    /** Whether an entry that is not declared should be deleted. */
     private boolean isUnwanted(Kind kind, String name) {
         return declared.prune() || ownership.isAbandoned(new Ownership.Entry(kind, name));
     }
 
     /**
-     * The changes of one phase do not depend on each other. Deleted principals go first, so that others can take over their
-     * credentials. Credentials that end go before any right changes, and new ones after. The caller's own credential goes last,
-     * because replacing it may end the request's rights; it is an admin's throughout.
+     * The changes of one phase do not depend on each other. Deleted principals go first, so that others can take over
+     * their credentials. Old credentials end before any right changes, and new ones begin afterwards. The caller's own
+     * credential goes last, because replacing it may end the request's rights. The caller stays an admin throughout.
      */
     List<List<AccessChange>> phases() {
         Map<Boolean, List<AccessChange>> credentials = declared.principals().stream()
@@ -95,7 +95,7 @@ final class AccessPlan {
                 credentials.getOrDefault(true, List.of()));
     }
 
-    /** A new entry gets its mark when it is created. */
+    /** Updates the {@link Ownership} marks of existing entries. A new entry gets its mark when it is created. */
     private List<AccessChange> marks() {
         return ownership.newMarks().entrySet().stream()
                 .filter(mark -> ownership.isListed(mark.getKey()) || outlastsDeletions(mark.getKey()))
@@ -119,7 +119,9 @@ final class AccessPlan {
                 Command.newBuilder().setAuthEdit(AuthEdit.newBuilder().setDeclare(declare.setDeclaredBy(mark))));
     }
 
-    /** The roles that gain a right and lose a member. They change after it has left, and before others join. */
+    /**
+     * The roles that gain a right and lose a member. They change after that member has left, and before others join.
+     */
     private Set<String> lateRoles() {
         Set<String> left = declared.principals().stream().flatMap(holder -> without(presentRoles(holder), holder.roles())).collect(Collectors.toSet());
         return declared.roles().stream()
@@ -191,7 +193,9 @@ final class AccessPlan {
                 : right + " from " + start + grant.span().end().map(end -> " to '" + end.toUtf8() + "'").orElse("");
     }
 
-    /** Replacing the principal instead would end its watches, and the overlap of a rotation. */
+    /**
+     * Grants and revokes single roles. Replacing the principal would end its watches, and a rotated token's overlap.
+     */
     private static Optional<AccessChange> memberships(Holder holder, List<String> had, List<String> wanted) {
         Iterator<String> granted = without(wanted, had).iterator();
         Iterator<String> revoked = without(had, wanted).iterator();
@@ -214,8 +218,9 @@ final class AccessPlan {
     }
 
     /**
-     * Ends the credentials that must not get the new rights. A new secret must not get the old ones, so it stays expired for now.
-     * A certificate or identity loses all roles, and its successor comes with the new ones.
+     * Ends the credentials that must not get the new rights. A new secret must not get the old rights, so it stays
+     * expired for now. A certificate or identity loses all roles, and gets the new roles together with its new
+     * credential.
      */
     private Optional<AccessChange> retirement(Holder holder) {
         Principal before = state.principals().get(holder.name());

@@ -38,16 +38,16 @@ public record Declaration(
         public enum Origin {
             FILE,
             HEADER,
-            /** The kvctl of 238c4bf9 sends the path of a file that has no name. */
+            /** Older versions of kvctl send the path of a file that has no name. */
             PATH
         }
 
-        /** For a header or a former name. */
+        /** Whether a name from the header, or a former name, is valid. */
         public static boolean isValid(String name) {
             return name.matches("[!-~]{0,2048}");
         }
 
-        /** The name, and the former ones. */
+        /** The file's name and its former names. */
         Stream<String> names() {
             return Stream.concat(Stream.of(name), formerly.stream().flatMap(List::stream));
         }

@@ -139,7 +139,7 @@ final class DeclarationCheck {
         require(!admins.isEmpty(),
                 "'" + callers.getFirst().name() + loss + " or expire. Apply this change as another admin.");
         Function<Principal, Optional<String>> exclusion = admin -> jwt.flatMap(token -> check.excludes(token, admin));
-        // A declared one comes first, because the chosen one is not pruned.
+        // Prefer a declared principal, because the chosen one is exempt from pruning.
         return admins.stream()
                 .filter(admin -> exclusion.apply(admin).isEmpty())
                 .max(Comparator.comparing(caller -> names.contains(caller.name())))

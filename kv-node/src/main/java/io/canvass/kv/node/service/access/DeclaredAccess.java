@@ -110,7 +110,7 @@ public final class DeclaredAccess {
         }
     }
 
-    /** The request's own entry does not say what was changed. */
+    /** Audits each change, because the request's own audit entry does not say what was changed. */
     private void audit(List<AccessChange> changes, int status) {
         Call call = security.current();
         for (AccessChange change : changes) {

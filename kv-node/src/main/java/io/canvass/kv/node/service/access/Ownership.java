@@ -62,7 +62,7 @@ public final class Ownership {
         return label;
     }
 
-    /** Why the marks do not show which entries are this file's, and what to do; empty if they do. */
+    /** Why the marks do not show which entries belong to this file, and what to do; empty if they do show it. */
     Optional<String> doubt() {
         return PlaceNames.doubt(source, listed, byFile);
     }
@@ -76,7 +76,10 @@ public final class Ownership {
         return listed.contains(entry);
     }
 
-    /** The existing entries whose mark must change, with the new one. An abandoned one may outlast this call. */
+    /**
+     * The existing entries whose mark must change, with the new mark. An abandoned entry is marked as this file's,
+     * because it may not be deleted yet.
+     */
     Map<Entry, String> newMarks() {
         Map<Entry, String> changed = new HashMap<>();
         marks.forEach((entry, before) -> {

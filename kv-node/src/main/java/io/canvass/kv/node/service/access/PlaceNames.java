@@ -13,14 +13,15 @@ import io.canvass.kv.node.service.access.Declaration.Source;
 import io.canvass.kv.node.service.access.Ownership.Entry;
 
 /**
- * The names that 238c4bf9 took from a place: a file's path, which has a slash, or a chart's namespace and release. They
- * are in stored marks, and that release's kvctl sends the path of a file without a name.
+ * Handles the names that releases before protocol 16 derived from a location: a file's path, which has a slash, or a
+ * chart's namespace and release. Stored marks contain them, and the kvctl of those releases sends the path of a file
+ * without a name.
  *
- * <p>A path does not show which file it was. So its entries pass only to a file that states it as a former name, and a
- * file that may have been there is refused until it says.
+ * <p>A path does not identify a file. So its entries pass only to a file that lists the path as a former name. A file
+ * that may have had that path is refused until it lists its former names.
  */
 final class PlaceNames {
-    /** From this protocol version on, no node can return to 238c4bf9. */
+    /** From this protocol version on, no node can be rolled back to a release that derives such names. */
     private static final int NAMES_VERSION = 16;
     /** The chart's name, or that of one release. A cluster has one chart. */
     private static final Pattern CHART = Pattern.compile("helm:(chart|[a-z0-9-]+:[a-z0-9.-]+)");
@@ -36,7 +37,7 @@ final class PlaceNames {
         return CHART.matcher(name).matches();
     }
 
-    /** While a rollback is possible, the entries keep the name under which 238c4bf9 would find and delete them. */
+    /** While a rollback is possible, the entries keep the name under which an older release finds and deletes them. */
     static String label(Source source, int agreedVersion) {
         return source.formerly().orElse(List.of()).stream()
                 .filter(name -> agreedVersion < NAMES_VERSION && (isPath(name) || isChart(name)))
@@ -44,7 +45,10 @@ final class PlaceNames {
                 .orElse(source.name());
     }
 
-    /** Pruning deletes the rest of every file, and a path that nothing applies would keep the listed entries alive. */
+    /**
+     * Whether the entries marked with this name pass to the declaration. Pruning takes over every path, because the
+     * mark of an unused path would keep the listed entries from ever being deleted.
+     */
     static boolean passesTo(Declaration declared, String name) {
         return isPath(name) ? declared.prune() : isChart(name) && isChart(declared.source().name());
     }
@@ -66,7 +70,7 @@ final class PlaceNames {
                     ? Optional.of(question(List.of(source.name()), source))
                     : Optional.empty();
         } else {
-            // A principal leaves the file, and the path would keep it valid.
+            // The file drops a principal, and the path's mark would keep that principal valid.
             mayHaveBeenThere = path -> entries(byFile, path).stream()
                     .anyMatch(entry -> !entry.isRole() && before.contains(entry) && !listed.contains(entry));
         }
@@ -81,7 +85,7 @@ final class PlaceNames {
         return byFile.getOrDefault(name, Set.of());
     }
 
-    /** Different files often share a role, so that counts only if one of them has no principals. */
+    /** Different files often share a role, so a shared role relates them only if one of them has no principals. */
     private static boolean isUnrelated(Set<Entry> before, Set<Entry> listed) {
         boolean rolesCount = before.stream().allMatch(Entry::isRole) || listed.stream().allMatch(Entry::isRole);
         return !listed.isEmpty()

@@ -20,7 +20,7 @@ import io.canvass.proto.kv.v1.LockSpace;
 import io.canvass.proto.kv.v1.Ticket;
 import io.canvass.raft.core.Bytes;
 
-/** Renews the leases of one client, and finds out where their places in queues stand. Thread-safe. */
+/** Renews the leases of one client, and reports whether their tickets are holding, waiting or gone. Thread-safe. */
 public final class Heartbeat {
     private final Renewals renewals;
     private final GuardedQueries queries;
@@ -98,9 +98,9 @@ public final class Heartbeat {
     }
 
     /**
-     * A queue is in the order of its tokens, so its holder shows whether a ticket's turn has come or passed. The store
-     * is current unless the renewal needed the log. Even then, no answer is wrong about a ticket that lives and ends
-     * with its lease.
+     * A queue is ordered by token, so the holder's token shows whether a ticket's turn has come or passed. The store is
+     * current unless the renewal needed the log. Even then, the answer is right for a ticket that ends only with its
+     * lease.
      */
     private Optional<Standing> standing(Place place, long lease) {
         LockQueue queue;

@@ -82,7 +82,7 @@ public final class KeyClaims {
         private final ByteString keyBytes;
         private final AtomicInteger calls = new AtomicInteger();
 
-        // Create revisions, or 0.
+        // The create revision of the key that was last queued, created by this node, and returned to a client; or 0.
         private long queued;
         private long created;
         private long delivered;
@@ -145,7 +145,7 @@ public final class KeyClaims {
         /**
          * Ends one call. May block.
          *
-         * @param createRevision the key as the call knew it, or 0
+         * @param createRevision the create revision of the key that the call held, or 0
          * @param first the queue's first key as the call last saw it
          */
         synchronized void leave(Ending ending, long createRevision, Bytes prefix, Optional<Place> first) {
@@ -191,7 +191,7 @@ public final class KeyClaims {
             }
         }
 
-        /** Deletes the key only while an older one exists. Returns false if that one is gone. */
+        /** Deletes the key only while the older key {@code first} exists. Returns false if that older key is gone. */
         private boolean deleteBehind(Optional<Place> first) {
             if (first.isEmpty() || first.get().createRevision() >= (unsureFrom != 0 ? unsureFrom : queued)) {
                 return true;

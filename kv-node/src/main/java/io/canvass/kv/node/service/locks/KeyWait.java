@@ -31,7 +31,7 @@ public final class KeyWait implements Waiting {
     /** How often a write with an unknown outcome is sent. It creates the key only once. */
     private static final int WRITE_ATTEMPTS = 3;
 
-    /** A waiting call holds no budget, so it drops a larger value. */
+    /** A waiting call holds no memory budget, so it does not keep a larger value. */
     private static final int MAX_KEPT_VALUE_BYTES = 1024;
 
     private final KeyLocks locks;
@@ -92,7 +92,7 @@ public final class KeyWait implements Waiting {
         try {
             return step();
         } catch (RuntimeException e) {
-            // Before the client hears of the failure, so that the deletion cannot hit its next attempt.
+            // Leave before the client sees the failure, so that the deletion cannot remove the key of its next attempt.
             leave(interrupted || locks.waits.isStopping() || mayResume() ? Ending.INTERRUPTED : Ending.CANCELLED);
             throw e;
         }
@@ -109,13 +109,13 @@ public final class KeyWait implements Waiting {
 
     private Optional<CompletableFuture<?>> step() {
         if (queued == null) {
-            // The writes can wait for a leader, and watchers and renewals need the turns meanwhile.
+            // The writes can wait for a leader, so free this request's turn for watchers and renewals.
             Admitted.current().orElseThrow().tradeTurnForThread();
         }
         Entered call = entered != null ? entered : enter();
         Optional<Wait.End> end = call.sleeper().end();
         if (end.equals(Optional.of(Wait.End.CLIENT_LEFT))) {
-            // Only the API knows why, and it is about to call leave.
+            // Only the API knows why the client left, and it is about to call leave().
             return Optional.of(new CompletableFuture<>());
         }
         if (end.isPresent()) {
@@ -153,7 +153,7 @@ public final class KeyWait implements Waiting {
         Bytes key = KeyLocks.key(prefix, lease);
         Wait sleeper = locks.waits.beginCounted(read, RequiredPermission.on(Right.WRITE, key));
         request.onClose(locks.limit.enter()::close);
-        // The lease runs while the response waits.
+        // The lease's TTL keeps running while the response waits.
         request.markUrgent();
         entered = new Entered(key, lease, sleeper, locks.claims.enter(key));
         return entered;
@@ -193,7 +193,9 @@ public final class KeyWait implements Waiting {
         }
     }
 
-    /** Empty once this node has caught up with the leader. A waiter keeps its place however long there is none. */
+    /**
+     * Empty once this node has caught up with the leader. A waiter keeps its place for as long as there is no leader.
+     */
     private Optional<CompletableFuture<?>> catchUp(Entered call) {
         if (barrier == null) {
             barrier = locks.reads.begin();
@@ -209,7 +211,7 @@ public final class KeyWait implements Waiting {
             return Optional.empty();
         } catch (Refusal e) {
             if (e.kind() == Refusal.Kind.NO_QUORUM || e.kind() == Refusal.Kind.OVERLOADED) {
-                // Not the sleeper's timer, because the failure has just woken it.
+                // Use a separate timer: the failure has just woken the sleeper, so its next sleep would end at once.
                 CompletableFuture<Boolean> paused = new CompletableFuture<>();
                 Future<?> _ = locks.waits.timers.after(RETRY_NANOS, () -> paused.complete(true));
                 return Optional.of(paused);
@@ -223,7 +225,10 @@ public final class KeyWait implements Waiting {
         return Optional.empty();
     }
 
-    /** A key that an earlier call wrote may have been deleted by that call's node, so this call queues with its own. */
+    /**
+     * Handles a deleted key. If an earlier call wrote it, that call's node may have deleted it, so this call queues
+     * again.
+     */
     private Optional<CompletableFuture<?>> lost(Entered call, Queued place) {
         call.claim().gone(place.createRevision());
         if (!place.existed() || value.isEmpty()) {
@@ -252,7 +257,7 @@ public final class KeyWait implements Waiting {
         synchronized (this) {
             if (entered != null && !left) {
                 left = true;
-                // Without a lease of its own, the client's next call has another key.
+                // If the client named no lease, its next call gets a new lease and so another key.
                 boolean keepsPlace = ending == Ending.INTERRUPTED && askedLease != 0 && mayResume();
                 entered.claim().leave(
                         keepsPlace ? Ending.SHED : ending,

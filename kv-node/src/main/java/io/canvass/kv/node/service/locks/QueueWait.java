@@ -50,7 +50,7 @@ final class QueueWait {
 
     /** The request's place in the queue. Once it is set, a failure has an unknown outcome. */
     private volatile Optional<Place> place = Optional.empty();
-    /** Identifies this request in the log. 0 if it does not wait, or if some members do not support claims. */
+    /** Identifies this request in the log; 0 if it does not wait. */
     private long claimId;
     /** The result of the last acquire, or null before the first. */
     private @Nullable Result last;
@@ -59,7 +59,7 @@ final class QueueWait {
     private long askedNanos;
     /** When to renew the lease next. */
     private long renewNanos;
-    /** Whether the last look at the queue failed, so that a wakeup may have been used up. */
+    /** Whether the last read of the queue failed or was stale, so that a wakeup may have been missed. */
     private boolean unread;
     /** Null unless the request may wait. */
     private @Nullable Wait sleeper;
@@ -97,7 +97,8 @@ final class QueueWait {
 
     /**
      * Serves the request as a renewal if its owner holds the lock. That normally needs no log entry, and a low disk
-     * never refuses it. Empty if the request is something else, which this node's stale store may not have shown.
+     * never refuses it. Empty if the request is not a renewal, which may show only after the attempt, because this
+     * node's store can be stale.
      */
     private Optional<QueueOutcome> renewHeld() {
         Optional<Renewable> held = renewable();
@@ -107,11 +108,11 @@ final class QueueWait {
         Ticket ticket = held.get().ticket();
         long sentNanos = host.nanoTime();
         Command again = claim.acquire(Duration.ZERO, 0, ticket.getToken());
-        // Only an entry changes the TTL, or keeps a request that waits on a paused node from withdrawing the ticket.
+        // A log entry is needed to change the TTL, or to stop a waiter on a paused node from withdrawing the ticket.
         Result result = held.get().needsEntry()
                 ? writes.write(again, Repeat.SAFE)
                 : writes.renew(ticket.getLease(), again);
-        // A lease with other attachments outlives its ticket.
+        // Check the ticket again, because a lease with other attachments outlives its ticket.
         boolean renewed = result.hasLockTaken() || (result.hasLease() && renewable().equals(held));
         return renewed ? Optional.of(new QueueOutcome.Taken(ticket, true, sentNanos)) : Optional.empty();
     }
@@ -281,7 +282,7 @@ final class QueueWait {
     private Next read() {
         KvQueries.LockQueue queue = queries.lock(claim.space(), claim.name(), 1);
         if (queue.revision() < place.orElseThrow().revision()) {
-            // This node may apply a change to the ticket before it applies the last renewal, which wakes nobody.
+            // This node has not applied the last acquire yet. Applying a renewal wakes no waiter, so poll again.
             unread = true;
             return Next.Go.SLEEP;
         }

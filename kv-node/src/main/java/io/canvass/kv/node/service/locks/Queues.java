@@ -64,7 +64,7 @@ public final class Queues {
         // The lock's TTL runs while its response waits.
         request.markUrgent();
         Run run = new Run(new QueueWait(waits.host, claim, writes, queries), request, wait, waiter);
-        // A renewal on such a node can block until its timeout, while the waiter's place is about to expire.
+        // On a node that cannot serve, a renewal can block until its timeout, while the waiter's place expires.
         wait.onShed(() -> run.steps.shed(wait).ifPresent(run.outcome::completeExceptionally));
         waits.host.execute(run::advance);
         return new Pending<>(run.outcome, run::result);

@@ -26,7 +26,9 @@ final class QueueStream implements StreamMonitor.Source {
     private final StreamMonitor monitor;
 
     private boolean changed = true;
-    /** The numbers in the last event. With its owners, the event can have 100 KiB, which an idle stream must not keep. */
+    /**
+     * The tokens and leases in the last event. The whole event can have 100 KiB, which an idle stream must not keep.
+     */
     private ByteString shown = ByteString.EMPTY;
     private long shownRevision;
 

@@ -111,13 +111,13 @@ final class StreamDriver {
         }
     }
 
-    /** Without a timer, progress is due at the nearest check. */
+    /** A stream without its own timer sends progress at the periodic check that is nearest to the interval's end. */
     boolean isProgressDue() {
         long early = hasOwnTimer() ? 0 : Waits.CHECK_NANOS / 2;
         return sendsProgress && waits.host.nanoTime() - progressNanos >= intervalNanos - early;
     }
 
-    /** Other streams are woken by the node's check of all waits. */
+    /** Only a short interval needs a timer. The periodic check of {@link Waits} wakes the other streams. */
     private boolean hasOwnTimer() {
         return intervalNanos < 2 * Waits.CHECK_NANOS;
     }
@@ -137,9 +137,9 @@ final class StreamDriver {
     }
 
     /**
-     * What a single watcher sends is its request's result, because its write may block. A multiplexed group has its
-     * deliveries in memory for one turn, of which there are few. Only its large revisions wait for the budget, so that
-     * large reads cannot starve its watchers.
+     * Counts a group's memory. A single watcher's events count as its request's result, because its write may block. A
+     * multiplexed group holds its deliveries for only one turn, and few turns run at once. Only its large revisions
+     * wait for the budget, so that large reads cannot starve its watchers.
      */
     private record Meter(Admitted request, Mode mode, boolean takesPlaces) implements WatchGroup.Meter {
         @Override

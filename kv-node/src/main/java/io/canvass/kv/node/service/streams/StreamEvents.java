@@ -45,7 +45,7 @@ public interface StreamEvents {
         void compacted(long compactRevision) throws IOException;
     }
 
-    /** The events of a stream of one client's turns. */
+    /** The events that tell a client that one of its tickets may have reached the front of its queue. */
     interface OfTurns extends StreamEvents {
         void turn() throws IOException;
     }

@@ -61,7 +61,10 @@ public final class StreamMonitor implements Waiting {
         driver.wait.wakeWhen(() -> hasLostLeader() || driver.isDue());
     }
 
-    /** A progress that is not behind is sent as soon as the watches have caught up. A client may then replace its stream. */
+    /**
+     * Sends a progress event with {@code behind} false once the watches have caught up. A client may then replace its
+     * stream.
+     */
     public void reportCatchUp() {
         owesProgress = true;
     }
@@ -168,7 +171,10 @@ public final class StreamMonitor implements Waiting {
         }
     }
 
-    /** The other watches of a stream that had caught up first get their positions, which the compaction may have passed. */
+    /**
+     * Ends the stream because of a compaction. If the stream had caught up, its other watches first get a progress
+     * event, because the compaction may have passed their last reported revisions.
+     */
     Step compacted(StreamEvents.OfKeys out, long compactRevision) throws IOException {
         if (sources.size() > 1 && !owesProgress) {
             sendProgress();

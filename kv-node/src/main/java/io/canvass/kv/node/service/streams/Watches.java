@@ -91,7 +91,7 @@ public final class Watches {
         security.requireCurrent(StreamDriver.need(span));
     }
 
-    /** Call it before the read barrier, at which a node that cannot serve would keep the client until the timeout. */
+    /** Call it before the read barrier, where a node that cannot serve would make the client wait until the timeout. */
     public void requireInService() {
         waits.requireInService();
     }
@@ -123,7 +123,7 @@ public final class Watches {
                 hub.requireRoom();
             }
             RangeQuery all = RangeQuery.of(wanted.span(), PAGE_ITEMS, PAGE_BYTES);
-            // The request has memory for one page.
+            // Only the first watch reads a page now, because the request has memory for one page.
             Optional<KvQueries.RangePage> first =
                     wanted.initial() && isFirst ? Optional.of(queries.range(all)) : Optional.empty();
             long from = wanted.from().orElse(first.map(KvQueries.RangePage::revision).orElseGet(queries::revision) + 1);
@@ -131,7 +131,7 @@ public final class Watches {
                 hub.requireHistory(from);
             }
             Optional<RangeQuery> existing = wanted.initial() ? Optional.of(all.at(from - 1)) : Optional.empty();
-            // Each watch has its own queue, so that a burst for one sends no other to the history.
+            // Each watch has its own queue, so that a burst for one watch does not make the others read from history.
             WatchGroup group = stream.driver.newGroup();
             Watcher watcher = group.add(0, new Watcher.Options(wanted.span(), from, wanted.kinds(), wanted.previous()), 0).watcher();
             stream.add(new KeyStream(group, watcher, existing, first, queries, out, stream));
@@ -160,9 +160,9 @@ public final class Watches {
     }
 
     /**
-     * Adds a watch of the turns of one client.
+     * Adds a watch that fires when a ticket of this client reaches the front of its queue.
      *
-     * @param enter counts it as one request that waits for a lock
+     * @param enter counts the watch as one request that waits for a lock
      */
     public void openTurns(
             String client, Supplier<QueueWatch.Waiter> enter, StreamMonitor stream, StreamEvents.OfTurns out) {

@@ -111,7 +111,7 @@ public final class FreeSpace implements AutoCloseable {
         return disks().stream().filter(disk -> disk.directory().equals(directory)).findFirst();
     }
 
-    /** What small writes may take from each of this node's disks while it is low. */
+    /** The bytes that small writes may still use while a disk of this node is low; the minimum over its low disks. */
     public long lentBytes() {
         return reading.disks().stream().filter(Disk::low)
                 .mapToLong(disk -> disk.inodes().free() < reserve(RESERVE_INODES, disk.inodes().total()) / LENT_SHARE
@@ -121,7 +121,7 @@ public final class FreeSpace implements AutoCloseable {
     }
 
     /**
-     * What small writes may take from a low disk of any member: a quarter of the reserve, while that much is free.
+     * The bytes that small writes may use on any member's low disk: a quarter of the reserve, while that much is free.
      *
      * @param spareBytes see {@link Disk#spareBytes}
      */

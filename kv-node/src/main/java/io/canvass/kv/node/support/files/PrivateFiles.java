@@ -80,7 +80,7 @@ public final class PrivateFiles {
         }
         Path target = exists ? file.toRealPath() : file;
         Path partial = target.resolveSibling("." + UUID.randomUUID() + ".partial");
-        // For a command that is interrupted.
+        // Removes the partial file if the process is interrupted.
         partial.toFile().deleteOnExit();
         write(partial, content);
         try {
@@ -95,7 +95,7 @@ public final class PrivateFiles {
         try {
             Directories.syncParentOf(file);
         } catch (IOException _) {
-            // A folder that may not be read cannot be synced, and neither can some shared ones. The file is complete.
+            // An unreadable folder cannot be synced, nor can some shared folders. The file itself is complete.
         }
     }
 

@@ -12,14 +12,14 @@ import java.util.function.BooleanSupplier;
 import io.canvass.raft.system.ListeningClock;
 import org.jspecify.annotations.Nullable;
 
-/** The {@link ListeningClock} by which a port judges its clients. It has real time until the port opens. Thread-safe. */
+/** The {@link ListeningClock} for a port's client timeouts. It follows real time until the port opens. Thread-safe. */
 public class ClientClock {
     private volatile @Nullable ListeningClock listening;
 
     /**
-     * From now on, time counts only while all these threads take tasks, or the port has no connection.
+     * From now on, time counts only while all these threads run tasks, or the port has no connection.
      *
-     * @param hasConnections is asked on the ticker
+     * @param hasConnections is called on the ticker's thread
      */
     public void follow(ScheduledExecutorService ticker, List<? extends Executor> readers, BooleanSupplier hasConnections) {
         listening = ListeningClock.of(ticker, readers, hasConnections);
@@ -52,7 +52,7 @@ public class ClientClock {
     }
 
     private void runAt(long dueNanos, ScheduledExecutorService loop, Runnable task, CompletableFuture<Boolean> timer) {
-        // The minimum keeps the loop from spinning while the clock stands just before the end.
+        // The minimum keeps the loop from spinning if the clock stops just before the due time.
         long waitNanos = Math.max(dueNanos - nanos(), ListeningClock.PERIOD_NANOS);
         Future<?> next = loop.schedule(() -> {
             if (nanos() - dueNanos < 0) {

@@ -23,13 +23,13 @@ public final class OpenBackup implements Closeable {
         this.release = release;
     }
 
-    /** Takes over the stream, also if it fails. */
+    /** Takes ownership of the stream, and closes it on failure. */
     public static OpenBackup of(String name, InputStream stored, List<String> identities) throws IOException {
         return new OpenBackup(name, plain(name, stored, identities), ReachedRevision.NONE, () -> {});
     }
 
     /**
-     * Takes over the destination, also if it fails.
+     * Takes ownership of the destination, and closes it on failure.
      *
      * @param file empty for the newest backup
      */
@@ -51,7 +51,7 @@ public final class OpenBackup implements Closeable {
                     .map(one -> new ReachedRevision(one.revision(), "The backup " + destination.locate(one.name())))
                     .reduce(ReachedRevision.NONE, ReachedRevision::max);
         } catch (IOException _) {
-            // The right to read one backup is enough for a restore.
+            // Listing may be forbidden. The right to read one backup is enough for a restore.
             return ReachedRevision.NONE;
         }
     }
