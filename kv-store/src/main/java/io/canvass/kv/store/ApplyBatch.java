@@ -81,7 +81,7 @@ final class ApplyBatch implements AutoCloseable {
     private boolean endsMigration;
     private boolean discards;
 
-    /** Encoded; that of the current command. */
+    /** The encoded authorship of the current command. */
     private byte[] authorship = NO_AUTHORSHIP;
 
     ApplyBatch(Database database, StoreState before) {
@@ -155,7 +155,7 @@ final class ApplyBatch implements AutoCloseable {
         fold(HashChain.Event.COMPACTED, new byte[0], to, 0);
     }
 
-    /** The following versions are this command's. */
+    /** Attributes the following writes to this command's author. */
     void writeAs(Command command) {
         authorship = command.hasAuthorship() ? KeyLayout.authorship(command.getAuthorship()) : NO_AUTHORSHIP;
         folderUsage.writeAs(command);
@@ -412,7 +412,7 @@ final class ApplyBatch implements AutoCloseable {
                         found.add(stored.key());
                         bytes += found.getLast().length;
                     }
-                    // The search for a row that is not needed could step over many tombstones.
+                    // Advance only if another row is needed, because the search could step over many tombstones.
                     if (found.size() < limit) {
                         stored.next();
                     }

@@ -28,7 +28,7 @@ final class AttachmentRights {
     private final String principal;
     private final boolean followsFolders;
 
-    /** @param followsFolders whether {@link FolderKeys} decides about its keys */
+    /** @param followsFolders whether keys under the reserved prefix follow the rules of {@link FolderKeys} */
     AttachmentRights(ApplyBatch batch, AuthState auth, Principal principal, boolean followsFolders) {
         this.principal = principal.name();
         this.followsFolders = followsFolders;

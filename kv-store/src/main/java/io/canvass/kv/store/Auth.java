@@ -120,7 +120,10 @@ final class Auth {
                 || (shares ? mayShare(author, id, lease) : author.owns(lease.owner())));
     }
 
-    /** An empty lease is private. A stranger could otherwise grant its ID again with a shorter TTL, and so end the owner's next key. */
+    /**
+     * A lease without attachments is private. Another principal could otherwise grant its ID again with a shorter TTL,
+     * and so make the owner's next key expire early.
+     */
     private boolean mayShare(Principal author, long id, LeaseRecord lease) {
         if (lease.owner().equals(author.leaseOwner())) {
             return true;

@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /**
  * Passes the applied changes to {@link HistorySize}, which then need not read them back. The queue fills only after a
- * {@link #take}, and gives up when it overflows. Thread-safe.
+ * {@link #take}, and is cleared when it overflows. Thread-safe.
  */
 final class ChangeQueue {
     static final int MAX_BYTES = 4 << 20;

@@ -376,7 +376,7 @@ final class CommandBatch implements AutoCloseable {
         return batch.leaseChanges();
     }
 
-    /** The tokens of the tickets that reached the front of their queue or were removed. */
+    /** The waiting tickets that reached the front of their queue. */
     List<Ticket> turns() {
         return batch.turns();
     }
@@ -390,7 +390,7 @@ final class CommandBatch implements AutoCloseable {
         return auth.state();
     }
 
-    /** Empty unless this batch has changed it. */
+    /** The new empty-start state; empty unless this batch has changed it. */
     Optional<EmptyStartState> emptyStart() {
         return restarts.emptyStart();
     }

@@ -74,7 +74,7 @@ final class Database implements AutoCloseable {
     private boolean systemRowKnown;
     /** 0 until it is read. */
     private long newestFormat;
-    /** What the options are scaled to; 0 if they differ. Guarded by this. */
+    /** The slice size that the options are scaled to; 0 if scaling is incomplete. Guarded by this. */
     private long sliceBytes = RocksDbOptions.MAX_SLICE_BYTES;
 
     private Database(
@@ -94,7 +94,10 @@ final class Database implements AutoCloseable {
         return openCopy(directory, rocksOptions);
     }
 
-    /** @param durableIndex the store is known to have been flushed up to here, so an end that it needs for that is not torn */
+    /**
+     * @param durableIndex the store is known to be flushed up to this index, so a MANIFEST end that is needed to reach
+     *     it counts as damaged, not as torn
+     */
     static void dropTornEnd(Path directory, RocksDbOptions rocksOptions, long durableIndex) {
         dropTornEnd(directory, () -> {
             try (Database remaining = openReadOnly(directory, rocksOptions)) {
@@ -115,7 +118,7 @@ final class Database implements AutoCloseable {
         return openKnown(directory, rocksOptions);
     }
 
-    /** @param check throws if the store is unusable without that end, which is then put back */
+    /** @param check throws if the store is unusable without the MANIFEST's torn end, which is then put back */
     private static void dropTornEnd(Path directory, Runnable check) {
         try (RocksManifest.Cut cut = RocksManifest.read(directory).cutTornEnd()) {
             if (!cut.isEmpty()) {
@@ -528,7 +531,10 @@ final class Database implements AutoCloseable {
         return reclaiming;
     }
 
-    /** For a batch that discards the history. A step that had read that history could delete rows of the new one. */
+    /**
+     * For a batch that discards the history. A concurrent step of the {@link Reclaimer} could have read the old
+     * history, and delete rows of the new one.
+     */
     void writeBetweenReclaims(WriteBatch batch) throws RocksDBException {
         synchronized (reclaiming) {
             write(batch);

@@ -16,7 +16,8 @@ import org.rocksdb.RocksDBException;
 
 /**
  * Limits the reports and proposals of each principal, in all folders together. Their writers may have no right to write
- * any other key. Records and copies do not count, because their writers can store as much in the folder itself.
+ * any other key. Records of pushes and copies of files do not count, because their writers can store as much in the
+ * folder itself.
  *
  * <p>Each counted key has a row with its writer and size, so a key without such a row frees nothing.
  */
@@ -30,7 +31,7 @@ final class FolderUsage {
         this.batch = batch;
     }
 
-    /** The following writes are this command's. They count only if its rights come from the folders. */
+    /** Counts the following writes for this command's principal, but only if its rights come from the folders. */
     void writeAs(Command command) {
         writer = command.getAuthority().getFollowsFolders()
                 ? command.getAuthority().getPrincipal().getBytes(StandardCharsets.UTF_8) : NOBODY;
@@ -50,7 +51,7 @@ final class FolderUsage {
      * Why a put with this value cannot be applied; empty if it can. An empty value may use a reserve, so that an
      * instance can still note that its report was refused.
      *
-     * @param growth of the command's puts up to this one
+     * @param growth the total growth of the command's puts, up to and including this one
      */
     Optional<Refused> whyNot(long growth, int valueBytes) {
         if (growth == 0) {

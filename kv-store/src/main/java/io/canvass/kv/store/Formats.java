@@ -70,17 +70,20 @@ public final class Formats {
 
     static final long NEWEST = FOLDERS;
 
-    /** It also raises the revision on the short scale of {@link ClockRaise}. */
+    /** The protocol version of {@link #FOLDERS}. It also adds the short scale of {@link ClockRaise}. */
     private static final int FOLDERS_VERSION = 16;
 
     private Formats() {}
 
-    /** The lowest protocol version, from the floor on, that can apply this command. An older node would halt on it. */
+    /**
+     * The lowest protocol version that can apply this command, at least {@link Commands#FLOOR}. An older node would
+     * halt on it.
+     */
     public static int protocolOf(Command command) {
         return command.getRaiseRevision().getShortScale() ? FOLDERS_VERSION : protocolOf(neededBy(command));
     }
 
-    /** The lowest protocol version, from the floor on, that can open a store in this format. */
+    /** The lowest protocol version that can open a store in this format, at least {@link Commands#FLOOR}. */
     static int protocolOf(long format) {
         return format >= FOLDERS ? FOLDERS_VERSION : Commands.FLOOR;
     }

@@ -21,8 +21,8 @@ import org.rocksdb.RocksDBException;
 final class Leases {
     private static final byte[] NOTHING = new byte[0];
     /**
-     * The renewal count of a lease with a chosen ID starts here, plus its log index. A lease with a generated ID counts
-     * from 0, and never gets this far.
+     * The renewal count of a lease whose ID a client chose starts at this value plus the entry's index. The count of a
+     * lease with a generated ID starts at 0, and never reaches this value.
      */
     static final long CHOSEN_RENEWALS = 1L << 62;
 

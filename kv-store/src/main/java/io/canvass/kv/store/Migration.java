@@ -57,7 +57,10 @@ final class Migration {
         };
     }
 
-    /** For a backup that was taken during a migration. The source's revisions must stay free until the migration ends. */
+    /**
+     * Defers a raise of the revision, for a backup that was taken during a migration. The source's revisions must stay
+     * unused until the migration ends.
+     */
     void raiseAtEnd(long by) throws RocksDBException {
         MigrationState state = stored();
         store(state.toBuilder().setRaise(Math.addExact(state.getRaise(), by)));

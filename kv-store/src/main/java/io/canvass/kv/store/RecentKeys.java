@@ -27,8 +27,8 @@ final class RecentKeys {
     /** For a larger value, only its size and the key's state are cached. */
     static final int MAX_VALUE_BYTES = 4096;
     /**
-     * The same until a reader asks for the value. Each write needs its key's state, and a few thousand large values that nobody
-     * reads would evict all states.
+     * The limit until a reader asks for the value. Each write needs its key's state, and a few thousand large values
+     * that are never read would evict all states.
      */
     static final int MAX_UNREAD_VALUE_BYTES = 1024;
 
@@ -124,8 +124,8 @@ final class RecentKeys {
     }
 
     /**
-     * A virtual thread does without the cache instead of waiting for it. It would continue only after all others that are ready
-     * to run, and the apply thread would wait behind it.
+     * A virtual thread does without the cache instead of waiting for it. After a wait it would continue only after all
+     * other runnable virtual threads, and the apply thread would wait behind it.
      */
     private boolean lockForReader() {
         if (Thread.currentThread().isVirtual()) {

@@ -34,7 +34,7 @@ final class Restarts {
     Result.Builder raise(RaiseRevision raise) throws RocksDBException {
         leases.voidCheckpoints();
         if (raise.hasSinceMillis()) {
-            // A recovery can follow a restore or recovery whose first leader this replica has never heard.
+            // An earlier restore or recovery may still be pending, if this replica never heard its first leader.
             SystemState system = batch.system();
             ClockRaise first = system.pendingRaise.orElse(ClockRaise.of(raise));
             system.pendingRaise =
@@ -45,7 +45,9 @@ final class Restarts {
         return Result.newBuilder();
     }
 
-    /** Every write and every linearizable read of a leader waits for its first entry, and so for this raise. */
+    /**
+     * Applies a pending raise. A leader's writes and linearizable reads wait for its first entry, and so for the raise.
+     */
     void leaderChanged(Entry entry) throws RocksDBException {
         SystemState system = batch.system();
         if (system.pendingRaise.isEmpty()) {
@@ -53,7 +55,7 @@ final class Restarts {
         }
         ClockRaise raise = system.pendingRaise.get();
         long nowMillis = LeaderChange.wallClockMillis(entry.data());
-        // A leader before protocol 15 recorded no clock, and halted at once. Its successor raised again.
+        // A leader before protocol 15 recorded no clock. The raise then stays pending for the next leader.
         if (nowMillis > 0) {
             system.pendingRaise = Optional.empty();
         }
@@ -97,7 +99,7 @@ final class Restarts {
         return Result.newBuilder();
     }
 
-    /** Empty unless this batch has changed it. */
+    /** The new empty-start state; empty unless this batch has changed it. */
     Optional<EmptyStartState> emptyStart() {
         return changed;
     }

@@ -98,7 +98,7 @@ public final class ResultSizes {
         return measured(() -> largest(range.getRevision() > 0 ? query.at(range.getRevision()) : query, keys, limit));
     }
 
-    /** Reads this many keys of the range, and sums the largest of them. */
+    /** Reads up to {@code keys} entries of the range, and sums the sizes of the largest {@code limit} of them. */
     private long largest(RangeQuery query, int keys, int limit) {
         List<Long> sizes = new ArrayList<>();
         long bytes = 0;

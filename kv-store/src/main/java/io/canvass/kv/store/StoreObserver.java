@@ -26,7 +26,7 @@ public interface StoreObserver {
     /**
      * Offers the feed of a small batch from memory, before {@link #applied}. Other batches are not offered.
      *
-     * @param revisions all after the given one; never empty, and without previous values
+     * @param revisions all revisions after {@code afterRevision}; never empty, and without previous values
      */
     default void changed(long afterRevision, Supplier<List<KvQueries.RevisionChanges>> revisions) {}
 

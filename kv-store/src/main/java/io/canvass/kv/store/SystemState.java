@@ -44,8 +44,8 @@ final class SystemState {
     boolean withResults;
 
     /**
-     * The raise that waits for the next entry of a leader. It ends the row in any format. A release that does not know
-     * it refuses the row for its length, but can open the store again once the raise is done.
+     * The raise of the revision that waits for a leader's first entry. In every format, it is stored at the end of the
+     * row. An older release refuses the row because of its length, but can open the store again once the raise is done.
      */
     Optional<ClockRaise> pendingRaise = Optional.empty();
 

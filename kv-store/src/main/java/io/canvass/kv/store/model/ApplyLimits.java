@@ -7,7 +7,7 @@ package io.canvass.kv.store.model;
 public final class ApplyLimits {
     /** Maximum number of keys and lock tickets that one entry may delete. */
     public static final int MAX_DELETED_KEYS = 10_000;
-    /** The same for a transaction with {@code large_deletes}. */
+    /** Like {@link #MAX_DELETED_KEYS}, for a transaction with {@code large_deletes}. */
     public static final int MAX_LARGE_DELETE_KEYS = 100_000;
     /** Maximum total size of the keys that one entry deletes, and of those that it reads. 10,000 short keys never reach it. */
     public static final int MAX_TOUCHED_KEY_BYTES = 10 << 20;
@@ -49,13 +49,13 @@ public final class ApplyLimits {
     public static final int MAX_IDEMPOTENCY_KEY_BYTES = 255;
     public static final int MAX_DIGEST_BYTES = 64;
     public static final long MAX_LEASES = 1_000_000;
-    /** Further leases, for commands with {@code uses_lease_reserve}. */
+    /** Leases allowed above {@link #MAX_LEASES}, for commands with {@code uses_lease_reserve}. */
     public static final long RESERVED_LEASES = 100_000;
     /** Maximum total size of one principal's reports and proposals. */
     public static final long MAX_FOLDER_BYTES = 256L << 20;
-    /** Further bytes, for keys with an empty value. */
+    /** Bytes allowed above {@link #MAX_FOLDER_BYTES}, for keys with an empty value. */
     public static final long RESERVED_FOLDER_BYTES = 1L << 20;
-    /** What each of these keys counts besides its name and value. It limits their number. */
+    /** Added to the size of each report or proposal key, which limits the number of such keys. */
     public static final long FOLDER_KEY_OVERHEAD_BYTES = 1024;
     /** About ten years. */
     public static final long MAX_TTL_MILLIS = 10L * 365 * 24 * 60 * 60 * 1000;

@@ -23,20 +23,20 @@ public record ClockRaise(long by, long sinceMillis, Rule rule) {
     /** No correct clock shows an earlier time. */
     private static final long EARLIEST_MILLIS = Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
     private static final long MAX_AGE_MILLIS = Duration.ofDays(3653).toMillis();
-    /** It leaves 10^15 numbers below 2^53. */
+    /** The highest value that a clock can give. It leaves 10^15 numbers below 2^53. */
     private static final long CEILING = 8_000_000_000_000_000L;
     /** The year 2223, in which microseconds reach the ceiling. */
     private static final long LATEST_MILLIS = CEILING / 1000;
 
     private static final Scale MICROSECONDS = new Scale(0, 1000);
-    /** 100,000 numbers a second. They have 14 digits until September 2057, which is all that Lua's JSON keeps. */
+    /** 100,000 numbers a second. They have at most 14 digits until September 2057, and Lua's JSON keeps only 14. */
     private static final Scale SHORT = new Scale(EARLIEST_MILLIS, 100);
 
-    /** Which scale a raise uses. The entry says so. */
+    /** The scale that a raise uses. The log entry records it. */
     public enum Rule {
         /** The entries of protocol 15: always microseconds since 1970. */
         MICROSECONDS,
-        /** The short scale. Numbers that are microseconds already stay so, because those grow ten times as fast. */
+        /** The short scale, unless the numbers are already on the microsecond scale, which grows ten times as fast. */
         SHORT_IF_POSSIBLE
     }
 
@@ -52,7 +52,10 @@ public record ClockRaise(long by, long sinceMillis, Rule rule) {
         return new ClockRaise(command.getBy(), command.getSinceMillis(), rule);
     }
 
-    /** Whether a revision is so high that a clock has raised it. The short scale was first used in its second year. */
+    /**
+     * Whether a revision is so high that a clock has raised it. The threshold is the short scale's value at the start
+     * of 2027, before which no cluster used that scale.
+     */
     public static boolean isFromClock(long revision) {
         return revision > SHORT.at(EARLIEST_MILLIS + Duration.ofDays(365).toMillis());
     }
@@ -67,7 +70,7 @@ public record ClockRaise(long by, long sinceMillis, Rule rule) {
         if (rule == Rule.MICROSECONDS) {
             return raised(MICROSECONDS, last, by, nowMillis);
         }
-        // The bump counts as used. So a second restore with the same bump is higher than the first.
+        // The operator's bump counts as used numbers, so a second restore with the same bump ends above the first.
         long used = last + by - 1;
         return raised(used > MICROSECONDS.at(EARLIEST_MILLIS) ? MICROSECONDS : SHORT, used, 1, nowMillis);
     }

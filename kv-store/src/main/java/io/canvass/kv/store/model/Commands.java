@@ -29,7 +29,10 @@ public final class Commands {
     /** The newest protocol version, and the default of {@code kv.raft.protocol-version}. */
     public static final int NEWEST_VERSION = 16;
 
-    /** Enough to pass every earlier raise. It is below 2^53, above which JSON parsers may round integers. */
+    /**
+     * The largest raise of the revision, which exceeds every earlier raise. It is below 2^53, above which JSON parsers
+     * may round integers.
+     */
     public static final long MAX_REVISION_RAISE = 8_000_000_000_000_000L;
 
     private Commands() {}
@@ -107,7 +110,7 @@ public final class Commands {
                 .toByteArray());
     }
 
-    /** Builds the command that holds a cluster that started empty, or that confirms it. */
+    /** Builds the command that makes a cluster that started empty refuse clients, or that confirms the empty start. */
     public static Command emptyStart(EmptyStartState state) {
         EmptyStart.Builder start = EmptyStart.newBuilder().setConfirmed(state == EmptyStartState.CONFIRMED);
         return Command.newBuilder().setEmptyStart(start).build();

@@ -10,9 +10,9 @@ import io.canvass.raft.core.Bytes;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 /**
- * The reserved prefix, which has what {@code kvctl push} and the Spring Boot starter store about each folder of files.
- * Its keys have no rights of their own. They follow the rights to the folder, so no role reads a copy of a file that
- * it may not read.
+ * The reserved prefix, which holds what {@code kvctl push} and the Spring Boot starter store about each folder of
+ * files. Its keys have no rights of their own. They follow the rights to the folder, so no role reads a copy of a file
+ * that it may not read.
  *
  * <p>Replicas apply these rules to the log, so they must not change.
  */
@@ -23,11 +23,11 @@ public final class FolderKeys {
     public static final String PUSHES = "pushes/";
     /** The content of the recorded files, by its hash. */
     public static final String KEPT = "kept/";
-    /** Exists while a push asks the instances. */
+    /** The key that exists while a push asks the application's instances to check changed files. */
     public static final String PROPOSAL = "proposal";
     /** The files of that proposal, by their names. */
     public static final String PROPOSED = "proposed/";
-    /** The reports, in one folder for each principal. */
+    /** The instances' reports, in one folder for each principal. */
     public static final String INSTANCES = "instances/";
 
     private static final KeySpan ALL = KeySpan.prefix(Bytes.ofUtf8(PREFIX));
@@ -55,7 +55,10 @@ public final class FolderKeys {
         return ALL.contains(key);
     }
 
-    /** One of the constants above. Empty for any other key, even under the prefix, where a user may have had keys. */
+    /**
+     * The key's kind, which is one of the constants above. Empty for any other key, even under the prefix, where a user
+     * may have had keys.
+     */
     public static Optional<String> kindOf(Bytes key) {
         if (!contains(key)) {
             return Optional.empty();
@@ -69,7 +72,7 @@ public final class FolderKeys {
                 : List.of(PUSHES, KEPT, PROPOSED, INSTANCES).stream().filter(name::startsWith).findFirst();
     }
 
-    /** What the principal needs in place of this permission. That is the permission itself outside the prefix. */
+    /** The permission that the principal needs in place of this one. Outside the prefix, it is the same permission. */
     public static RequiredPermission inPlaceOf(RequiredPermission need, String principal) {
         KeySpan span = need.span();
         if (need.isSomewhere() || !span.overlaps(ALL) || need.anyOf().contains(Right.LOCK)
@@ -104,7 +107,8 @@ public final class FolderKeys {
             if (proposal || isIn(PROPOSED)) {
                 return Optional.of(new RequiredPermission(List.of(Right.PROPOSE, Right.WRITE), files, false));
             }
-            // A range of reports can only be deleted, but one report could be forged.
+            // A write to a range can only delete reports, but a write to one key could forge another principal's
+            // report.
             if (span.isOnly() && isIn(INSTANCES)) {
                 return Optional.of(RequiredPermission.of(Right.ADMIN));
             }

@@ -90,7 +90,10 @@ public record Role(String name, List<Grant> grants, String declaredBy) {
                     || (need.isSomewhere() ? span.overlaps(need.span()) : span.covers(need.span()))));
         }
 
-        /** Whoever keeps reports or proposals writes some keys, and has leases for them. */
+        /**
+         * The rights {@code report} and {@code propose} include reading, and a write right without a key, as for
+         * leases.
+         */
         boolean hasRightOf(RequiredPermission need) {
             List<Right> wanted = need.anyOf();
             return wanted.contains(right) || (right.isOnFolders()
