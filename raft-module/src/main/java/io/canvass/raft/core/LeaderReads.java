@@ -75,8 +75,9 @@ final class LeaderReads {
     }
 
     /**
-     * A request left its sender after its reads began, so it confirms the epoch for them as a heartbeat's response
-     * would. It can be of any age, so it confirms no other read, and counts for neither the lease nor Check Quorum.
+     * Handles a follower's read index request. It was sent after its reads began, so it confirms the epoch for them as
+     * a heartbeat's response would. It can be of any age, so it confirms no other read, and counts for neither the
+     * lease nor Check Quorum.
      *
      * @param request must be of this epoch
      */

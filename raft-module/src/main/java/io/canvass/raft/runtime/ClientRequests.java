@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * together are batched into one input. Used on the core thread.
  */
 final class ClientRequests {
-    /** Stands for the start of a read that was confirmed before it reached the core. */
+    /** The start time of a read that was confirmed before it reached the core. */
     private static final long NOT_TIMED = -1;
 
     /** @param sinceNanos when the read's batch was passed to the core */

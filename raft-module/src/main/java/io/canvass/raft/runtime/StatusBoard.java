@@ -32,7 +32,7 @@ final class StatusBoard {
 
     private record Ended(RoundSummary round, long atNanos) {}
 
-    /** The two times at which a connection was lost. */
+    /** When a connection was lost, on the host's clock and in listening time. */
     private record Loss(long hostNanos, long listenedNanos) {}
 
     private final RaftConfig config;
@@ -301,7 +301,7 @@ final class StatusBoard {
         }
         Loss loss = losses.get(connection.peer().nodeId());
         if (loss == null || loss.hostNanos() != connection.sinceNanos()) {
-            // A pause may be part of the age, but the loss came after the last look.
+            // The age may include a pause, but the loss cannot be earlier than the last check of the connections.
             loss = new Loss(connection.sinceNanos(), Math.max(listened - ageNanos, lookedNanos));
             losses.put(connection.peer().nodeId(), loss);
         }

@@ -12,20 +12,20 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clock for every verdict about another party: time in which this node could not listen does not count.
+ * The clock for timeouts of peers and clients. Time in which this node could not read its input does not count.
  *
- * <p>The thread that reads the input ticks the clock. If a tick is late, because of a pause, a lack of CPU or a long task,
- * the clock stands still until the tick comes. Each tick still adds its share, so a slow node reaches every verdict later,
- * but does reach it.
+ * <p>The thread that reads the input ticks the clock. If a tick is late, because of a pause, a lack of CPU or a long
+ * task, the clock stands still until the tick comes. Each tick still adds some time, so on a slow node every timeout
+ * comes later, but does come.
  *
- * <p>A proof needs real time instead, such as that of a leader lease or a fresh pre-vote grant. A verdict about
- * the ticking thread itself needs real time too, or a clock that another thread ticks. Thread-safe.
+ * <p>A safety check needs real time instead, such as the age of a leader lease or a pre-vote grant. A timeout for the
+ * ticking thread itself needs real time too, or a clock that another thread ticks. Thread-safe.
  */
 public final class ListeningClock {
     /** The usual time between two ticks. */
     public static final long PERIOD_NANOS = 100_000_000;
 
-    /** The clock waits this many ticks for a loop. A loop that hangs must not prevent all verdicts. */
+    /** The clock waits at most this many ticks for an event loop. A loop that hangs must not prevent all timeouts. */
     private static final int MAX_SKIPPED_TICKS = 30;
 
     /** @param limitNanos the most time that counts until the next tick */
@@ -36,7 +36,8 @@ public final class ListeningClock {
     private volatile @Nullable Ticker ticker;
 
     /**
-     * @param periodNanos the longest time between two ticks of a thread that is not late. One and a half times this counts
+     * @param periodNanos the longest time between two ticks of a thread that is not late. A longer gap counts as at
+     *     most one and a half periods
      * @param nowNanos the real time, at which this clock starts too
      */
     public ListeningClock(long periodNanos, long nowNanos) {
@@ -45,17 +46,18 @@ public final class ListeningClock {
     }
 
     /**
-     * A clock in the time of {@link System#nanoTime} that runs while all these event loops do. It ticks until the first ends.
+     * A clock based on {@link System#nanoTime} that runs only while all these event loops do. It ticks until
+     * {@code first} ends.
      */
     public static ListeningClock of(ScheduledExecutorService first, List<? extends Executor> others) {
         return of(first, others, () -> true);
     }
 
     /**
-     * Like {@link #of(ScheduledExecutorService, List)}, but while there is no party to judge, the clock rests: it has real
-     * time, and wakes no loop. Call {@link #resume} after a party has arrived.
+     * Like {@link #of(ScheduledExecutorService, List)}, but while no peer or client is connected, the clock is idle: it
+     * follows real time, and wakes no loop. Call {@link #resume} after one has connected.
      *
-     * @param hasParties is asked on the first loop
+     * @param hasParties whether any peer or client is connected; called on the first loop
      */
     public static ListeningClock of(ScheduledExecutorService first, List<? extends Executor> others, BooleanSupplier hasParties) {
         ListeningClock clock = new ListeningClock(PERIOD_NANOS, System.nanoTime());
@@ -64,7 +66,7 @@ public final class ListeningClock {
         return clock;
     }
 
-    /** Ends a rest, if there is one. */
+    /** Starts ticking again, if the clock is idle. */
     public void resume() {
         Ticker own = ticker;
         if (own != null) {
@@ -90,7 +92,7 @@ public final class ListeningClock {
         private final BooleanSupplier hasParties;
         private final AtomicInteger awaited = new AtomicInteger();
         private int skipped;
-        /** Null during a rest. Guarded by this. */
+        /** Null while the clock is idle. Guarded by this. */
         private @Nullable Future<?> ticks;
 
         Ticker(ScheduledExecutorService first, List<? extends Executor> loops, BooleanSupplier hasParties) {
@@ -105,12 +107,12 @@ public final class ListeningClock {
                     ticks = first.scheduleWithFixedDelay(this, PERIOD_NANOS, PERIOD_NANOS, TimeUnit.NANOSECONDS);
                     tick(System.nanoTime());
                 } catch (RejectedExecutionException _) {
-                    // The loop is ending, and its parties with it.
+                    // The loop is shutting down, and its connections close with it.
                 }
             }
         }
 
-        /** Asks under the lock, so that a party that arrives meanwhile is either seen here or resumes the clock. */
+        /** Checks under the lock, so that a new connection is either seen here or resumes the clock. */
         private synchronized boolean rests() {
             if (ticks == null || hasParties.getAsBoolean()) {
                 return false;

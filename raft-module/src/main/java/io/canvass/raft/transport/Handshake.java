@@ -131,7 +131,7 @@ final class Handshake {
         return tooOld(peer, maxVersion, requiredToReceive.getAsInt());
     }
 
-    /** Why a peer with this highest version is too old, in words for both ends; empty if it is not. */
+    /** Why a peer with this highest version is too old, as a message that suits both nodes; empty if it is not. */
     private static Optional<String> tooOld(ReplicaKey peer, int maxVersion, int required) {
         return maxVersion >= required
                 ? Optional.empty()

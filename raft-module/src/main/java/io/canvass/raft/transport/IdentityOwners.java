@@ -77,7 +77,7 @@ final class IdentityOwners {
 
         /** A dispute persists even if the accepted process restarts. */
         Holder followedBy(Incarnation next) {
-            // A directory may lack only starts that are known to have been provisional.
+            // A process may displace this one only if the starts that its directory lacks were all provisional.
             boolean stillProvisional = yieldsFrom != FIRM && next.starts() == incarnation.starts() + 1;
             long least = stillProvisional ? yieldsFrom : next.starts();
             return new Holder(next, 0, settled || refused == next.process() ? 0 : refused, false, least);

@@ -50,13 +50,13 @@ final class InboundTls {
     SslHandler handler(Channel channel) {
         PeerTls on = tls.orElseThrow();
         SslHandler handler = new SslHandler(on.serverEngine(channel.alloc(), () -> {
-            // From the head of the pipeline, because gRPC's handler would wait for the open calls.
+            // Close from the head of the pipeline, because gRPC's handler would wait for the open calls.
             ChannelHandlerContext first = channel.pipeline().firstContext();
             if (first != null) {
                 var _ = first.close();
             }
         }));
-        // The limit of PrefaceGuard covers the handshake.
+        // PrefaceGuard's timeout covers the handshake.
         handler.setHandshakeTimeoutMillis(0);
         Connection connection = new Connection(channel.localAddress(), channel.remoteAddress());
         var _ = channel.closeFuture().addListener(_ -> {

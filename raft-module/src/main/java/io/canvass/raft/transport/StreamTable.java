@@ -103,14 +103,14 @@ public final class StreamTable<S> {
     /** A stream loss that must be reported to the core. */
     public record Lost(ReplicaKey peer, Lane lane) {}
 
-    /** Is told of each new process of a peer, before any message of it. The table is locked meanwhile. */
+    /** Notified of each new process of a peer, before any message from it. The table is locked during the call. */
     @FunctionalInterface
     public interface Starts {
         /** @param again whether an earlier process of the replica was connected, which must therefore have ended */
         void started(ReplicaKey peer, boolean again);
     }
 
-    /** Creates a table that tells nobody about new processes. */
+    /** Creates a table without a listener for new processes. */
     public StreamTable(
             UUID clusterId, ReplicaKey self, Incarnation incarnation, int protocolVersion, RandomGenerator random) {
         this(clusterId, self, incarnation, protocolVersion, random, (_, _) -> {});
@@ -401,7 +401,9 @@ public final class StreamTable<S> {
                 .map(Line::stream);
     }
 
-    /** Whether a stream from this peer is open. Its process is then taken to be alive, whatever its port says. */
+    /**
+     * Whether a stream from this peer is open. Its process then counts as alive, even if its port refuses connections.
+     */
     public synchronized boolean hasStreamFrom(ReplicaKey peer) {
         return inUse.keySet().stream().anyMatch(place -> place.direction() == Direction.INBOUND && place.peer().matches(peer));
     }
