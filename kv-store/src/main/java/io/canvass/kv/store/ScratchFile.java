@@ -28,6 +28,7 @@ public final class ScratchFile extends OutputStream {
 
     private final Path path;
     private final FileChannel file;
+    private final long syncBytes;
     private final CRC32C lastChecksum = new CRC32C();
     private int[] checksums = new int[1];
     private long size;
@@ -35,19 +36,20 @@ public final class ScratchFile extends OutputStream {
     private final ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
     private int blockNumber = -1;
 
-    private ScratchFile(Path path, OpenOption option) throws IOException {
+    private ScratchFile(Path path, OpenOption option, long syncBytes) throws IOException {
         this.path = path;
+        this.syncBytes = syncBytes;
         file = FileChannel.open(path, option, READ, WRITE);
     }
 
-    /** @param path a new file, which the caller deletes afterwards */
+    /** Creates a file on a node's disk, which is synced in steps. The caller deletes it afterwards. */
     static ScratchFile at(Path path) throws IOException {
-        return new ScratchFile(path, CREATE_NEW);
+        return new ScratchFile(path, CREATE_NEW, SYNC_BYTES);
     }
 
-    /** Only its owner can read the file. It is deleted when it is closed, and on Unix at once. */
+    /** Only its owner can read the file. It is never synced. It is deleted when it is closed, and on Unix at once. */
     public static ScratchFile in(Path directory, String prefix) throws IOException {
-        return new ScratchFile(Files.createTempFile(directory, prefix, ""), DELETE_ON_CLOSE);
+        return new ScratchFile(Files.createTempFile(directory, prefix, ""), DELETE_ON_CLOSE, Long.MAX_VALUE);
     }
 
     /** The number of bytes that were written. */
@@ -77,7 +79,7 @@ public final class ScratchFile extends OutputStream {
             checksums[number] = (int) lastChecksum.getValue();
             rest.position(rest.position() + written);
             size += written;
-            if (size % SYNC_BYTES == 0) {
+            if (size % syncBytes == 0) {
                 file.force(false);
             }
         }

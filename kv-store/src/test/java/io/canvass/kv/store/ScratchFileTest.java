@@ -9,6 +9,7 @@ import java.util.Random;
 
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,9 +46,17 @@ class ScratchFileTest {
     @ParameterizedTest
     @ValueSource(ints = {1001, BLOCK_BYTES, SYNC_BYTES - 1, 3 * SYNC_BYTES + 1})
     void theFileIsSyncedInStepsWhateverTheSizeOfAWrite(int writeBytes) throws IOException {
-        Path path = folder.resolve("scratch");
+        assertThat(syncsWhileWriting(ScratchFile.at(folder.resolve("scratch")), writeBytes)).isEqualTo(3);
+    }
+
+    @Test
+    void theFileOfAToolIsNeverSynced() throws IOException {
+        assertThat(syncsWhileWriting(ScratchFile.in(folder, "scratch"), BLOCK_BYTES)).isZero();
+    }
+
+    private long syncsWhileWriting(ScratchFile file, int writeBytes) throws IOException {
         byte[] bytes = new byte[writeBytes];
-        try (Recording syncs = new Recording(); ScratchFile file = ScratchFile.at(path)) {
+        try (file; Recording syncs = new Recording()) {
             syncs.enable("jdk.FileForce").withThreshold(Duration.ZERO);
             syncs.start();
             while (file.size() < 3 * SYNC_BYTES) {
@@ -55,9 +64,9 @@ class ScratchFileTest {
             }
             syncs.dump(folder.resolve("syncs.jfr"));
         }
-        assertThat(RecordingFile.readAllEvents(folder.resolve("syncs.jfr")))
-                .filteredOn(event -> event.hasField("path") && path.toString().equals(event.getString("path")))
-                .hasSize(3);
+        return RecordingFile.readAllEvents(folder.resolve("syncs.jfr")).stream()
+                .filter(event -> event.hasField("path") && String.valueOf(event.getString("path")).startsWith(folder.toString()))
+                .count();
     }
 
     @ParameterizedTest
