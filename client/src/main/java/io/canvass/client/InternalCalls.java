@@ -19,7 +19,8 @@ import javax.net.ssl.SSLParameters;
 
 /**
  * Sends any request to one named server, and repeats it only with a renewed token. Unlike a {@link Call}, it returns every
- * response, also a refusal or that of another service. It is public only for kvctl, and can change in any release. Thread-safe.
+ * response, also a refusal or that of another service. It is public only for kvctl and the starter, and can change in any
+ * release. Thread-safe.
  *
  * @hidden
  */
@@ -72,6 +73,11 @@ public final class InternalCalls implements AutoCloseable {
         connections = new Connections(
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).sslParameters(new SSLParameters()), new Patience(patience, System::nanoTime));
         connections.use(tls.orElseGet(DeferredTls::unused));
+    }
+
+    /** The name of this machine, as in the default owner of a lock. */
+    public static String hostName() {
+        return CanvassLock.HOST;
     }
 
     /** @throws UnavailableException if no whole response arrives in time */

@@ -1,9 +1,6 @@
 package io.canvass.spring.config;
 
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -11,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 import io.canvass.client.CanvassClient;
+import io.canvass.client.InternalCalls;
 import io.canvass.client.WriteOption;
 import io.canvass.spring.CanvassProperties;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -31,7 +29,7 @@ final class StartReport implements ApplicationListener<SpringApplicationEvent> {
     private static final String BEAN = "canvassStartReport";
 
     private final Supplier<String> instance =
-            SingletonSupplier.of(() -> host() + "-" + UUID.randomUUID().toString().substring(0, 8))::obtain;
+            SingletonSupplier.of(() -> InternalCalls.hostName() + "-" + UUID.randomUUID().toString().substring(0, 8))::obtain;
     private final Set<String> folders = ConcurrentHashMap.newKeySet();
     private volatile Optional<CanvassClient> client = Optional.empty();
     private volatile boolean hasReporters;
@@ -41,14 +39,6 @@ final class StartReport implements ApplicationListener<SpringApplicationEvent> {
         StartReport report = beans.getSingleton(BEAN) instanceof StartReport found ? found : new StartReport();
         report.hasReporters = true;
         return report;
-    }
-
-    private static String host() {
-        try {
-            return InetAddress.getLocalHost().getHostName();
-        } catch (UnknownHostException e) {
-            return Objects.requireNonNullElse(System.getenv("HOSTNAME"), "unknown");
-        }
     }
 
     /** A node lets each principal write only below its own ID. */
