@@ -2,6 +2,7 @@ package io.canvass.kv.http.admin;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Function;
 
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.calls.WriteRefusals;
@@ -52,20 +53,20 @@ final class AlarmRequests implements Endpoints {
         MemberRequestParser.requireNoParameters(request);
         RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, "Accept that type or */*.");
         List<Member> members = calls.alarms(false);
-        send(request, response, KvJson.object(json -> {
+        Replies.sendUncached(request, response, reads.view(), json -> {
             alarms(json, "alarms", members, Member::alarms);
             silent(json, members);
-        }));
+        });
     }
 
     private void disarm(HttpServletRequest request, HttpServletResponse response) throws IOException {
         MemberRequestParser.bare(request, List.of());
         List<Member> members = calls.alarms(true);
-        send(request, response, KvJson.object(json -> {
+        Replies.sendUncached(request, response, reads.view(), json -> {
             alarms(json, "disarmed", members, Member::disarmed);
             alarms(json, "alarms", members, Member::alarms);
             silent(json, members);
-        }));
+        });
     }
 
     private void confirmEmpty(HttpServletRequest request, HttpServletResponse response) throws IOException {
@@ -76,17 +77,13 @@ final class AlarmRequests implements Endpoints {
         }
         // The caller's next request to this node must be served.
         reads.awaitFreshness(Consistency.LINEARIZABLE);
-        send(request, response, KvJson.object(json -> json.writeBooleanProperty("confirmed", true)));
+        Replies.sendUncached(request, response, reads.view(), json -> json.writeBooleanProperty("confirmed", true));
     }
 
-    private interface Which {
-        List<Alarm> of(Member member);
-    }
-
-    private static void alarms(JsonGenerator json, String name, List<Member> members, Which which) {
+    private static void alarms(JsonGenerator json, String name, List<Member> members, Function<Member, List<Alarm>> which) {
         json.writeArrayPropertyStart(name);
         for (Member member : members) {
-            for (Alarm alarm : which.of(member)) {
+            for (Alarm alarm : which.apply(member)) {
                 json.writeStartObject();
                 json.writeStringProperty("node", member.id());
                 json.writeStringProperty("code", alarm.getCode());
@@ -100,21 +97,9 @@ final class AlarmRequests implements Endpoints {
 
     /** Lists the members that did not respond, whose alarms are unknown. */
     private static void silent(JsonGenerator json, List<Member> members) {
-        json.writeArrayPropertyStart("silent");
-        for (Member member : members) {
-            if (!member.silent().isEmpty()) {
-                json.writeStartObject();
-                json.writeStringProperty("node", member.id());
-                json.writeStringProperty("detail", ReportFields.sentence(member.silent()));
-                json.writeEndObject();
-            }
-        }
-        json.writeEndArray();
-    }
-
-    private void send(HttpServletRequest request, HttpServletResponse response, byte[] body) throws IOException {
-        Replies.stamp(request, response, reads.view());
-        response.setHeader("Cache-Control", "no-store");
-        Replies.send(response, MediaType.APPLICATION_JSON_VALUE, body);
+        KvJson.objects(json, "silent", members.stream().filter(member -> !member.silent().isEmpty()).toList(), (_, member) -> {
+            json.writeStringProperty("node", member.id());
+            json.writeStringProperty("detail", ReportFields.sentence(member.silent()));
+        });
     }
 }

@@ -8,7 +8,6 @@ import java.util.HexFormat;
 import java.util.List;
 
 import io.canvass.kv.http.calls.Replies;
-import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.request.Access;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
@@ -42,13 +41,11 @@ final class CertificateRequests implements Endpoints {
     private void get(HttpServletRequest request, HttpServletResponse response) throws IOException {
         QueryParameters.parse(request.getQueryString(), List.of());
         RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, "Accept that type or */*.");
-        Replies.stamp(request, response, reads.view());
-        response.setHeader("Cache-Control", "no-store");
-        Replies.send(response, MediaType.APPLICATION_JSON_VALUE, KvJson.object(json -> {
+        Replies.sendUncached(request, response, reads.view(), json -> {
             json.writeStringProperty("node", reads.view().nodeId());
             loaded.http().ifPresent(port -> write(json, "http", port));
             loaded.peer().ifPresent(port -> write(json, "peer", port));
-        }));
+        });
     }
 
     private static void write(JsonGenerator json, String name, LoadedCertificates.Port port) {

@@ -1,9 +1,9 @@
 package io.canvass.kv.http.admin;
 
-import java.util.Optional;
 import java.util.UUID;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.node.replication.Uuids;
 import io.canvass.proto.kv.v1.ClusterDescription;
 import io.canvass.proto.kv.v1.MemberDescription;
@@ -40,13 +40,7 @@ final class ClusterJson {
             json.writeNumberProperty("format", cluster.getConfigurationFormat());
         }
         json.writeEndObject();
-        json.writeArrayPropertyStart("members");
-        for (MemberDescription member : cluster.getMembersList()) {
-            json.writeStartObject();
-            member(json, cluster, member);
-            json.writeEndObject();
-        }
-        json.writeEndArray();
+        KvJson.objects(json, "members", cluster.getMembersList(), (_, member) -> member(json, cluster, member));
     }
 
     static void member(JsonGenerator json, ClusterDescription cluster, MemberDescription member) {
@@ -55,11 +49,7 @@ final class ClusterJson {
         json.writeBooleanProperty("voter", member.getVoter());
         json.writeStringProperty("promote", promotion(member.getPromotion()));
         json.writeStringProperty("address", member.getAddress());
-        if (member.getUrl().isEmpty()) {
-            json.writeNullProperty("url");
-        } else {
-            json.writeStringProperty("url", member.getUrl());
-        }
+        ReportFields.orNull(json, "url", member.getUrl());
         uuid(json, "directoryId", member.getDirectoryId());
         if (!member.getSeenDirectoryId().isEmpty()) {
             uuid(json, "seenDirectoryId", member.getSeenDirectoryId());
@@ -111,9 +101,7 @@ final class ClusterJson {
         if (member.hasLag()) {
             json.writeNumberProperty("lag", member.getLag());
         }
-        if (!member.getDetail().isEmpty()) {
-            json.writeStringProperty("detail", member.getDetail());
-        }
+        ReportFields.known(json, "detail", member.getDetail());
     }
 
     private static String role(ClusterDescription cluster, MemberDescription member) {
@@ -128,11 +116,6 @@ final class ClusterJson {
     }
 
     private static void uuid(JsonGenerator json, String name, ByteString bytes) {
-        Optional<UUID> id = Uuids.of(bytes);
-        if (id.isEmpty()) {
-            json.writeNullProperty(name);
-        } else {
-            json.writeStringProperty(name, id.get().toString());
-        }
+        ReportFields.orNull(json, name, Uuids.of(bytes).map(UUID::toString).orElse(""));
     }
 }

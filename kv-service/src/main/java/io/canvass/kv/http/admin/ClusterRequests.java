@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 
 import io.canvass.kv.http.calls.Replies;
-import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.problem.Excerpt;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemType;
@@ -65,16 +64,16 @@ final class ClusterRequests implements Endpoints {
     private void cluster(HttpServletRequest request, HttpServletResponse response) throws IOException {
         requireRead(request);
         ClusterDescription cluster = calls.describe();
-        send(request, response, KvJson.object(json -> ClusterJson.cluster(json, cluster)));
+        Replies.sendUncached(request, response, reads.view(), json -> ClusterJson.cluster(json, cluster));
     }
 
     private void members(HttpServletRequest request, HttpServletResponse response) throws IOException {
         requireRead(request);
         ClusterDescription cluster = calls.describe();
-        send(request, response, KvJson.object(json -> {
+        Replies.sendUncached(request, response, reads.view(), json -> {
             ClusterJson.source(json, cluster);
             ClusterJson.members(json, cluster);
-        }));
+        });
     }
 
     private void member(HttpServletRequest request, HttpServletResponse response) throws IOException {
@@ -84,7 +83,7 @@ final class ClusterRequests implements Endpoints {
         MemberDescription found = find(cluster, id).orElseThrow(() -> Problem.of(ProblemType.MEMBER_NOT_FOUND, id + " is not"
                 + " a member as far as " + cluster.getNodeId() + " knows. GET /v1/cluster/members lists the members.")
                 .asException());
-        send(request, response, KvJson.object(json -> ClusterJson.member(json, cluster, found)));
+        Replies.sendUncached(request, response, reads.view(), json -> ClusterJson.member(json, cluster, found));
     }
 
     private void add(HttpServletRequest request, HttpServletResponse response) throws IOException {
@@ -148,21 +147,21 @@ final class ClusterRequests implements Endpoints {
         if (safe || onFail.isEmpty()) {
             AdminProblems.requireAccepted(reply);
         }
-        send(request, response, KvJson.object(json -> {
+        Replies.sendUncached(request, response, reads.view(), json -> {
             json.writeStringProperty("id", id);
             json.writeBooleanProperty("safe", safe);
             json.writeStringProperty("reason", reply.getDetail() + ".");
-        }));
+        });
     }
 
     private void transfer(HttpServletRequest request, HttpServletResponse response) throws IOException {
         AdminRequest asked = MemberRequestParser.transfer(request);
         AdminReply reply = ask(asked);
-        send(request, response, KvJson.object(json -> {
+        Replies.sendUncached(request, response, reads.view(), json -> {
             json.writeBooleanProperty("dryRun", asked.getDryRun());
             ClusterJson.leader(json, reply.getCluster());
             json.writeNumberProperty("epoch", reply.getCluster().getEpoch());
-        }));
+        });
     }
 
     /** Sends the result of a change. A dry run has no index and shows the unchanged member. */
@@ -175,7 +174,7 @@ final class ClusterRequests implements Endpoints {
             String id)
             throws IOException {
         Optional<MemberDescription> member = find(reply.getCluster(), id);
-        send(request, response, KvJson.object(json -> {
+        Replies.sendUncached(request, response, reads.view(), json -> {
             json.writeStringProperty("change", change);
             json.writeBooleanProperty("dryRun", asked.getDryRun());
             if (!asked.getDryRun()) {
@@ -189,7 +188,7 @@ final class ClusterRequests implements Endpoints {
                 ClusterJson.member(json, reply.getCluster(), member.get());
                 json.writeEndObject();
             }
-        }));
+        });
     }
 
     private static Optional<MemberDescription> find(ClusterDescription cluster, String id) {
@@ -199,12 +198,6 @@ final class ClusterRequests implements Endpoints {
     private static void requireRead(HttpServletRequest request) {
         MemberRequestParser.requireNoParameters(request);
         RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, ACCEPT_ADVICE);
-    }
-
-    private void send(HttpServletRequest request, HttpServletResponse response, byte[] body) throws IOException {
-        Replies.stamp(request, response, reads.view());
-        response.setHeader("Cache-Control", "no-store");
-        Replies.send(response, MediaType.APPLICATION_JSON_VALUE, body);
     }
 
     private AdminReply ask(AdminRequest request) {

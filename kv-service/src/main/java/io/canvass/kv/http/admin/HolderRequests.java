@@ -4,12 +4,12 @@ import java.io.IOException;
 import java.util.List;
 
 import io.canvass.kv.http.calls.Replies;
+import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.request.Access;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.Pages;
 import io.canvass.kv.http.request.QueryParameters;
-import io.canvass.kv.node.security.SharedBudget;
 import io.canvass.kv.node.service.LargestHolders;
 import io.canvass.kv.node.service.ReadBarrier;
 import jakarta.servlet.http.HttpServletRequest;
@@ -50,14 +50,10 @@ final class HolderRequests implements Endpoints {
         json.writeObjectPropertyStart(use.budget());
         json.writeNumberProperty("used", use.used());
         json.writeNumberProperty("limit", use.limit());
-        json.writeArrayPropertyStart("holders");
-        for (SharedBudget.Holder holder : use.holders()) {
-            json.writeStartObject();
+        KvJson.objects(json, "holders", use.holders(), (_, holder) -> {
             json.writeStringProperty("name", holder.name());
             json.writeNumberProperty("count", holder.count());
-            json.writeEndObject();
-        }
-        json.writeEndArray();
+        });
         json.writeEndObject();
     }
 }

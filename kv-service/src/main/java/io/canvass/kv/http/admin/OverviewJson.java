@@ -1,5 +1,6 @@
 package io.canvass.kv.http.admin;
 
+import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.node.cluster.reports.Overview;
 import io.canvass.kv.node.cluster.reports.Remedy;
 import io.canvass.kv.node.cluster.reports.Survey;
@@ -32,9 +33,7 @@ final class OverviewJson {
         json.writeNumberProperty("failureTolerance", tolerance.failures());
         overview.writesRejected().ifPresent(why -> json.writeStringProperty("writesRejected", ReportFields.sentence(why)));
         overview.backup().ifPresent(backup -> backup(json, backup));
-        json.writeArrayPropertyStart("members");
-        survey.members().forEach(member -> member(json, overview, tolerance, member));
-        json.writeEndArray();
+        KvJson.objects(json, "members", survey.members(), (_, member) -> member(json, overview, tolerance, member));
         json.writeArrayPropertyStart("alarms");
         survey.members().forEach(member -> member.answer().response().getAlarmsList().forEach(alarm -> alarm(json, member.id(), alarm)));
         json.writeEndArray();
@@ -42,7 +41,6 @@ final class OverviewJson {
 
     private static void member(JsonGenerator json, Overview overview, Tolerance tolerance, Survey.Member member) {
         Survey.Answer answer = member.answer();
-        json.writeStartObject();
         json.writeStringProperty("id", member.id());
         json.writeBooleanProperty("voter", member.voter());
         json.writeStringProperty("address", member.address());
@@ -60,7 +58,6 @@ final class OverviewJson {
             json.writeStringProperty("detail", ReportFields.sentence(answer.failure()));
             json.writeBooleanProperty("reachedByLeader", overview.isInContact(member));
         });
-        json.writeEndObject();
     }
 
     private static void report(JsonGenerator json, StatusReport report) {
@@ -78,9 +75,7 @@ final class OverviewJson {
         if (report.hasDisk()) {
             disk(json, report.getDisk());
         }
-        json.writeArrayPropertyStart("links");
-        report.getLinksList().forEach(link -> link(json, link));
-        json.writeEndArray();
+        KvJson.objects(json, "links", report.getLinksList(), OverviewJson::link);
         requests(json, report.getRequests());
     }
 
@@ -121,7 +116,6 @@ final class OverviewJson {
     }
 
     private static void link(JsonGenerator json, StatusReport.Link link) {
-        json.writeStartObject();
         json.writeStringProperty("to", link.getTo());
         json.writeStringProperty("state", link.getState());
         json.writeNumberProperty("sinceMs", link.getSinceMillis());
@@ -130,7 +124,6 @@ final class OverviewJson {
         }
         ReportFields.known(json, "detail", link.getDetail());
         ReportFields.known(json, "relay", link.getRelay());
-        json.writeEndObject();
     }
 
     private static void requests(JsonGenerator json, StatusReport.Requests requests) {
@@ -141,14 +134,10 @@ final class OverviewJson {
         json.writeObjectPropertyStart("latency");
         json.writeNumberProperty("count", requests.getTimed());
         json.writeNumberProperty("sumMs", requests.getSumMillis());
-        json.writeArrayPropertyStart("buckets");
-        for (StatusReport.Bucket bucket : requests.getBucketsList()) {
-            json.writeStartObject();
+        KvJson.objects(json, "buckets", requests.getBucketsList(), (_, bucket) -> {
             json.writeNumberProperty("leMs", bucket.getMaxMillis());
             json.writeNumberProperty("count", bucket.getCount());
-            json.writeEndObject();
-        }
-        json.writeEndArray();
+        });
         json.writeEndObject();
         json.writeEndObject();
     }

@@ -9,7 +9,6 @@ import java.util.List;
 
 import io.canvass.kv.http.calls.ReadParameters;
 import io.canvass.kv.http.calls.Replies;
-import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
@@ -136,9 +135,7 @@ final class SnapshotRequests implements Endpoints {
             throw invalid("its SHA-256 is " + Digests.format(verified.sha256()) + ", which does not match the header "
                     + Digests.HEADER + "; the snapshot is intact, but it is a different one");
         }
-        Replies.stamp(request, response, reads.view());
-        response.setHeader("Cache-Control", "no-store");
-        Replies.send(response, MediaType.APPLICATION_JSON_VALUE, KvJson.object(json -> report(json, verified)));
+        Replies.sendUncached(request, response, reads.view(), json -> report(json, verified));
     }
 
     private SnapshotCheck.Verified read(HttpServletRequest request) throws IOException {

@@ -16,7 +16,6 @@ import io.canvass.kv.node.service.ReadBarrier;
 import io.canvass.kv.store.model.Right;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
-import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
@@ -41,20 +40,15 @@ final class AuditRequests implements Endpoints {
         long after = query.number("after", 0).orElse(0);
         int limit = Pages.limit(query);
         AuditLog.Page page = audit.page(after, limit);
-        Replies.stamp(request, response, reads.view());
-        response.setHeader("Cache-Control", "no-store");
-        Replies.send(response, MediaType.APPLICATION_JSON_VALUE, KvJson.object(json -> {
+        Replies.sendUncached(request, response, reads.view(), json -> {
             json.writeStringProperty("node", reads.view().nodeId());
             json.writeNumberProperty("oldest", page.oldest());
             json.writeNumberProperty("newest", page.newest());
-            json.writeArrayPropertyStart("items");
-            page.entries().forEach(entry -> write(json, entry));
-            json.writeEndArray();
-        }));
+            KvJson.objects(json, "items", page.entries(), AuditRequests::write);
+        });
     }
 
     private static void write(JsonGenerator json, AuditLog.Entry entry) {
-        json.writeStartObject();
         json.writeNumberProperty("sequence", entry.sequence());
         json.writeStringProperty("time", Instant.ofEpochMilli(entry.timeMillis()).toString());
         json.writeStringProperty("event", entry.event().word());
@@ -67,9 +61,7 @@ final class AuditRequests implements Endpoints {
         }
         json.writeStringProperty("requestId", entry.requestId());
         if (entry.written().count() > 0) {
-            json.writeArrayPropertyStart("keys");
-            entry.written().names().forEach(json::writeString);
-            json.writeEndArray();
+            KvJson.strings(json, "keys", entry.written().names());
             json.writeNumberProperty("keyCount", entry.written().count());
         }
         if (entry.written().revision() > 0) {
@@ -78,6 +70,5 @@ final class AuditRequests implements Endpoints {
         if (!entry.detail().isEmpty()) {
             json.writeStringProperty("detail", entry.detail());
         }
-        json.writeEndObject();
     }
 }

@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
-import io.canvass.kv.http.json.JsonBody;
 import io.canvass.kv.http.json.JsonReader;
+import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.request.Base64Url;
-import io.canvass.kv.http.request.PercentDecoding;
 import io.canvass.kv.http.request.RequestBody;
 import io.canvass.kv.http.request.RequestHeaders;
 import io.canvass.kv.node.security.Issuer;
@@ -85,28 +85,12 @@ final class AuthJson {
         if (offered.isEmpty()) {
             return;
         }
-        json.writeArrayPropertyStart("signIn");
-        for (Issuer issuer : offered) {
-            json.writeStartObject();
+        KvJson.objects(json, "signIn", offered, (_, issuer) -> {
             json.writeStringProperty("name", issuer.name());
             json.writeStringProperty("url", issuer.iss());
             json.writeStringProperty("clientId", issuer.settings().audience());
             json.writeStringProperty("scope", issuer.settings().scope());
-            json.writeEndObject();
-        }
-        json.writeEndArray();
-    }
-
-    /**
-     * A request to rotate a token.
-     *
-     * @param overlap how long the previous secret stays valid
-     */
-    record Rotation(Optional<String> ttl, Optional<String> overlap) {}
-
-    static Rotation rotation(HttpServletRequest request) throws IOException {
-        JsonBody body = JsonBody.read(request, List.of("ttl", "overlap"));
-        return new Rotation(body.text("ttl"), body.text("overlap"));
+        });
     }
 
     /** Reads {@code {"rights":[{"right":"read","prefix":"app/"}]}}. */
@@ -171,17 +155,13 @@ final class AuthJson {
                 : json.utf8();
     }
 
-    private interface Reading {
-        void read(JsonReader json);
-    }
-
-    private static void read(HttpServletRequest request, Reading reading) throws IOException {
+    private static void read(HttpServletRequest request, Consumer<JsonReader> reading) throws IOException {
         RequestHeaders.requireContentType(request, MediaType.APPLICATION_JSON);
         try (InputStream body = RequestBody.bounded(request, MAX_BODY_BYTES);
                 JsonReader json = new JsonReader(
                         "The body", new ByteArrayInputStream(body.readAllBytes()), MAX_TEXT_CHARACTERS)) {
             json.begin();
-            reading.read(json);
+            reading.accept(json);
             json.end();
         }
     }
@@ -194,34 +174,23 @@ final class AuthJson {
 
     private static void declaredBy(JsonGenerator json, String mark) {
         if (!mark.isEmpty()) {
-            json.writeArrayPropertyStart("declaredBy");
-            Ownership.files(mark).forEach(json::writeString);
-            json.writeEndArray();
+            KvJson.strings(json, "declaredBy", Ownership.files(mark));
         }
     }
 
     static void rights(JsonGenerator json, List<Role.Grant> grants) {
-        json.writeArrayPropertyStart("rights");
-        for (Role.Grant grant : grants) {
-            json.writeStartObject();
+        KvJson.objects(json, "rights", grants, (_, grant) -> {
             json.writeStringProperty("right", grant.right().word());
             KeySpan span = grant.span();
             if (span.isOnly()) {
-                write(json, "key", span.start());
+                KvJson.textOrBytes(json, "key", span.start());
             } else if (!grant.isPrefix()) {
-                write(json, "start", span.start());
-                span.end().ifPresent(end -> write(json, "end", end));
+                KvJson.textOrBytes(json, "start", span.start());
+                span.end().ifPresent(end -> KvJson.textOrBytes(json, "end", end));
             } else if (grant.right().isOnNames()) {
-                write(json, "prefix", span.start());
+                KvJson.textOrBytes(json, "prefix", span.start());
             }
-            json.writeEndObject();
-        }
-        json.writeEndArray();
-    }
-
-    private static void write(JsonGenerator json, String member, Bytes bytes) {
-        PercentDecoding.utf8(bytes.array()).ifPresentOrElse(
-                text -> json.writeStringProperty(member, text), () -> json.writeStringProperty(member + "64", Base64Url.encode(bytes)));
+        });
     }
 
     /** Never writes a hash or salt. */
@@ -238,9 +207,7 @@ final class AuthJson {
             claims.required().forEach(json::writeStringProperty);
             json.writeEndObject();
         }
-        json.writeArrayPropertyStart("roles");
-        principal.roles().forEach(json::writeString);
-        json.writeEndArray();
+        KvJson.strings(json, "roles", principal.roles());
         declaredBy(json, principal.declaredBy());
         json.writeStringProperty("createdAt", Instant.ofEpochMilli(principal.createdMillis()).toString());
         expiry(json, principal.expiresMillis());

@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.json.JsonReader;
+import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.request.Access;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
@@ -76,9 +77,7 @@ final class DeclarationRequests implements Endpoints {
         response.setHeader("Cache-Control", "no-store");
         Replies.sendJson(response, json -> {
             json.writeBooleanProperty("dryRun", dryRun);
-            json.writeArrayPropertyStart("changes");
-            outcome.changes().forEach(change -> write(json, change));
-            json.writeEndArray();
+            KvJson.objects(json, "changes", outcome.changes(), DeclarationRequests::write);
             if (!outcome.declaredBy().isEmpty()) {
                 json.writeStringProperty("declaredBy", outcome.declaredBy());
             }
@@ -95,13 +94,9 @@ final class DeclarationRequests implements Endpoints {
     }
 
     private static void write(JsonGenerator json, AccessChange change) {
-        json.writeStartObject();
         json.writeStringProperty("action", change.action().word());
         json.writeStringProperty("kind", change.kind().word());
         json.writeStringProperty("name", change.name());
-        json.writeArrayPropertyStart("details");
-        change.details().forEach(json::writeString);
-        json.writeEndArray();
-        json.writeEndObject();
+        KvJson.strings(json, "details", change.details());
     }
 }

@@ -90,6 +90,14 @@ public final class Replies {
         response.getOutputStream().write(body);
     }
 
+    /** Stamps the response, and sends one JSON object that no cache may store. The whole object is built in memory. */
+    public static void sendUncached(
+            HttpServletRequest request, HttpServletResponse response, ClusterView view, Consumer<JsonGenerator> members) throws IOException {
+        stamp(request, response, view);
+        response.setHeader("Cache-Control", "no-store");
+        send(response, MediaType.APPLICATION_JSON_VALUE, KvJson.object(members));
+    }
+
     /** Sends one JSON object. Set the status and headers first. */
     public static void sendJson(HttpServletResponse response, Consumer<JsonGenerator> members) throws IOException {
         sendJson(response, MediaType.APPLICATION_JSON_VALUE, members);

@@ -14,6 +14,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 import com.google.protobuf.UnsafeByteOperations;
@@ -72,6 +73,23 @@ public final class KvJson {
         } catch (JacksonIOException e) {
             throw e.getCause();
         }
+    }
+
+    /** Writes an array with one object for each item. */
+    public static <T> void objects(JsonGenerator json, String name, List<T> items, BiConsumer<JsonGenerator, T> members) {
+        json.writeArrayPropertyStart(name);
+        for (T item : items) {
+            json.writeStartObject();
+            members.accept(json, item);
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+    }
+
+    public static void strings(JsonGenerator json, String name, Iterable<String> texts) {
+        json.writeArrayPropertyStart(name);
+        texts.forEach(json::writeString);
+        json.writeEndArray();
     }
 
     /** {@code {"key":…,"value":…,"revision":…,"createRevision":…,"version":…}}, with {@code lease} if it has one. */

@@ -30,7 +30,6 @@ import io.canvass.kv.store.model.Right;
 import io.canvass.raft.core.Bytes;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
-import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
@@ -68,9 +67,7 @@ final class Heartbeats implements Endpoints {
             for (int i = 0; i < items.size(); i++) {
                 results.add(result(items.get(i).lease(), answers.get(i), request));
             }
-            Replies.stamp(request, response, reads.view());
-            response.setHeader("Cache-Control", "no-store");
-            Replies.send(response, MediaType.APPLICATION_JSON_VALUE, KvJson.object(json -> {
+            Replies.sendUncached(request, response, reads.view(), json -> {
                 json.writeArrayPropertyStart(LEASES);
                 for (int i = 0; i < items.size(); i++) {
                     json.writeStartObject();
@@ -79,7 +76,7 @@ final class Heartbeats implements Endpoints {
                     json.writeEndObject();
                 }
                 json.writeEndArray();
-            }));
+            });
         });
     }
 
