@@ -24,16 +24,17 @@ import org.rocksdb.ReadOptions;
  *
  * <p>New changes come through the {@link ChangeQueue}, with the size of what they replaced if their key was cached. For
  * any other change, finding that version takes a seek. If a step has more than {@value #STEP_SEEKS} such changes, it
- * looks up one of each few, and the result is an estimate. While such changes create keys, it asks the index first,
+ * looks up only a sample, and the result is an estimate. While such changes create keys, it asks the index first,
  * which is many times smaller than the versions and has filters.
  *
- * <p>After a start, most of a large store's changes may be its loading. Once a long run of them has freed nothing, a
- * step without a deletion gets only a glance, and is measured only if that finds another kind of change. This can miss
- * updates that are rarer than one in some thousand changes, but never adds history that does not exist.
+ * <p>After a start, most of a large store's changes may come from its initial load. Once a long run of them has freed
+ * nothing, a step without a deletion is only sampled sparsely, and is measured only if a sampled change did not create
+ * a key. This can miss updates that are rarer than one in some thousand changes, but never adds history that does not
+ * exist.
  */
 public final class HistorySize {
     private static final int STEP_SEEKS = 512;
-    /** One change is looked up for at most this many. */
+    /** A sample looks up at least one change in this many. */
     private static final int MAX_STRIDE = 16;
     /** A step ends with the revision that reaches one of these two limits. */
     private static final int STEP_CHANGES = STEP_SEEKS * MAX_STRIDE;
@@ -41,7 +42,7 @@ public final class HistorySize {
     private static final long STEP_KEY_BYTES = 1L << 20;
     /** Spreads the measurement of a long history over several calls, so that it does not slow down a start. */
     private static final int MAX_STEPS = 16;
-    /** After this many changes that freed nothing, a glance looks up one change in {@link #GLANCE_STRIDE}. */
+    /** After this many changes that freed nothing, a step first samples only one change in {@link #GLANCE_STRIDE}. */
     private static final int LOADING_CHANGES = 8 * STEP_CHANGES;
 
     private static final int GLANCE_STRIDE = 128;
@@ -199,7 +200,7 @@ public final class HistorySize {
                 creating = stride > 1 && freed.bytes() == 0;
                 found.add(new Part(group.getLast().revision(), group.size() * freed.bytes(), freed.row()));
             }
-            // Only now, because a step that fails is repeated.
+            // Add the parts only at the end, because a step that fails is repeated.
             found.stream().filter(part -> part.bytes() > 0).sorted(Comparator.comparingLong(Part::revision)).forEach(this::add);
             boolean freedAny = found.stream().anyMatch(part -> part.bytes() > 0);
             changesSinceFreed = freedAny ? 0 : changesSinceFreed + changes.size();
@@ -246,7 +247,7 @@ public final class HistorySize {
         return loads;
     }
 
-    /** Such a change replaced at most the few bytes of a deletion. */
+    /** Whether the change created the key's current entry. It then replaced at most the few bytes of a deletion. */
     private static boolean createdLiveKey(Database database, ReadOptions options, Change change) {
         return change.changed().kind() == KeyLayout.PUT
                 && database.keyState(options, change.changed().key()).createRevision() == change.revision();

@@ -373,7 +373,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
             for (Entry entry : entries) {
                 bytes += entry.sizeBytes();
             }
-            // A later restore reads the stored revision, to refuse a step back. So a raise is flushed at once.
+            // A later restore reads the stored revision, so that it never goes back. So a raise is flushed at once.
             unflushedBytes += batch.hasRaised() ? limits.replayBytes() : bytes;
             space.applied(bytes);
             if (unflushedBytes >= limits.replayBytes() && database.tryBeginFlush()) {
@@ -397,7 +397,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
 
     /**
      * The history up to this revision will give no more space back. It lags behind {@link #reclaimedRevision} during a
-     * rewrite, and while a backup or snapshot keeps the files of a tight disk. No I/O.
+     * rewrite, and while a backup or snapshot keeps the files on a nearly full disk. No I/O.
      */
     public long freedRevision() {
         return freedRevision.getAsLong();
@@ -433,7 +433,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
         return active.use(database -> database.upkeep().rewriteAll());
     }
 
-    /** Names the ranges whose quiet watchers must be able to resume, however many keys around them are deleted. */
+    /** Sets the watched ranges. Their idle watchers must be able to resume, however many nearby keys are deleted. */
     public void keepDeletionsApartFrom(List<KeySpan> watched) {
         reclamation.watched(watched);
     }

@@ -23,7 +23,10 @@ import static java.nio.file.StandardOpenOption.WRITE;
  */
 public final class ScratchFile extends OutputStream {
     static final int BLOCK_BYTES = 64 << 10;
-    /** Otherwise the kernel would write the whole file at once, and the log's syncs on the same disk would wait behind it. */
+    /**
+     * The file is synced after this many bytes. Otherwise the kernel would write it all at once, and delay the log's
+     * syncs on the same disk.
+     */
     static final int SYNC_BYTES = 64 * BLOCK_BYTES;
 
     private final Path path;

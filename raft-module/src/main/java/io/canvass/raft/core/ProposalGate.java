@@ -10,7 +10,7 @@ package io.canvass.raft.core;
  * up, even if the leader belongs to it.
  */
 final class ProposalGate {
-    /** A batch of this size gains little by growing, and its transfer should overlap the sync of the batch before it. */
+    /** A batch of this size is not held. It gains little by growing, and its transfer should overlap the previous sync. */
     private static final int FULL_BYTES = 64 << 10;
 
     private static final int MIN_ROUND_TRIPS_PER_COMMIT = 3;
@@ -36,7 +36,7 @@ final class ProposalGate {
         return timedIndex > 0 && score > MAX_SCORE / 2 && !full ? overdueNanos() : 0;
     }
 
-    /** A later commit is not worth the wait, and the append may be lost. */
+    /** When the gate opens even without a commit. A longer wait would not pay, and the append may be lost. */
     private long overdueNanos() {
         return appendedNanos + state.config.heartbeatNanos();
     }

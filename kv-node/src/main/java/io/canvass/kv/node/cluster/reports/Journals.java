@@ -61,7 +61,7 @@ final class Journals {
     /** @param led true if the node led without a majority, and false if it did not lead and was paused */
     record Lapse(String node, long epoch, boolean led, long offsetMillis, long startedMillis, long endedMillis) {}
 
-    /** @param lapsesSinceMillis from when on the lapses are complete */
+    /** @param lapsesSinceMillis the time from which the list of lapses is complete */
     private record Journal(String node, List<Sighting> sightings, List<Lapse> lapses, long lapsesSinceMillis) {
         /** The leader with which the member was in contact at this time, if its records prove that. */
         Optional<Term> termAt(long millis) {
@@ -71,7 +71,7 @@ final class Journals {
                 return Optional.empty();
             }
             ElectionsReport.Election last = begun.getLast().election();
-            // A paused leader keeps its role, so its word needs its lapses.
+            // A paused leader keeps its role, so its own record counts only if its lapses are known for that time.
             return last.getLeader().equals(node) && lapsesSinceMillis > millis
                     ? Optional.empty()
                     : Optional.of(new Term(last.getLeader(), last.getEpoch()));

@@ -40,7 +40,7 @@ final class HistoryCompactor implements MeterBinder, AutoCloseable {
     private static final long IDLE_MILLIS = TimeUnit.HOURS.toMillis(1);
     /** A fast writer can fill a small disk within the default interval. */
     private static final Duration SIZE_INTERVAL = Duration.ofSeconds(1);
-    /** History above its size is compacted to the limit less 1/SIZE_STEPS, so that not every check compacts. */
+    /** History above its size limit is compacted to the limit less 1/SIZE_STEPS, so that not every check compacts. */
     private static final int SIZE_STEPS = 10;
     private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -156,7 +156,7 @@ final class HistoryCompactor implements MeterBinder, AutoCloseable {
         return (rewriteRevision > 0 && store.compactRevision() >= rewriteRevision) || !rewrite.isDone();
     }
 
-    /** 0 if none of the history has settled yet. */
+    /** The revision to compact to, to free this much disk space; 0 if all history is newer than {@code settled}. */
     private long revisionThatFrees(long diskBytes, long settled) {
         long revision = size.revisionThatKeeps(size.bytes() - (long) (diskBytes / size.diskShare()));
         return size.revisionThatKeeps(size.bytes() - 1) > settled ? 0 : Math.min(settled, revision);
@@ -187,19 +187,19 @@ final class HistoryCompactor implements MeterBinder, AutoCloseable {
         compact(revision);
         inFlight = inFlight.thenRun(() -> shortenedRevisions.addAndGet(revisions));
         if (shortage.relieved(now, revision) && !disks.refuseWrites().getAsBoolean()) {
-            // The member may wait for a snapshot, which has the size of this node's files.
+            // The member that lacks space may be waiting for a snapshot, which is as large as this node's files.
             rewriteRevision = revision;
         }
     }
 
-    /** The size of the state without the history that would yield to a shortage; empty until that is measured. */
+    /** The size of the state without the history that a full disk would compact; empty until the history is measured. */
     OptionalLong lastingBytes() {
         return size.isComplete()
                 ? OptionalLong.of(Math.max(0, store.sizeBytes() - (limit.yieldsToDisks() ? size.diskBytes() : 0)))
                 : OptionalLong.empty();
     }
 
-    /** Before compression. */
+    /** The history size above which history is compacted, before compression. */
     private double limitBytes() {
         return disks.members().get().values().stream()
                 .mapToDouble(disk -> shortage.limitBytes(disk) / size.diskShare())
@@ -239,8 +239,8 @@ final class HistoryCompactor implements MeterBinder, AutoCloseable {
     }
 
     /**
-     * Only commands advance the log time, so restarts would keep an idle store's history young for months. A compaction
-     * that deletes nothing stores the time. Its authorship makes the store sample its revision.
+     * Only commands advance the log time, so with restarts an idle store's history might not age for months. A
+     * compaction that deletes nothing stores the time. It has an authorship, which makes the store sample its revision.
      */
     private void storeTime(long logMillis) {
         boolean keepsForWeeks = policy.recentMillis() < policy.maxAgeMillis();
