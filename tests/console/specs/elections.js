@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
+import { setTimeout } from 'node:timers/promises';
 import { whileCutOff } from '../harness/cut-off.js';
 import { test, until } from '../harness/index.js';
-import { expectTexts } from '../harness/keys.js';
+import { expectTexts, pathOf } from '../harness/keys.js';
 
 /**
  * Opens the page with an imitated history, because real outages would take minutes.
@@ -58,25 +59,83 @@ test('a long outage stands out, and a short one does not', async ({ open }) => {
     assert.deepEqual(await tones(page), ['danger', 'warn', 'warn', 'info']);
 });
 
-test('an election that only restarted members saw says that its start is not known', async ({ open }) => {
-    const started = { cause: 'STARTED', formerLeader: undefined, leaderlessMs: undefined };
-    const page = await openHistory(open, [started, { ...started, leader: 'kv-1', epoch: 1, formerEpoch: 0 }]);
-    await expectTexts(page.locator('.election-title .muted'),
-        ['The cause is not known · The time without a leader is not known', 'A node started']);
-    assert.deepEqual(await tones(page), ['warn', 'info']);
-    assert.match(await page.locator('summary time').first().innerText(), / or earlier$/);
-    await page.getByText('The cluster may have lost its leader long before that').waitFor();
+test('a leader that was cut off is named, and its second cut gets a new entry', async ({ cluster, open, prefix }) => {
+    const former = await cluster.leader();
+    await cluster.pause(former);
+    const leader = await cluster.leader();
+    const { epoch } = await cluster.call('GET', '/v1/cluster', { node: leader });
+    const address = async () =>
+        (await cluster.call('GET', `/v1/cluster/members/kv-${former}`, { node: leader })).address;
+    const failedPreVotes = async () => {
+        /** @type {{items: {epoch: number, candidate: string, count: number}[]}} */
+        const { items } = await cluster.call('GET', '/v1/cluster/elections', { node: leader });
+        return items.filter((item) => item.candidate === `kv-${former}` && item.epoch === epoch)
+            .reduce((sum, { count }) => sum + count, 0);
+    };
+    const hearsLeader = async () => {
+        const key = `${prefix}heard`;
+        const { revision } = await cluster.call('PUT', pathOf(key), { body: 'yes', node: leader });
+        await until(async () => {
+            const response = await cluster.fetch('HEAD', `${pathOf(key)}?consistency=local`, { node: former });
+            assert.equal(response.headers.get('ETag'), `"${revision}"`);
+        });
+    };
+
+    const real = await address();
+    await whileCutOff(cluster, former, async () => {
+        await until(async () => assert.notEqual(await address(), real));
+        await cluster.resume(former);
+        await until(async () => assert.ok(await failedPreVotes() > 0));
+    });
+    // An interruption ends after 3 s of contact.
+    await hearsLeader();
+    await setTimeout(3000);
+    await hearsLeader();
+    const before = await failedPreVotes();
+    await whileCutOff(cluster, former, () => until(async () => assert.ok(await failedPreVotes() > before)));
+
+    const page = await open('#/elections', { node: leader });
+    await until(async () => assert.deepEqual((await page.locator('summary h2').allInnerTexts()).slice(0, 2),
+        [`Election prevented: kv-${leader} stayed leader`, `kv-${former}, the former leader, was cut off`]));
+    assert.deepEqual((await tones(page)).slice(0, 2), ['ok', 'warn']);
+    await page.locator('summary').nth(2).getByText(`kv-${leader} took over from kv-${former}`).waitFor();
 });
 
-test('the pre-votes of a leader that was cut off do not appear as a harmless entry', async ({ open }) => {
-    const prevented = { kind: 'prevented', candidate: 'kv-1', count: 9,
-        formerLeader: undefined, formerEpoch: undefined, leaderlessMs: undefined };
-    const page = await openHistory(open,
-        [{ ...prevented, cause: 'QUORUM_LOST' }, { ...prevented, cause: 'LEADER_RESIGNED' }]);
-    await expectTexts(page.locator('summary h2'),
-        ['kv-1, the former leader, was cut off', 'Election prevented: kv-2 stayed leader']);
-    await expectTexts(page.locator('.election-title .muted'),
-        ['majority', 'leader'].map((lost) => `kv-1 lost contact with the ${lost} · kv-1 failed 9 pre-votes`));
-    assert.deepEqual(await tones(page), ['warn', 'ok']);
-    await page.locator('details').first().getByText('This entry may cover several interruptions').waitFor();
+test('an outage says that its start is not known once its witnesses have restarted', async ({ cluster, open }) => {
+    const witness = await cluster.leader();
+    const followers = await cluster.followers();
+    await cluster.kill(...followers);
+    await until(async () => {
+        const { items: [{ kind, over }] } = await cluster.call('GET', '/v1/cluster/elections');
+        assert.deepEqual({ kind, over }, { kind: 'election', over: false });
+    });
+    await cluster.restart(...followers);
+    /** Opens the entry of the election that the current leader won. */
+    const openElection = async () => {
+        await cluster.leader();
+        const { epoch } = await cluster.call('GET', '/v1/cluster');
+        const page = await open('#/elections', { node: followers[0] });
+        const hasText = new RegExp(`became the leader of epoch ${epoch}\\b`);
+        return { page, entry: page.locator('details[data-kind=election]', { hasText }) };
+    };
+    const expectUnknownStart = async (/** @type {import('playwright-core').Locator} */ entry) => {
+        await expectTexts(entry.locator('.election-title .muted'),
+            ['The cause is not known · The time without a leader is not known']);
+        assert.match(await entry.locator('summary time').innerText(), / or earlier$/);
+        assert.equal(await entry.locator('.election-icon.warn').count(), 1);
+    };
+
+    const outage = await openElection();
+    await outage.entry.getByText(/The leader lost its majority · .*\d s without a leader/).waitFor();
+    await cluster.kill(witness);
+    await expectUnknownStart(outage.entry);
+    await outage.page.close();
+
+    await cluster.kill(...followers);
+    const killedAt = Date.now();
+    await cluster.restart(...cluster.nodes);
+    const { page, entry } = await openElection();
+    await expectUnknownStart(entry);
+    await page.getByText(/Elections and outages before .* are not known/).waitFor();
+    assert.ok(Date.parse((await cluster.call('GET', '/v1/cluster/elections')).recordsSince) >= killedAt);
 });

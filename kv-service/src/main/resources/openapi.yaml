@@ -1492,8 +1492,9 @@ paths:
       tags: [cluster]
       summary: List the elections of the cluster's leader, and those that were prevented
       description: >-
-        Each member keeps its last elections and its last 64 different answers to candidates, in memory only. Times are
-        converted to the clock of the node that answers.
+        Each member keeps its last elections and its last 64 different answers to candidates, in memory only. An
+        election is therefore missing or incomplete if the members that saw it have restarted or do not answer. Times
+        are converted to the clock of the node that answers.
       operationId: getClusterElections
       parameters:
         - {name: limit, in: query, description: Maximum number of items, schema: {type: integer, minimum: 1, maximum: 200, default: 50}}
@@ -2489,13 +2490,18 @@ components:
         items: {type: array, items: {$ref: '#/components/schemas/ClusterElection'}}
         more: {type: boolean}
         silent: {type: array, items: {type: object}, description: Members whose records are missing}
+        recordsSince:
+          type: string
+          format: date-time
+          description: The start of the oldest record. Earlier elections are not known
     ClusterElection:
       type: object
       description: >-
         An election is a time without a leader. leaderlessMs runs from the last contact with formerLeader until a leader
         was known, as the member seenBy saw it. If epoch equals formerEpoch, the leader returned after more than an
         election timeout without a majority. A prevented item is a series of failed pre-votes while the records show
-        that one leader served, with its candidate, the count of its rounds, and the voters' refusals. rounds has the
+        that one leader served, with its candidate, the count of its rounds, and the voters' refusals. A series
+        ends when its candidate has heard the leader for 3 s, or has not asked for 30 s. rounds has the
         first and last rounds, and omittedRounds counts the others. Equal rounds in a row are one entry with a count. A
         phase is PRE_VOTE or VOTE. An answer is granted, refused with a reason, silent, or late if the round was already
         decided. A round whose source is voters was rebuilt from their records
@@ -2512,7 +2518,17 @@ components:
         cause: {type: string, examples: [LEADER_GONE]}
         reason: {type: string}
         leaderlessMs: {type: integer, format: int64}
+        formerLeader:
+          type: string
+          description: >-
+            The previous leader. In a prevented item, it is the leader that the candidate lost, or the candidate itself
+            if the candidate led
         unconfirmed: {type: boolean, description: Other members may have had a leader in that time}
+        startUnknown:
+          type: boolean
+          description: >-
+            No member remembers the loss of the previous leader. The outage may have begun before startedAt, and
+            leaderlessMs is absent
         candidate: {type: string, description: The node whose pre-votes failed}
         rounds: {type: array, items: {type: object}, description: 'Each with candidate, phase, epoch, outcome, count and answers'}
     NodeId:

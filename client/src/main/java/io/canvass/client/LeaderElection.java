@@ -13,7 +13,8 @@ import java.util.Optional;
  * @param leader the winner, or the leader that stayed
  * @param cause such as {@code LEADER_GONE}; empty if only voters saw it
  * @param reason the cause as a sentence
- * @param leaderless how long the cluster had no leader
+ * @param leaderless how long the cluster had no leader; empty if {@code prevented}, or if no member remembers the
+ *     previous leader. In the second case, the outage may have begun before {@code startedAt}
  * @param rounds oldest first
  */
 public record LeaderElection(

@@ -65,8 +65,26 @@ class TrueReportsTest {
             world.pass(6000);
 
             List<Timeline.Item> items = world.truth.check(former);
-            assertThat(items.getFirst()).isInstanceOf(Timeline.Prevented.class);
+            assertThat(items.getFirst()).isInstanceOfSatisfying(Timeline.Prevented.class,
+                    series -> assertThat(series.formerLeader()).isEqualTo("n" + former));
             assertThat(items.getFirst().course().epoch()).isEqualTo(items.get(1).course().epoch());
+        }
+    }
+
+    @Test
+    void aFormerLeaderThatIsCutOffAgainGetsASecondItemAsAFollower() {
+        try (ReportedCluster world = new ReportedCluster(2, 3)) {
+            int former = world.run.leader().orElseThrow();
+            for (int cut = 0; cut < 2; cut++) {
+                world.strike(former, ISOLATED);
+                world.pass(15_000);
+                world.repair(former);
+                world.pass(10_000);
+            }
+
+            assertThat(world.truth.check(former)).filteredOn(Timeline.Prevented.class::isInstance)
+                    .map(item -> ((Timeline.Prevented) item).formerLeader())
+                    .containsExactly("n" + world.run.leader().orElseThrow(), "n" + former);
         }
     }
 

@@ -14,6 +14,7 @@ final class TimelineJson {
     static void write(JsonGenerator json, Timeline timeline, int limit) {
         json.writeStringProperty("node", timeline.survey().node());
         ReportFields.time(json, "time", timeline.survey().nowMillis());
+        timeline.recordsSinceMillis().ifPresent(millis -> ReportFields.time(json, "recordsSince", millis));
         json.writeArrayPropertyStart("items");
         timeline.items().stream().limit(limit).forEach(item -> item(json, item));
         json.writeEndArray();
@@ -43,11 +44,15 @@ final class TimelineJson {
                 if (election.unconfirmed()) {
                     json.writeBooleanProperty("unconfirmed", true);
                 }
+                if (election.isStartUnknown()) {
+                    json.writeBooleanProperty("startUnknown", true);
+                }
                 refusals(json, List.of());
             }
             case Timeline.Prevented prevented -> {
                 json.writeStringProperty("kind", "prevented");
                 json.writeStringProperty("candidate", prevented.candidate());
+                ReportFields.known(json, "formerLeader", prevented.formerLeader());
                 json.writeNumberProperty("count", prevented.count());
                 refusals(json, prevented.refusals());
             }

@@ -153,12 +153,12 @@ final class Gaps {
                 .setEpoch(epoch)
                 .build();
         add("epoch-" + epoch, new Sighting(early.node(), joined, early.offsetMillis(), early.startedMillis()),
-                !isFormerLeader(early) || joined.getFormerEpoch() + 1 < epoch);
+                !early.isOfFormerLeader() || joined.getFormerEpoch() + 1 < epoch);
     }
 
     /** A minority can be without a leader for long while the others have one, unless that leader is part of it. */
     private boolean isUnconfirmed(Sighting witness, List<Sighting> agreeing) {
-        boolean ofBothLeaders = agreeing.stream().anyMatch(Gaps::isFormerLeader)
+        boolean ofBothLeaders = agreeing.stream().anyMatch(Sighting::isOfFormerLeader)
                 && agreeing.stream().anyMatch(Gaps::isWinner);
         return witness.hadLeader() && endOf(witness) - witness.startedMillis() > LATE_MILLIS && !ofBothLeaders
                 && agreeing.stream().filter(Sighting::hadLeader).count() < journals.majority();
@@ -176,15 +176,11 @@ final class Gaps {
         return sighting.node().equals(sighting.election().getLeader());
     }
 
-    private static boolean isFormerLeader(Sighting sighting) {
-        return sighting.node().equals(sighting.election().getFormerLeader());
-    }
-
     /** The former leader knows best when it lost its majority. A minority may have heard it for longer. */
     private static Sighting witness(List<Sighting> sightings) {
         Sighting other = winnerOrLastToNotice(sightings);
         return sightings.stream()
-                .filter(sighting -> isFormerLeader(sighting)
+                .filter(sighting -> sighting.isOfFormerLeader()
                         && sighting.election().getFormerEpoch() >= other.election().getFormerEpoch()
                         && sighting.startedMillis() < other.startedMillis() - SLACK_MILLIS)
                 .findFirst()

@@ -12,6 +12,8 @@ import io.canvass.proto.kv.v1.ElectionsReport;
 final class Journals {
     /** Covers messages in flight and the error of the clocks' correction. */
     static final long SLACK_MILLIS = 500;
+    /** A shorter contact with a leader does not end an interruption, so that a flapping link is listed once. */
+    static final long STEADY_MILLIS = 3000;
 
     private final List<Journal> journals = new ArrayList<>();
     private final List<Sighting> sightings = new ArrayList<>();
@@ -36,6 +38,10 @@ final class Journals {
 
         boolean hadLeader() {
             return election.hasLeaderlessBeforeMillis();
+        }
+
+        boolean isOfFormerLeader() {
+            return node.equals(election.getFormerLeader());
         }
 
         OptionalLong endedMillis() {
@@ -75,6 +81,19 @@ final class Journals {
             return last.getLeader().equals(node) && lapsesSinceMillis > millis
                     ? Optional.empty()
                     : Optional.of(new Term(last.getLeader(), last.getEpoch()));
+        }
+
+        Optional<Sighting> interruptionAt(long millis) {
+            Optional<Sighting> latest = Optional.empty();
+            long contactSinceMillis = Long.MAX_VALUE;
+            for (Sighting sighting : sightings) {
+                boolean steady = sighting.hadLeader() && sighting.startedMillis() - STEADY_MILLIS >= contactSinceMillis;
+                if ((steady || sighting.isOfFormerLeader()) && sighting.startedMillis() <= millis) {
+                    latest = Optional.of(sighting);
+                }
+                contactSinceMillis = sighting.endedMillis().orElse(Long.MAX_VALUE);
+            }
+            return latest;
         }
     }
 
@@ -146,6 +165,17 @@ final class Journals {
                 .filter(journal -> !journal.node().equals(candidate))
                 .flatMap(journal -> journal.termAt(millis).stream())
                 .max(Comparator.comparingLong(Term::epoch));
+    }
+
+    /**
+     * The member's latest record, up to this time, of losing its leadership or a steady contact with a leader. A member
+     * that voters only tell about the leader adds a record for each attempt, and all belong to this interruption.
+     */
+    Optional<Sighting> interruptionAt(long millis, String node) {
+        return journals.stream()
+                .filter(journal -> journal.node().equals(node))
+                .findFirst()
+                .flatMap(journal -> journal.interruptionAt(millis));
     }
 
     /** Whether any member is in contact with a leader. */

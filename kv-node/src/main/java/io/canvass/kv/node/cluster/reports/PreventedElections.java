@@ -23,8 +23,13 @@ final class PreventedElections {
 
     private final List<Series> parts = new ArrayList<>();
 
-    /** A time in which one leader served without a break. A series ends with its period. */
-    record Period(Term term, long gapsBefore) {}
+    /**
+     * A time in which one leader served without a break, and the candidate had no steady contact with it. A series ends
+     * with its period.
+     *
+     * @param interruption the candidate's record of losing contact; empty if that record is not available
+     */
+    record Period(Term term, long gapsBefore, Optional<Sighting> interruption) {}
 
     private static final class Series {
         final String candidate;
@@ -114,11 +119,13 @@ final class PreventedElections {
                         || journals.nowMillis() - series.lastMillis < QUIET_MILLIS);
         Term term = series.period.term();
         Rounds.Listed rounds = series.rounds.list(journals.replies(), _ -> false);
+        Optional<Sighting> first = series.period.interruption().or(() -> Optional.ofNullable(series.sighting));
         return new Timeline.Prevented(
                 new Timeline.Course("prevented-" + series.candidate + "-" + series.firstRound, series.firstMillis,
                         lasts ? OptionalLong.empty() : OptionalLong.of(series.lastMillis), term.epoch(), term.leader(),
-                        Optional.ofNullable(series.sighting).flatMap(Sighting::cause), rounds.rounds(), rounds.omitted()),
+                        first.flatMap(Sighting::cause), rounds.rounds(), rounds.omitted()),
                 series.candidate,
+                first.map(sighting -> sighting.election().getFormerLeader()).orElse(""),
                 series.count(),
                 refusals(series.rounds.replies()));
     }

@@ -9,10 +9,13 @@ import java.util.SortedMap;
  * The cluster's recent elections. Times are wall-clock milliseconds since 1970 on the node that asked.
  *
  * @param items newest first
+ * @param recordsSinceMillis when the oldest record of an election begins; empty if no member has sent one
  */
-public record Timeline(Survey survey, List<Item> items) {
+public record Timeline(Survey survey, List<Item> items, OptionalLong recordsSinceMillis) {
     public static Timeline of(Survey survey) {
-        return new Timeline(survey, new TimelineMerge(new Journals(survey)).items());
+        Journals journals = new Journals(survey);
+        return new Timeline(survey, new TimelineMerge(journals).items(),
+                journals.sightings().stream().mapToLong(Journals.Sighting::startedMillis).min());
     }
 
     /** A time without a leader, or a series of pre-votes that failed while one leader served. */
@@ -23,19 +26,29 @@ public record Timeline(Survey survey, List<Item> items) {
     /**
      * A time without a leader. If the former leader has returned, the epoch is the same.
      *
-     * @param leaderlessMillis empty if the cluster had no leader before
+     * @param leaderlessMillis empty if no member remembers a leader before this election
      * @param seenBy the member whose cause and times are shown
      * @param unconfirmed whether too few records are available to rule out that others had a leader in that time
      */
     public record Election(
             Course course, String formerLeader, long formerEpoch, OptionalLong leaderlessMillis, String seenBy,
-            boolean unconfirmed) implements Item {}
+            boolean unconfirmed) implements Item {
+        /**
+         * Whether the cluster may have lost its leader before the course's start, which is then only the start of one
+         * member's record. Before the first epoch, the cluster had no leader to lose.
+         */
+        public boolean isStartUnknown() {
+            return leaderlessMillis.isEmpty() && formerEpoch > 0;
+        }
+    }
 
     /**
+     * @param formerLeader the leader that the candidate lost, which is the candidate itself if it led; empty if unknown
      * @param count the number of failed pre-vote rounds
      * @param refusals what the voters recorded
      */
-    public record Prevented(Course course, String candidate, long count, List<Refusal> refusals) implements Item {}
+    public record Prevented(Course course, String candidate, String formerLeader, long count, List<Refusal> refusals)
+            implements Item {}
 
     /**
      * @param endedMillis empty while it lasts

@@ -67,7 +67,7 @@ final class TimelineMerge {
                 gap.get().rounds().add(sighting, round);
             } else if (round.getPreVote() && !round.getOutcome().equals(Rounds.WON)) {
                 gaps.termDuring(sighting, round)
-                        .ifPresent(term -> prevented.add(periodOf(term, millis), sighting, round));
+                        .ifPresent(term -> prevented.add(periodOf(term, millis, sighting.node()), sighting, round));
             }
             if (i + 1 < rounds.size()) {
                 placeOmitted(sighting, round, rounds.get(i + 1).getSequence() - 1);
@@ -112,12 +112,12 @@ final class TimelineMerge {
         long millis = times.millis(run, sequence);
         Optional<Gap> gap = gaps.covering(preVote, epoch, millis);
         Optional<Term> term = gap.isPresent() ? Optional.empty() : journals.termAt(millis, run.candidate());
-        return new Place(gap, term.map(served -> periodOf(served, millis)), gaps.countBefore(millis),
+        return new Place(gap, term.map(served -> periodOf(served, millis, run.candidate())), gaps.countBefore(millis),
                 times.isRecorded(run, sequence));
     }
 
-    private Period periodOf(Term term, long millis) {
-        return new Period(term, gaps.countBefore(millis));
+    private Period periodOf(Term term, long millis, String candidate) {
+        return new Period(term, gaps.countBefore(millis), journals.interruptionAt(millis, candidate));
     }
 
     /** Bisects, because a node that is cut off for a week holds half a million rounds. */

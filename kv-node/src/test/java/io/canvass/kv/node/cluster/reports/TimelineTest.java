@@ -5,6 +5,7 @@ import java.util.List;
 import io.canvass.proto.kv.v1.ElectionsReport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.canvass.kv.node.cluster.reports.Reports.NOW;
@@ -138,6 +139,57 @@ class TimelineTest {
         assertThat(prevented.course().leader()).isEqualTo("kv-1");
     }
 
+    /** The voter folds its refusals of both interruptions into one record. */
+    @ParameterizedTest
+    @CsvSource({"3000,2", "2999,1"})
+    void aSteadyContactWithTheLeaderEndsASeries(long contactMillis, int series) {
+        long again = 5002 + contactMillis + 1000;
+        ElectionsReport.Builder candidate =
+                loyal().addElections(toldOfLeader(1, 5000)).addElections(toldOfLeader(2, again));
+        ElectionsReport.Builder voter = loyal().addAnswers(
+                answer("kv-3", 1, 5000).setRefusal("LEADER_ALIVE").setLastSequence(2).setCount(2).setLastMillis(again));
+
+        assertThat(items(member(2, voter), member(3, candidate))).hasSize(series).map(Timeline.Prevented.class::cast)
+                .allSatisfy(item -> {
+                    assertThat(item.count()).isEqualTo(2 / series);
+                    assertThat(item.refusals())
+                            .containsExactly(new Timeline.Refusal("kv-2", "LEADER_ALIVE", 2 / series));
+                });
+    }
+
+    private static ElectionsReport.Election.Builder toldOfLeader(long sequence, long atMillis) {
+        return lost(atMillis).setTookMillis(2).setLeader("kv-1")
+                .addRounds(round(sequence, atMillis, "LEADER_NAMED").putRefusedBy("kv-2", "LEADER_ALIVE"));
+    }
+
+    /** kv-1 hands over to kv-2, and fails its first pre-vote only in its next record. */
+    @ParameterizedTest
+    @CsvSource({"7000,kv-1,LEADER_UNREACHABLE", "60000,kv-2,LEADER_SILENT"})
+    void aCandidateIsTheFormerLeaderUntilItHasFollowedItsSuccessor(long atMillis, String formerLeader, String cause) {
+        ElectionsReport.Builder former = following("kv-2")
+                .addElections(lost(5000).setCause("LEADER_UNREACHABLE").setTookMillis(50).setLeader("kv-2").setEpoch(7))
+                .addElections(lost(atMillis).setFormerLeader("kv-2").setFormerEpoch(7).setTookMillis(2)
+                        .setLeader("kv-2").setEpoch(7).addRounds(round(1, atMillis, "LEADER_NAMED").setEpoch(7)));
+
+        Timeline.Item item = items(member(1, former), member(2, winner().setLapsesSinceMillis(0))).getFirst();
+
+        assertThat(((Timeline.Prevented) item).formerLeader()).isEqualTo(formerLeader);
+        assertThat(item.course().cause()).map(Timeline.Cause::code).contains(cause);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"6,true", "0,false"})
+    void anElectionThatOnlyRestartedMembersSawHasNoKnownStartUnlessItIsTheFirst(long formerEpoch, boolean unknown) {
+        ElectionsReport.Builder restarted = following("kv-2").addElections(ElectionsReport.Election.newBuilder()
+                .setBegunMillis(9000).setTookMillis(50).setCause("STARTED")
+                .setFormerEpoch(formerEpoch).setLeader("kv-2").setEpoch(formerEpoch + 1));
+
+        Timeline timeline = Timeline.of(survey(down(1), member(2, restarted)));
+
+        assertThat(((Timeline.Election) timeline.items().getFirst()).isStartUnknown()).isEqualTo(unknown);
+        assertThat(timeline.recordsSinceMillis()).hasValue(9000);
+    }
+
     @Test
     void refusalsRemainAfterTheCandidateIsGone() {
         ElectionsReport.Builder voter = loyal()
@@ -174,6 +226,7 @@ class TimelineTest {
 
         assertThat(items).hasSize(1);
         assertThat(((Timeline.Election) items.getFirst()).leaderlessMillis()).hasValue(61_000);
+        assertThat(((Timeline.Election) items.getFirst()).isStartUnknown()).isFalse();
         assertThat(items.getFirst().course().rounds()).hasSize(24);
         assertThat(items.getFirst().course().omittedRounds()).isEqualTo(16);
     }

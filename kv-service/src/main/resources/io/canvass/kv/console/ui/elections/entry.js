@@ -3,7 +3,6 @@ import { ago, count, duration, number, time } from '../core/format.js';
 import { html, nothing } from '../core/html.js';
 import { icon } from '../parts/icons.js';
 import { text } from '../parts/text.js';
-import { isStartUnknown } from './history.js';
 import { cause, headline, outcome } from './wording.js';
 
 /** @typedef {import('./history.js').Election} Election */
@@ -27,7 +26,7 @@ export function entry(election, now, opened) {
                 </span>
                 <span class="election-time">
                     <time datetime=${startedAt}
-                        >${time(startedAt)}${isStartUnknown(election) ? ' or earlier' : ''}</time>
+                        >${time(startedAt)}${election.startUnknown ? ' or earlier' : ''}</time>
                     <span class="muted">${endedAt ? ago(now - Date.parse(endedAt)) : 'in progress'}</span>
                 </span>
                 ${icon('chevron')}
@@ -57,7 +56,7 @@ function leadership(election) {
         const note = `leader of epoch ${number(epoch)} during these pre-votes`;
         return leader ? html`<div class="leadership">${term('info', leader, note)}</div>` : nothing;
     }
-    const length = isStartUnknown(election) ? 'for an unknown time'
+    const length = election.startUnknown ? 'for an unknown time'
         : leaderlessMs === undefined ? '' : duration(leaderlessMs);
     return html`
         <div class="leadership">
@@ -82,7 +81,7 @@ function beginning(election) {
     return step('', 'neutral', html`
         <h3>${text(cause(election))}</h3>
         ${reason ? html`<p>${text(reason)}</p>` : nothing}
-        ${isStartUnknown(election) ? html`
+        ${election.startUnknown ? html`
             <p>The record of ${text(seenBy)} begins at ${time(startedAt)}.
                 The cluster may have lost its leader long before that.
                 Members forget their records when they restart,
@@ -131,16 +130,16 @@ function ballot({ voter, answer, detail, late }, candidate) {
  * @param {Election} election
  * @param {string} tone
  */
-function result({ kind, leader, candidate = '', epoch, formerEpoch, startedAt, endedAt, refusals, count: attempts = 1 }, tone) {
+function result({ kind, leader, candidate = '', epoch, formerEpoch, startedAt, endedAt, refusals, cause: code }, tone) {
     const offset = endedAt ? `+${duration(Date.parse(endedAt) - Date.parse(startedAt))}` : 'now';
     if (kind === 'prevented') {
         return step(offset, tone, html`
             <h3>The epoch stayed at ${number(epoch)}</h3>
             ${refusals.map(({ voter, count: times, detail }) => html`<p>${text(`${voter} refused ${count(times, 'time')}: ${detail}`)}</p>`)}
             <p>Without Pre-Vote, ${text(candidate)} would have raised the epoch and forced an election.</p>
-            ${attempts > 1 ? html`
-                <p>This entry may cover several interruptions,
-                    because it joins pre-votes that are up to 30 s apart.</p>` : nothing}`);
+            ${code === undefined ? html`
+                <p>The records of ${text(candidate)} are not available,
+                    so this entry may cover several interruptions.</p>` : nothing}`);
     }
     const verb = epoch === formerEpoch ? 'returned as' : 'became';
     return step(offset, tone, leader

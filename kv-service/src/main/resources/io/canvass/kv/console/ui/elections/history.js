@@ -6,6 +6,7 @@ import { widestView } from '../core/servers.js';
  * @typedef {object} History
  * @property {string} node
  * @property {string} time
+ * @property {string} [recordsSince] the start of the oldest record
  * @property {boolean} more
  * @property {{node: string, detail: string}[]} silent members whose records are missing
  * @property {Election[]} items newest first
@@ -20,11 +21,12 @@ import { widestView } from '../core/servers.js';
  * @property {boolean} over
  * @property {number} epoch
  * @property {string} [leader] the winner, or the leader that stayed
- * @property {string} [formerLeader]
+ * @property {string} [formerLeader] if the election was prevented, the leader that the candidate lost
  * @property {number} [formerEpoch]
  * @property {number} [leaderlessMs]
  * @property {string} [seenBy] the member whose times are shown
  * @property {boolean} [unconfirmed] whether other members may have had a leader in that time
+ * @property {boolean} [startUnknown] whether the cluster may have lost its leader before `startedAt`
  * @property {string} [candidate] whose pre-votes failed, if the election was prevented
  * @property {number} [count] how many of them failed
  * @property {string} [cause]
@@ -48,17 +50,6 @@ import { widestView } from '../core/servers.js';
  */
 
 /** @typedef {{voter: string, answer: 'granted' | 'refused' | 'silent', reason?: string, detail?: string, late?: boolean}} Answer */
-
-/**
- * Whether no member recorded when the cluster lost its leader. `startedAt` is then only the start of
- * one member's record.
- * Before the first epoch, the cluster had no leader to lose.
- *
- * @param {Election} election
- */
-export function isStartUnknown({ kind, leaderlessMs, formerEpoch = 0 }) {
-    return kind === 'election' && leaderlessMs === undefined && formerEpoch > 0;
-}
 
 const widest = widestView((/** @type {History} */ { silent }) => silent.length);
 

@@ -1,4 +1,4 @@
-import { count, list } from '../core/format.js';
+import { count, list, time } from '../core/format.js';
 import { html, nothing, render, repeat } from '../core/html.js';
 import { poll } from '../core/poll.js';
 import { connection, identity, may } from '../core/session.js';
@@ -55,8 +55,8 @@ export function mount(root, { signal }) {
  * @param {History} history
  * @param {Set<string>} opened
  */
-function timeline({ items, more, silent, time }, opened) {
-    const now = Date.parse(time);
+function timeline({ items, more, silent, recordsSince, time: answeredAt }, opened) {
+    const now = Date.parse(answeredAt);
     return html`
         <section class="stack live" aria-label="Timeline">
             ${repeat(items, ({ id }) => id, (election) => entry(election, now, opened))}
@@ -66,8 +66,8 @@ function timeline({ items, more, silent, time }, opened) {
                 </div>`}
             <p class="hint">
                 ${more ? `These are the latest ${count(items.length, 'entry', 'entries')}.` : nothing}
-                A member remembers only its latest elections, and only until it restarts,
-                so outages may be missing here.
+                A member remembers only its latest elections, and only until it restarts.
+                ${recordsSince ? `Elections and outages before ${time(recordsSince)} are not known.` : nothing}
                 ${silent.length === 0 ? nothing : html`The records of ${text(list(silent.map(({ node }) => node)))} are not available.`}
             </p>
         </section>`;

@@ -1,6 +1,5 @@
 // The API's codes in plain words. A code of a later release is shown as it is.
 import { count, duration } from '../core/format.js';
-import { isStartUnknown } from './history.js';
 
 /** @typedef {import('./history.js').Election} Election */
 
@@ -49,14 +48,14 @@ const OUTCOMES = new Map([
 
 /** @param {Election} election */
 export function cause(election) {
-    const { kind, cause: code, candidate } = election;
-    if (code === 'STARTED' && isStartUnknown(election)) {
+    const { kind, cause: code, candidate, formerLeader } = election;
+    if (code === 'STARTED' && election.startUnknown) {
         return 'The cause is not known';
     }
     // Here the code says how the candidate lost a leader. It says nothing about the leader that
     // served during the pre-votes.
     if (kind === 'prevented' && code !== undefined && code !== 'STARTED') {
-        return `${candidate} lost contact with the ${code === 'QUORUM_LOST' ? 'majority' : 'leader'}`;
+        return `${candidate} lost contact with the ${candidate === formerLeader ? 'majority' : 'leader'}`;
     }
     return code === undefined ? 'The cause was not recorded' : (CAUSES.get(code) ?? code);
 }
@@ -74,14 +73,13 @@ export function headline(election) {
     const { kind, leader, candidate, leaderlessMs, seenBy, unconfirmed, count: attempts = 1 } = election;
     if (kind === 'prevented') {
         const cost = `${candidate} failed ${count(attempts, 'pre-vote')}`;
-        // Only a leader can lose its majority, so this candidate led before.
-        return election.cause === 'QUORUM_LOST'
+        return candidate === election.formerLeader
             ? { title: `${candidate}, the former leader, was cut off`, cost, tone: 'warn', icon: 'warn' }
             : { title: `Election prevented${leader ? `: ${leader} stayed leader` : ''}`,
                 cost, tone: 'ok', icon: 'shield' };
     }
     const witness = unconfirmed ? `, as ${seenBy} saw it` : '';
-    const cost = isStartUnknown(election) ? 'The time without a leader is not known'
+    const cost = election.startUnknown ? 'The time without a leader is not known'
         : leaderlessMs === undefined ? '' : `${duration(leaderlessMs)} without a leader${witness}`;
     const tone = severity(election);
     if (!leader) {
@@ -102,7 +100,7 @@ function severity(election) {
     if (leaderlessMs >= OUTAGE_MS && !unconfirmed) {
         return 'danger';
     }
-    return leaderlessMs >= SLOW_MS || !leader || isStartUnknown(election) ? 'warn' : 'info';
+    return leaderlessMs >= SLOW_MS || !leader || election.startUnknown ? 'warn' : 'info';
 }
 
 /** @param {Election} election */

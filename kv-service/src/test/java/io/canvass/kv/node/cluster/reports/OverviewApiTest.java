@@ -193,6 +193,7 @@ class OverviewApiTest extends ApiTest {
         JsonNode newest = http.get("/v1/cluster/elections?limit=1").json();
         assertThat(newest.path("items").findValuesAsString("id")).containsExactly("epoch-7");
         assertThat(newest.path("more").asBoolean()).isTrue();
+        assertThat(newest.path("recordsSince").asString()).isEqualTo("1970-01-01T00:00:04Z");
         assertThat(newest.path("silent").findValuesAsString("node")).containsExactly("kv-1", "kv-3");
         assertProblem(http.get("/v1/cluster/elections?limit=201"), 400, "invalid-request");
         try (CanvassClient client = client()) {
