@@ -51,6 +51,7 @@ final class ElectionJournal {
     private BiFunction<String, Long, Optional<HandoverReason>> handovers = (_, _) -> Optional.empty();
     private @Nullable Open open;
     private ReplicaKey vote;
+    private long voteEpoch;
     private String leader = "";
     private long epoch;
     /** When the leader last sent entries or a heartbeat; -1 if never. The published status may miss the latest one. */
@@ -126,6 +127,7 @@ final class ElectionJournal {
         this.self = self;
         this.listener = listener;
         this.vote = state.vote();
+        this.voteEpoch = state.epoch();
         this.epoch = state.epoch();
         begin(Election.Cause.STARTED, "", nowNanos, -1);
     }
@@ -322,8 +324,10 @@ final class ElectionJournal {
         Open current = open;
         if (effect instanceof Effect.Persist write) {
             ReplicaKey given = write.state().vote();
-            boolean news = !given.equals(vote) && given.isKnown() && !given.nodeId().equals(self);
+            boolean known = given.equals(vote) && write.state().epoch() == voteEpoch;
+            boolean news = !known && given.isKnown() && !given.nodeId().equals(self);
             vote = given;
+            voteEpoch = write.state().epoch();
             if (news && current != null) {
                 add(current, new Election.Step.Voted(current.ageMillis(nowNanos), given, write.state().epoch()));
             }

@@ -133,6 +133,15 @@ class ElectionJournalTest {
     }
 
     @Test
+    void theSameCandidateGetsOneRecordedVoteInEachEpoch() {
+        follow(40, KV_1, 7);
+        Message asked = new Message.VoteRequest(CLUSTER, KV_2, 8, LogPosition.ZERO, false, new RoundId(1, 9), false);
+        step(900, received(900, KV_1, asked), 200, role(RoleName.UNATTACHED, 8), votes(8, KV_1), votes(8, KV_1));
+        follow(950, KV_1, 8);
+        assertThat(ended.getLast().story()).containsOnlyOnce("voted for kv-1 in epoch 8");
+    }
+
+    @Test
     void resignationIsRecordedWithItsOwnReasonWhateverTheInput() {
         Map<ResignReason, Election.Cause> causes = Map.of(
                 ResignReason.SHUTDOWN, Election.Cause.RESIGNED,
