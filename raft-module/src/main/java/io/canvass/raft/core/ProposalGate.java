@@ -14,6 +14,8 @@ final class ProposalGate {
     private static final int FULL_BYTES = 64 << 10;
 
     private static final int MIN_ROUND_TRIPS_PER_COMMIT = 3;
+    /** Between regions, other traffic can delay a commit by several round trips, and a held proposal would suffer that twice. */
+    private static final long MAX_ROUND_TRIP_NANOS = 5_000_000;
     /** Each timed batch moves the score by one, so that no single measurement changes a settled verdict. */
     private static final int MAX_SCORE = 4;
 
@@ -56,7 +58,8 @@ final class ProposalGate {
         long tripNanos = -leader.reachedByMajority(
                 peer -> peer.match() >= timedIndex ? -peer.roundTripNanos() : -Outcome.NEVER,
                 state.log.durableIndex() >= timedIndex ? 0 : -Outcome.NEVER);
-        boolean pays = tripNanos <= (state.now() - appendedNanos) / MIN_ROUND_TRIPS_PER_COMMIT && state.now() < overdueNanos();
+        long shortNanos = Math.min(MAX_ROUND_TRIP_NANOS, (state.now() - appendedNanos) / MIN_ROUND_TRIPS_PER_COMMIT);
+        boolean pays = tripNanos <= shortNanos && state.now() < overdueNanos();
         score = Math.clamp(score + (pays ? 1 : -1), 0, MAX_SCORE);
         timedIndex = 0;
     }

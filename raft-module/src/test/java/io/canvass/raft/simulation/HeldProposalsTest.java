@@ -99,6 +99,25 @@ class HeldProposalsTest {
         assertThat(holds()).isEqualTo(held);
     }
 
+    /** The leader still remembers the round trip without the queue. */
+    @ParameterizedTest
+    @CsvSource({"10, 30", "20, 50"})
+    void aWriteBetweenRegionsWaitsOnlyOnceInAQueueOfOtherTraffic(long tripMillis, long queueMillis) {
+        place(tripMillis * MILLI, SYNC_NANOS);
+        followers.forEach(follower -> tripNanos[follower.number()] += queueMillis * MILLI);
+
+        assertThat(call(16, 12).getMax()).isLessThan((tripMillis + queueMillis) * MILLI + 2 * SYNC_NANOS + SLACK_NANOS);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4900, true", "5100, false"})
+    void slowCommitsHoldProposalsOnlyUpToARoundTripOfFiveMilliseconds(long tripMicros, boolean held) {
+        place(tripMicros * MICRO, 20 * MILLI);
+        call(1, 5);
+
+        assertThat(holds()).isEqualTo(held);
+    }
+
     @Test
     void oneSlowSyncBetweenRegionsHoldsNothing() {
         place(FAR_NANOS, SYNC_NANOS);
