@@ -3,6 +3,7 @@ package io.canvass.kv.etcd.gateway;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -54,17 +55,16 @@ final class MetricsPort implements SmartLifecycle {
     private final KvProperties settings;
     private final ServerProperties http;
     private final Probes probes;
-    private final ClientClock clock;
+    private final ClientClock clock = new ClientClock();
     /** Oldest first. Only the loop uses it. */
     private final SequencedSet<Channel> open = new LinkedHashSet<>();
 
     private volatile @Nullable EventLoopGroup loop;
 
-    MetricsPort(KvProperties settings, ServerProperties http, Probes probes, ClientClock clock) {
+    MetricsPort(KvProperties settings, ServerProperties http, Probes probes) {
         this.settings = settings;
         this.http = http;
         this.probes = probes;
-        this.clock = clock;
     }
 
     @Override
@@ -74,6 +74,7 @@ final class MetricsPort implements SmartLifecycle {
             return;
         }
         loop = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("kv-etcd-metrics", true), NioIoHandler.newFactory());
+        clock.follow(loop, List.of(), () -> !open.isEmpty());
         ChannelFuture bound = new ServerBootstrap()
                 .group(loop)
                 .channel(NioServerSocketChannel.class)
@@ -101,6 +102,7 @@ final class MetricsPort implements SmartLifecycle {
             close(open.removeFirst());
         }
         open.add(channel);
+        clock.connected();
         Future<?> limit = clock.after(settings.request().headTimeout(), channel.eventLoop(), () -> close(channel));
         ChannelFuture _ = channel.closeFuture().addListener(_ -> {
             open.remove(channel);
