@@ -15,13 +15,17 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.node.replication.LeaseLimit;
 import io.canvass.kv.node.replication.Replication;
 import io.canvass.kv.node.replication.Replication.ClusterView;
 import io.canvass.kv.node.replication.Replication.Staleness;
+import io.canvass.kv.node.service.LeaseBudget;
 import io.canvass.kv.node.watch.Hubs;
 import io.canvass.kv.node.watch.WatchHub;
 import io.canvass.kv.store.ChangeScan;
@@ -34,6 +38,8 @@ import io.canvass.kv.store.KvQueries.LockQueue;
 import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.store.KvQueries.RangePage;
 import io.canvass.kv.store.KvStore;
+import io.canvass.kv.store.LeaseDemand;
+import io.canvass.kv.store.LeaseOwners;
 import io.canvass.kv.store.PinnedView;
 import io.canvass.kv.store.QuietCheck;
 import io.canvass.kv.store.StoreFailures;
@@ -128,7 +134,7 @@ public final class LocalStore implements Replication, KvQueries, AutoCloseable {
     }
 
     /** Adds an observer, which survives {@link #reset}. */
-    synchronized LocalStore observedBy(StoreObserver observer) {
+    public synchronized LocalStore observedBy(StoreObserver observer) {
         observers.add(observer);
         store.observe(observer);
         return this;
@@ -230,6 +236,33 @@ public final class LocalStore implements Replication, KvQueries, AutoCloseable {
             entries.add(new Entry(index, HEALTHY.epoch(), EntryKind.COMMAND, clockMillis, encoded));
         }
         store.apply(entries);
+    }
+
+    /** What the budget for leases reads from this store. */
+    public LeaseBudget.Sources leaseSources(LeaseLimit limit) {
+        Function<Command, LeaseDemand> demand = command -> LeaseDemand.in(store()).apply(command);
+        return new LeaseBudget.Sources(
+                limit, () -> (int) demand.apply(Command.getDefaultInstance()).stored(), new FirstOwners(this), demand);
+    }
+
+    /** Knows the owners of only the first leases, so that tests with many stay fast. */
+    private record FirstOwners(LocalStore store) implements LeaseOwners {
+        private Stream<String> all() {
+            KvStore opened = store.store();
+            return opened.state().migrating()
+                    ? Stream.empty()
+                    : opened.queries().leases(0, 200).leases().stream().map(LeaseInfo::getOwner);
+        }
+
+        @Override
+        public int leasesOf(String owner) {
+            return (int) all().filter(owner::equals).count();
+        }
+
+        @Override
+        public List<String> names() {
+            return all().distinct().toList();
+        }
     }
 
     public synchronized KvStore store() {

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.node.config.TestSettings;
 import io.canvass.kv.node.security.AdminFile;
 import io.canvass.kv.node.security.AuditLog;
 import io.canvass.kv.node.security.Security;
@@ -41,16 +42,17 @@ public final class Rights {
 
     /** Grants full access to every caller, unless the state requires authentication. */
     public static Security open(Supplier<AuthState> auth, AuditLog audit) {
-        return Security.of(TestServer.settings().security(), auth, AdminFile.none(), Optional.empty(),
+        return Security.of(TestSettings.small().security(), auth, AdminFile.none(), Optional.empty(),
                 System::currentTimeMillis, audit);
     }
 
-    static Security guarding(LocalStore store, AuditLog audit) {
+    /** Requires authentication. The admin's token is {@link #ADMIN}. */
+    public static Security guarding(LocalStore store, AuditLog audit) {
         try {
             Path file = Files.createTempFile("canvass-admin-", ".token");
             Files.writeString(file, FILE + "\n");
             file.toFile().deleteOnExit();
-            return Security.of(TestServer.settings("security.authentication=true").security(),
+            return Security.of(TestSettings.small("security.authentication=true").security(),
                     () -> store.store().auth(), AdminFile.open(file), Optional.empty(), System::currentTimeMillis,
                     audit);
         } catch (IOException e) {

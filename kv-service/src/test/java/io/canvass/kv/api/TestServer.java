@@ -5,7 +5,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 import io.canvass.kv.node.PartsAsBeans;
@@ -25,18 +24,11 @@ import io.canvass.kv.node.replication.ResultMemory;
 import io.canvass.kv.node.security.AuditLog;
 import io.canvass.kv.node.security.Security;
 import io.canvass.kv.node.security.tls.HttpTlsConfiguration;
-import io.canvass.kv.node.service.LeaseBudget;
 import io.canvass.kv.node.service.Outages;
 import io.canvass.kv.node.support.tasks.GuardedScheduler;
 import io.canvass.kv.node.watch.WatchHub;
 import io.canvass.kv.server.tomcat.connection.BoundedEndpoint;
 import io.canvass.kv.server.tomcat.fast.FastPath;
-import io.canvass.kv.store.KvStore;
-import io.canvass.kv.store.LeaseDemand;
-import io.canvass.kv.store.LeaseOwners;
-import io.canvass.kv.store.model.Commands;
-import io.canvass.proto.kv.v1.Command;
-import io.canvass.proto.kv.v1.LeaseInfo;
 import io.canvass.raft.runtime.Host;
 import org.apache.tomcat.util.net.SocketWrapperBase;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -65,41 +57,13 @@ public final class TestServer {
 
     private final ConfigurableApplicationContext context;
 
-    /** Knows the owners of only the first leases, so that tests with many stay fast. */
-    private record FirstOwners(LocalStore store) implements LeaseOwners {
-        private Stream<String> all() {
-            KvStore opened = store.store();
-            return opened.state().migrating()
-                    ? Stream.empty()
-                    : opened.queries().leases(0, 200).leases().stream().map(LeaseInfo::getOwner);
-        }
-
-        @Override
-        public int leasesOf(String owner) {
-            return (int) all().filter(owner::equals).count();
-        }
-
-        @Override
-        public List<String> names() {
-            return all().distinct().toList();
-        }
-    }
-
     private TestServer(ConfigurableApplicationContext context) {
         this.context = context;
     }
 
-    /**
-     * Returns settings with limits that are small enough for tests to reach.
-     *
-     * @param overrides settings without the {@code kv.} prefix, such as {@code request.max-rate=1}
-     */
+    /** See {@link TestSettings#small}. */
     public static KvProperties settings(String... overrides) {
-        Stream<String> small = Stream.of(
-                "value.max-size=64KB", "stream.max-open=2", "raft.election-timeout=100ms", "raft.heartbeat-interval=10ms",
-                "watch.max-streams=70", "watch.buffer-size=64KB", "watch.buffer-revisions=256", "watch.max-buffered-size=1MB",
-                "watch.progress-interval=200ms");
-        return TestSettings.of(Stream.concat(small, Stream.of(overrides)).toArray(String[]::new));
+        return TestSettings.small(overrides);
     }
 
     /** Shared by all tests that do not need limits of their own; lives until the JVM ends. */
@@ -283,12 +247,8 @@ public final class TestServer {
                 @Qualifier("timers") GuardedScheduler timers, KvProperties settings, Capacity capacity, LocalStore store,
                 WatchHub hub, QueueWatch queues, LeaseDeadlines deadlines, Outages outages, ResultMemory results,
                 Security security, AuditLog audit, LeaseLimit limit) {
-            Function<Command, LeaseDemand> demand = command -> LeaseDemand.in(store.store()).apply(command);
-            LeaseBudget.Sources leases = new LeaseBudget.Sources(
-                    limit, () -> (int) demand.apply(Command.getDefaultInstance()).stored(), new FirstOwners(store),
-                    demand);
             return new ServiceLayer(timers, settings, capacity, new ServiceLayer.Sources(
-                    store, store, hub, queues, deadlines, leases, outages, results, security, audit));
+                    store, store, hub, queues, deadlines, store.leaseSources(limit), outages, results, security, audit));
         }
 
         @Bean

@@ -18,7 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class EarlyDenialsTest extends ServiceTest {
     private static final String UNKNOWN = "Authorization: Bearer " + "x".repeat(43);
 
-    private final Security security = SERVER.bean(Security.class);
+    private final Security security = SERVICE.security;
     private volatile boolean caughtUp;
 
     @BeforeEach
@@ -60,7 +60,7 @@ class EarlyDenialsTest extends ServiceTest {
 
     private Optional<Refusal.Kind> refusal(Call call) {
         try {
-            SERVER.bean(Admission.class).authorize(call, () -> List.of(RequiredPermission.of(Right.ADMIN)));
+            SERVICE.layer.admission.authorize(call, () -> List.of(RequiredPermission.of(Right.ADMIN)));
             return Optional.empty();
         } catch (RuntimeException e) {
             return Optional.of(Refusal.from(e).orElseThrow().kind());

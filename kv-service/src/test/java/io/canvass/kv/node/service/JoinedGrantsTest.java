@@ -28,8 +28,8 @@ class JoinedGrantsTest extends ServiceTest {
     private static Result delete(Call call, String end) {
         KeyRange range = KeyRange.newBuilder().setStart(bytes("a")).setEnd(bytes(end)).build();
         Command command = Command.newBuilder().setDeleteRange(DeleteRange.newBuilder().setRange(range)).build();
-        try (Admitted request = SERVER.bean(Admission.class).admit(call, Client.NONE)) {
-            return request.run(() -> SERVER.bean(Writes.class).write(command, Repeat.UNSAFE));
+        try (Admitted request = SERVICE.layer.admission.admit(call, Client.NONE)) {
+            return request.run(() -> SERVICE.layer.writes.write(command, Repeat.UNSAFE));
         }
     }
 

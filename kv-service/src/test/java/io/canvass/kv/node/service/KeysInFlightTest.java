@@ -4,7 +4,7 @@ import java.util.Optional;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.api.Rights;
-import io.canvass.kv.api.TestServer;
+import io.canvass.kv.node.config.TestSettings;
 import io.canvass.kv.node.security.AuditLog;
 import io.canvass.kv.store.model.AuthState;
 import org.junit.jupiter.api.Test;
@@ -17,7 +17,7 @@ class KeysInFlightTest {
     private static final int BOUND = 2;
 
     private final KeysInFlight keys = new KeysInFlight(
-            TestServer.settings("request.max-in-flight=" + BOUND),
+            TestSettings.small("request.max-in-flight=" + BOUND),
             Rights.open(() -> AuthState.EMPTY, new AuditLog(1, false, () -> 0)));
 
     private KeysInFlight.Hold hold(String key) {

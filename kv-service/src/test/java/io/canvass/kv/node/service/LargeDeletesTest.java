@@ -31,8 +31,9 @@ class LargeDeletesTest extends ServiceTest {
     private static final int VALUE_BYTES = 200_000;
     private static final KeyRange ALL = range("a/", "a0");
 
-    private final LargeDeletes deletes = SERVER.bean(LargeDeletes.class);
-    private final Budgets budgets = SERVER.bean(Budgets.class);
+    private final LargeDeletes deletes =
+            new LargeDeletes(SERVICE.layer.writes, SERVICE.layer.reads, SERVICE.layer.queries, SERVICE.settings);
+    private final Budgets budgets = SERVICE.layer.budgets;
 
     @BeforeEach
     void fill() {

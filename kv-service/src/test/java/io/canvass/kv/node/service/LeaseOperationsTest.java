@@ -29,7 +29,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 @Timeout(60)
 class LeaseOperationsTest extends ServiceTest {
-    private final LeaseOperations leases = SERVER.bean(LeaseOperations.class);
+    private final LeaseOperations leases = SERVICE.layer.leases;
 
     @Test
     void aPrincipalSeesOnlyItsOwnLeasesOnEveryPage() {
@@ -50,7 +50,7 @@ class LeaseOperationsTest extends ServiceTest {
     @Test
     void theRemainingTimeIsAwaitedWhileALeaderIsReplaced() {
         grant(77, 60_000);
-        FakeDeadlines deadlines = SERVER.bean(FakeDeadlines.class);
+        FakeDeadlines deadlines = SERVICE.deadlines;
         AtomicInteger rounds = new AtomicInteger();
         store.answerReadsBy(() -> {
             // The pauses between this many rounds are longer than an election timeout.

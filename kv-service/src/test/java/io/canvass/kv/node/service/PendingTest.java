@@ -33,7 +33,7 @@ class PendingTest extends ServiceTest {
     @ValueSource(ints = {3, 11, 40})
     void onlyTheTimeAfterTheResultCountsAgainstTheClient(int clusterSeconds) throws InterruptedException {
         try (Admitted known = request(rights.token("writer", Rights.grant(Right.WRITE, "a")));
-                Admitted request = SERVER.bean(Admission.class).admit(known.call(), client)) {
+                Admitted request = SERVICE.layer.admission.admit(known.call(), client)) {
             request.madeProgress();
             listened = Duration.ofSeconds(clusterSeconds);
             String _ = request.run(() -> Pending.join(CompletableFuture.completedFuture("result")));

@@ -36,8 +36,9 @@ class RangeReadsTest extends ServiceTest {
     private static final int KEYS = 50;
     private static final int VALUE_BYTES = 60_000;
 
-    private final RangeReads reads = SERVER.bean(RangeReads.class);
-    private final Budgets budgets = SERVER.bean(Budgets.class);
+    private final RangeReads reads =
+            new RangeReads(SERVICE.layer.queries, SERVICE.security, SERVICE.layer.budgets, SERVICE.settings);
+    private final Budgets budgets = SERVICE.layer.budgets;
     private final MemoryBudget responses = budgets.responses.budget();
     private Call reader;
 
@@ -66,7 +67,7 @@ class RangeReadsTest extends ServiceTest {
     }
 
     private Admitted admit(Client client) {
-        return SERVER.bean(Admission.class).admit(reader, client);
+        return SERVICE.layer.admission.admit(reader, client);
     }
 
     private Refusal refusal(Txn.Builder txn, RangeRead.Encoding encoding, Client client) {

@@ -2,9 +2,7 @@ package io.canvass.kv.node.service;
 
 import java.util.concurrent.TimeUnit;
 
-import io.canvass.kv.api.TestServer;
-import io.canvass.kv.http.problem.Problem;
-import io.canvass.kv.http.problem.Refusals;
+import io.canvass.kv.node.config.TestSettings;
 import io.github.bucket4j.TimeMeter;
 import org.junit.jupiter.api.Test;
 
@@ -33,7 +31,7 @@ class RateLimitsTest {
     }
 
     private RateLimits rates(int perSecond) {
-        return new RateLimits(TestServer.settings("request.max-rate=" + perSecond), clock);
+        return new RateLimits(TestSettings.small("request.max-rate=" + perSecond), clock);
     }
 
     private static int admitted(RateLimits rates, String address, int requests) {
@@ -43,9 +41,7 @@ class RateLimitsTest {
                 rates.admit(address);
                 admitted++;
             } catch (Refusal e) {
-                Problem problem = Refusals.expected(e);
-                assertThat(problem.status()).isEqualTo(429);
-                assertThat(problem.headers()).containsExactly(new Problem.Header("Retry-After", "1"));
+                assertThat(e.kind()).isEqualTo(Refusal.Kind.RATE_LIMITED);
             }
         }
         return admitted;

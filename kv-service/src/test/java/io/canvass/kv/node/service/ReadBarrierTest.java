@@ -13,7 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class ReadBarrierTest extends ServiceTest {
     @Test
     void aGroupTakesNoReadOnceTheLeaderIsAsked() {
-        ReadBarrier barrier = SERVER.bean(ReadBarrier.class);
+        ReadBarrier barrier = SERVICE.layer.reads;
         Queue<Runnable> tasks = new ArrayDeque<>();
         Executor loop = tasks::add;
         CompletableFuture<Void> first = barrier.beginInGroup(loop);

@@ -12,7 +12,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 import io.canvass.kv.api.Rights;
-import io.canvass.kv.api.TestServer;
+import io.canvass.kv.node.config.TestSettings;
 import io.canvass.kv.node.replication.Replication;
 import io.canvass.kv.node.replication.ReplicationException;
 import io.canvass.kv.node.replication.ReplicationException.Reason;
@@ -44,7 +44,7 @@ class RenewalsTest extends ServiceTest {
     private Renewals renewals = renewals("1m");
 
     private Renewals renewals(String timeout) {
-        return new Renewals(store, SERVER.bean(Security.class), timers, TestServer.settings("request.timeout=" + timeout));
+        return new Renewals(store, SERVICE.security, timers, TestSettings.small("request.timeout=" + timeout));
     }
 
     @AfterEach
@@ -217,7 +217,7 @@ class RenewalsTest extends ServiceTest {
     @Test
     void aBatchOfOldRenewalsGetsTheWholeTimeoutAndEachIsAnsweredWhenItsOwnTimeIsUp() {
         Replication distant = mock(Replication.class, delegatesTo(store));
-        renewals = new Renewals(distant, SERVER.bean(Security.class), timers, TestServer.settings("request.timeout=2s"));
+        renewals = new Renewals(distant, SERVICE.security, timers, TestSettings.small("request.timeout=2s"));
         List<CompletableFuture<Result>> held = fillLane(1);
         store.answerWritesBy(CompletableFuture::new);
         CompletableFuture<Renewed> backlog = renew(admin(), List.of(2L)).getFirst();
@@ -242,7 +242,7 @@ class RenewalsTest extends ServiceTest {
         Admitted owner = request(rights.token("owner", Rights.grant(Right.WRITE, "a")));
         Admitted other = request(rights.token("other", Rights.grant(Right.WRITE, "a")));
         Admitted reader = request(rights.token("reader", Rights.grant(Right.READ, "a")));
-        owner.run(() -> SERVER.bean(LeaseOperations.class).grant(1000, 7));
+        owner.run(() -> SERVICE.layer.leases.grant(1000, 7));
         fillLane(7);
 
         assertThat(ttls(renew(owner, List.of(7L)))).containsExactly(1000L);

@@ -10,10 +10,8 @@ import java.util.concurrent.CompletionException;
 import com.google.protobuf.ByteString;
 import io.canvass.kv.api.LocalStore;
 import io.canvass.kv.api.Rights;
-import io.canvass.kv.api.TestServer;
 import io.canvass.kv.node.replication.ReplicationException;
 import io.canvass.kv.node.security.Call;
-import io.canvass.kv.node.security.Security;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.LeaseGrant;
 import io.canvass.proto.kv.v1.Result;
@@ -24,9 +22,9 @@ import static org.awaitility.Awaitility.await;
 
 /** Calls the service layer directly, with authentication on and a store whose failures the test chooses. */
 public abstract class ServiceTest {
-    public static final TestServer SERVER = TestServer.guarded();
+    public static final LocalService SERVICE = new LocalService();
 
-    public final LocalStore store = SERVER.store();
+    public final LocalStore store = SERVICE.store;
     public final Rights rights = new Rights(store);
 
     private final List<Admitted> requests = new ArrayList<>();
@@ -39,15 +37,15 @@ public abstract class ServiceTest {
     @AfterEach
     void closeRequests() {
         requests.forEach(Admitted::close);
-        await().pollDelay(Duration.ZERO).until(() -> SERVER.hub().openCount() == 0);
+        await().pollDelay(Duration.ZERO).until(() -> SERVICE.hub.openCount() == 0);
     }
 
     /** @param header a complete Authorization header */
     public Admitted request(String header) {
         Optional<String> token = Optional.of(header.substring("Authorization: ".length()));
-        Call call = new Call(SERVER.bean(Security.class).identify(token, List.of(), ""),
+        Call call = new Call(SERVICE.security.identify(token, List.of(), ""),
                     "POST", "/test", "127.0.0.1", "test");
-        requests.add(SERVER.bean(Admission.class).admit(call, Client.NONE));
+        requests.add(SERVICE.layer.admission.admit(call, Client.NONE));
         return requests.getLast();
     }
 

@@ -13,7 +13,6 @@ import java.util.stream.IntStream;
 import io.canvass.kv.node.service.Admitted;
 import io.canvass.kv.node.service.ServiceTest;
 import io.canvass.kv.node.service.locks.KeyLocks.Leader;
-import io.canvass.kv.node.support.tasks.GuardedScheduler;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.Test;
@@ -34,7 +33,7 @@ class KeyQueueTest extends ServiceTest {
                     keysRead.addAndGet(result instanceof KvQueries.RangePage page ? page.count() : 1);
                     return result;
                 });
-        KeyQueue queue = new KeyQueue(Bytes.ofUtf8("q/"), counting, SERVER.hub(), SERVER.bean(GuardedScheduler.class));
+        KeyQueue queue = new KeyQueue(Bytes.ofUtf8("q/"), counting, SERVICE.hub, SERVICE.timers);
         admin().onClose(queue::close);
         queue.wake();
         await().pollDelay(Duration.ZERO).until(queue::isLoaded);
@@ -95,9 +94,9 @@ class KeyQueueTest extends ServiceTest {
     void anObserverThatIsFarBehindGetsTheLatestValueEvenAfterACompaction() {
         put("q/a", "first");
         Admitted request = admin();
-        LeaderFeed feed = request.run(() -> SERVER.bean(KeyLocks.class).observe(bytes("q")));
+        LeaderFeed feed = request.run(() -> SERVICE.layer.keyLocks.observe(bytes("q")));
         assertThat(readUntil(request, feed, "first")).containsExactly("first");
-        KeyQueue queue = request.run(() -> SERVER.bean(KeyQueues.class).observe(Bytes.ofUtf8("q/"), _ -> {}));
+        KeyQueue queue = request.run(() -> SERVICE.layer.keyQueues.observe(Bytes.ofUtf8("q/"), _ -> {}));
 
         IntStream.range(0, 2 * LeaderFeed.MAX_BACKLOG).forEach(n -> put("q/a", "" + n));
         long second = put("q/b", "second");

@@ -9,15 +9,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 
 import io.canvass.kv.api.Rights;
-import io.canvass.kv.api.TestServer;
-import io.canvass.kv.node.config.Capacity;
 import io.canvass.kv.node.replication.ReplicationException.Reason;
 import io.canvass.kv.node.security.DeniedException;
 import io.canvass.kv.node.service.Admitted;
+import io.canvass.kv.node.service.LocalService;
 import io.canvass.kv.node.service.Refusal;
 import io.canvass.kv.node.service.RefusedCommand;
 import io.canvass.kv.node.service.ServiceTest;
-import io.canvass.kv.node.service.Writes;
 import io.canvass.kv.node.service.locks.KeyWait.Ending;
 import io.canvass.kv.store.model.Right;
 import io.canvass.proto.kv.v1.Result;
@@ -36,7 +34,7 @@ import static org.awaitility.Awaitility.await;
 /** Runs the steps of waiters by hand, so that each race happens every time. */
 @Timeout(60)
 class KeyWaitTest extends ServiceTest {
-    private final KeyLocks locks = SERVER.bean(KeyLocks.class);
+    private final KeyLocks locks = SERVICE.layer.keyLocks;
     private final List<Caller> callers = new ArrayList<>();
 
     private record Caller(Admitted request, KeyWait waiter) {
@@ -70,7 +68,7 @@ class KeyWaitTest extends ServiceTest {
 
     @AfterEach
     void endCalls() {
-        SERVER.outages().recover();
+        SERVICE.outages.recover();
         store.answerWritesBy(this::applyLast);
         callers.forEach(caller -> caller.end(Ending.CANCELLED));
     }
@@ -94,7 +92,7 @@ class KeyWaitTest extends ServiceTest {
     void aFreeLockTakesOneEntryAndNoWatch() {
         assertThat(lock(1).step()).isEmpty();
         assertThat(store.commands()).hasSize(1);
-        assertThat(SERVER.hub().hasSubscribers()).isFalse();
+        assertThat(SERVICE.hub.hasSubscribers()).isFalse();
     }
 
     @ParameterizedTest
@@ -111,7 +109,7 @@ class KeyWaitTest extends ServiceTest {
         Caller endedByThePort = lock(2).waiting();
         Caller endedByTheWait = lock(3).waiting();
         lock(0).waiting();
-        SERVER.outages().stall();
+        SERVICE.outages.stall();
 
         endedByThePort.end(Ending.INTERRUPTED);
         assertThatThrownBy(endedByTheWait::finish).hasMessageContaining("Use another node");
@@ -128,7 +126,7 @@ class KeyWaitTest extends ServiceTest {
         callers.add(again);
         assertThat(again.finish()).contains("l/1");
         KeyWait.Held held = again.waiter().held().orElseThrow();
-        assertThat(SERVER.bean(Writes.class).highestRevision()).isGreaterThanOrEqualTo(store.revision());
+        assertThat(SERVICE.layer.writes.highestRevision()).isGreaterThanOrEqualTo(store.revision());
         assertThat(store.revision()).isGreaterThan(held.queuedRevision());
     }
 
@@ -291,7 +289,7 @@ class KeyWaitTest extends ServiceTest {
         Caller caller = lock(1);
         CompletableFuture<Boolean> now = CompletableFuture.completedFuture(true);
         caller.request().park(now, () -> {});
-        int turns = Math.ceilDiv(SERVER.bean(Capacity.class).activeRequests(), 4);
+        int turns = Math.ceilDiv(SERVICE.capacity.activeRequests(), 4);
         LongStream.range(1, turns).forEach(_ -> admin().park(now, () -> {}));
         CompletableFuture<Boolean> watcher = new CompletableFuture<>();
         admin().park(now, () -> watcher.complete(true));
@@ -316,7 +314,7 @@ class KeyWaitTest extends ServiceTest {
         assertThatThrownBy(candidate::step).isInstanceOf(RefusedCommand.class);
 
         assertThat(store.contents()).isEmpty();
-        assertThat(SERVER.bean(Writes.class).highestRevision()).isGreaterThanOrEqualTo(store.revision());
+        assertThat(SERVICE.layer.writes.highestRevision()).isGreaterThanOrEqualTo(store.revision());
     }
 
     @Test
@@ -345,7 +343,7 @@ class KeyWaitTest extends ServiceTest {
     @Test
     void waitersCountAgainstTheLimitAndARefusedOneWritesNothing() {
         hold(1);
-        LongStream.range(2, 2 + TestServer.MAX_WAITING).forEach(lease -> lock(lease).waiting());
+        LongStream.range(2, 2 + LocalService.MAX_WAITING).forEach(lease -> lock(lease).waiting());
         assertThatThrownBy(lock(9)::step)
                 .isInstanceOfSatisfying(Refusal.class, refusal -> assertThat(refusal.limit()).isEqualTo("kv.lock.max-waiting"));
         assertThat(store.contents()).doesNotContainKey("l/9");

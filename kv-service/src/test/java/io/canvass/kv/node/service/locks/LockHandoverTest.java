@@ -40,7 +40,7 @@ class LockHandoverTest extends ServiceTest {
     @Test
     void aWaiterNeedsOneWriteAfterTheRelease() {
         long token = store.apply(claim(1).acquire(Duration.ZERO, 0, 0)).getLockTaken().getTicket().getToken();
-        Pending<QueueOutcome> waiter = admin().run(() -> SERVER.bean(Queues.class).acquire(claim(2)));
+        Pending<QueueOutcome> waiter = admin().run(() -> SERVICE.layer.queues.acquire(claim(2)));
         await().until(() -> store.commands().size() == 1);
 
         store.apply(Command.newBuilder().setLockRelease(QueueRequest.release(LockSpace.LOCK, NAME, token)).build());
@@ -52,7 +52,7 @@ class LockHandoverTest extends ServiceTest {
 
     @Test
     void aWaiterOfTheEtcdApiNeedsOneReadAfterTheRelease() {
-        KeyLocks locks = SERVER.bean(KeyLocks.class);
+        KeyLocks locks = SERVICE.layer.keyLocks;
         store.seed(Bytes.ofUtf8("l/1"), new byte[0]);
         Admitted request = admin();
         KeyWait waiter = locks.lock(bytes("l"), 2);
