@@ -17,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
-import picocli.CommandLine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -156,7 +155,7 @@ class OfflineCommandsTest {
         List<String> settings = Stream.of(KvProperties.S3.class.getRecordComponents())
                 .map(setting -> "--s3-" + DataObjectPropertyName.toDashedForm(setting.getName()))
                 .toList();
-        assertThat(new CommandLine(new RestoreCommand()).getCommandSpec().optionsMap().keySet())
+        assertThat(Kvctl.commands().getSubcommands().get("restore").getCommandSpec().optionsMap().keySet())
                 .filteredOn(option -> option.startsWith("--s3-"))
                 .isNotEmpty()
                 .isSubsetOf(settings);

@@ -31,9 +31,9 @@ class ProbeOfHttpsTest {
     void aPrivateCaAndADifferentHostNameAreAccepted(String scheme, CapturedOutput output) throws IOException {
         TestServer server = start("want");
         try {
-            assertThat(Probe.ask(scheme + "://127.0.0.1:" + server.port() + "/livez", PATIENCE_MILLIS)).isTrue();
+            assertThat(ProbeInternals.ask(scheme + "://127.0.0.1:" + server.port() + "/livez", PATIENCE_MILLIS)).isTrue();
             assertThat(output).contains("https://127.0.0.1:" + server.port() + "/livez answers 200 {\"status\":\"UP\"}");
-            assertThat(Probe.ask(scheme + "://127.0.0.1:" + server.port() + "/not/there", PATIENCE_MILLIS)).isFalse();
+            assertThat(ProbeInternals.ask(scheme + "://127.0.0.1:" + server.port() + "/not/there", PATIENCE_MILLIS)).isFalse();
         } finally {
             server.stop();
         }
@@ -43,7 +43,7 @@ class ProbeOfHttpsTest {
     void aNodeThatRequiresClientCertificatesCountsAsHealthy(CapturedOutput output) throws IOException {
         TestServer server = start("need");
         try {
-            assertThat(Probe.ask("http://127.0.0.1:" + server.port() + "/livez", PATIENCE_MILLIS)).isTrue();
+            assertThat(ProbeInternals.ask("http://127.0.0.1:" + server.port() + "/livez", PATIENCE_MILLIS)).isTrue();
             assertThat(output).contains("is running, but its readiness is unknown");
         } finally {
             server.stop();

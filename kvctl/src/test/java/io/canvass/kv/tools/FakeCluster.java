@@ -13,43 +13,43 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 
 /** A fake node that returns canned responses and records requests. */
-final class FakeCluster implements AutoCloseable {
+public final class FakeCluster implements AutoCloseable {
     private final HttpServer server;
     private final List<String> asked = new ArrayList<>();
     private final Queue<String> laterBodies = new ArrayDeque<>();
     private int status = 200;
     private String body = "{}";
 
-    FakeCluster() throws IOException {
+    public FakeCluster() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", this::answer);
         server.start();
     }
 
-    String url() {
+    public String url() {
         return "http://127.0.0.1:" + server.getAddress().getPort();
     }
 
-    synchronized FakeCluster answers(int nextStatus, String nextBody) {
+    public synchronized FakeCluster answers(int nextStatus, String nextBody) {
         status = nextStatus;
         body = nextBody;
         return this;
     }
 
     /** Answers with each body in turn, and then repeats the last one. */
-    synchronized FakeCluster answersInTurn(String... bodies) {
+    public synchronized FakeCluster answersInTurn(String... bodies) {
         laterBodies.addAll(List.of(bodies));
         return this;
     }
 
     /** Closes the connection after it receives a request. */
-    synchronized FakeCluster hangsUp() {
+    public synchronized FakeCluster hangsUp() {
         status = 0;
         return this;
     }
 
     /** Each request's method, path, query and body. */
-    synchronized List<String> asked() {
+    public synchronized List<String> asked() {
         return List.copyOf(asked);
     }
 

@@ -17,6 +17,10 @@ public final class Hubs {
         return hub.meters().goodbyes.sum();
     }
 
+    public static long endedForLagging(WatchHub hub) {
+        return hub.meters().lagging.sum();
+    }
+
     /** A watcher of all keys with their previous values, which is in no group. */
     public static Watcher watcher(WatchHub hub) {
         return new Watcher(0, new Watcher.Options(KeySpan.ALL, 1, Watcher.Kind.ALL, Previous.WITH), new GroupQueue(hub, WatchGroup.Mode.MULTIPLEXED, () -> {}));

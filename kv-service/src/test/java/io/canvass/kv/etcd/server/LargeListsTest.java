@@ -18,8 +18,8 @@ import io.canvass.kv.node.security.Call;
 import io.canvass.kv.node.security.Caller;
 import io.canvass.kv.node.service.Admission;
 import io.canvass.kv.node.service.Admitted;
+import io.canvass.kv.node.service.BudgetInternals;
 import io.canvass.kv.node.service.Client;
-import io.canvass.kv.node.service.ListMemory;
 import io.canvass.kv.node.support.tasks.ClientClock;
 import io.canvass.proto.etcd.DeleteRangeRequest;
 import io.canvass.proto.etcd.KVGrpc;
@@ -144,7 +144,7 @@ class LargeListsTest {
             // A list's client may pause for this long.
             node.bean(SkippingClock.class).skippedNanos.addAndGet(TimeUnit.SECONDS.toNanos(10));
             // The sorted keys of a large range can need the whole budget.
-            ListMemory.holdAll(other);
+            BudgetInternals.holdAllForLists(other);
             awaitCalls(0);
         }
     }

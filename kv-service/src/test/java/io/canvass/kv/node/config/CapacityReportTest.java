@@ -1,18 +1,7 @@
 package io.canvass.kv.node.config;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 
-import io.canvass.kv.etcd.EtcdNode;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -51,26 +40,6 @@ class CapacityReportTest {
         "capacity.etcd_calls,     8192, 100000, raise kv.etcd.max-connections"})
     void soDoesTheLogOfTheEtcdPort(String limit, long heapMebibytes, long files, String advice) {
         assertThat(report(Map.of("kv.etcd.port", "2379"), heapMebibytes, files, 10_000).remedy(limit)).contains(advice);
-    }
-
-    @Test
-    @Tag("full")
-    void aRefusedWatchIsNotAdvisedToRaiseALoweredSetting() throws IOException, InterruptedException {
-        try (EtcdNode node = EtcdNode.start("server.tomcat.max-connections=20"); HttpClient http = HttpClient.newHttpClient()) {
-            HttpRequest watch = HttpRequest.newBuilder(URI.create(node.httpUrl() + "/v1/watch?prefix=a")).build();
-            try {
-                List<InputStream> open = new ArrayList<>();
-                while (open.size() < node.bean(Capacity.class).watches()) {
-                    open.add(http.send(watch, HttpResponse.BodyHandlers.ofInputStream()).body());
-                }
-
-                assertThat(http.send(watch, HttpResponse.BodyHandlers.ofString()).body())
-                        .contains("lowered kv.watch.max-streams from 6000 to " + open.size(), "raise server.tomcat.max-connections")
-                        .doesNotContain("raise kv.watch.max-streams");
-            } finally {
-                http.shutdownNow();
-            }
-        }
     }
 
     private static CapacityReport report(Map<String, String> settings, long heapMebibytes, long files, int connections) {

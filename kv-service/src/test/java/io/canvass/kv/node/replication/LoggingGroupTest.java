@@ -17,18 +17,22 @@ class LoggingGroupTest {
     private static final String GROUP = "io.canvass.kv.cluster";
 
     @Test
-    void theDocumentedLoggerNameTurnsOnDebugLogsForForwarding() {
+    void theDocumentedLoggerNameTurnsOnDebugLogsForForwarding() throws ClassNotFoundException {
         try (ConfigurableApplicationContext context = new SpringApplicationBuilder(Empty.class)
                 .web(WebApplicationType.NONE)
                 .run("--logging.level." + GROUP + "=debug", "--spring.main.banner-mode=off")) {
             LoggerGroup group = Objects.requireNonNull(context.getBean(LoggerGroups.class).get(GROUP));
             try {
-                assertThat(LoggerFactory.getLogger(WriteAttempt.class).isDebugEnabled()).isTrue();
-                assertThat(LoggerFactory.getLogger(ForwardSession.class).isDebugEnabled()).isTrue();
+                assertThat(LoggerFactory.getLogger(replication("WriteAttempt")).isDebugEnabled()).isTrue();
+                assertThat(LoggerFactory.getLogger(replication("ForwardSession")).isDebugEnabled()).isTrue();
             } finally {
                 group.getMembers().forEach(name -> context.getBean(LoggingSystem.class).setLogLevel(name, null));
             }
         }
+    }
+
+    private static Class<?> replication(String name) throws ClassNotFoundException {
+        return Class.forName(Replication.class.getPackageName() + "." + name);
     }
 
     static class Empty {}

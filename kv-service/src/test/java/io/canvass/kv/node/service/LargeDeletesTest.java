@@ -88,7 +88,7 @@ class LargeDeletesTest extends ServiceTest {
         MemoryBudget lists = budgets.responses.budget();
         Admitted list = admin();
         Admitted large = admin();
-        ListMemory.holdAll(list);
+        BudgetInternals.holdAllForLists(list);
         CompletableFuture<LargeDeletes.Outcome> waiting =
                 CompletableFuture.supplyAsync(
                         () -> large.run(() -> deletes.take(ALL, VALUES)), Thread::startVirtualThread);

@@ -32,6 +32,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
+import static io.canvass.kv.node.service.BudgetInternals.ACTIVE_REQUESTS;
+import static io.canvass.kv.node.service.BudgetInternals.BODIES;
+import static io.canvass.kv.node.service.BudgetInternals.RESULTS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -49,6 +52,7 @@ class MemoryAdmissionTest {
     private final List<Socket> sockets = new ArrayList<>();
     private final Wire http = new Wire(SERVER.port());
     private final Budgets budgets = SERVER.bean(Budgets.class);
+    private final Budgets.Memory bodies = BudgetInternals.bodies(budgets);
 
     private static TestServer start() {
         // No timeout of Tomcat's ends a stalled request during a test.
@@ -77,7 +81,7 @@ class MemoryAdmissionTest {
         for (Socket socket : sockets) {
             socket.close();
         }
-        await().until(() -> budgets.bodies.budget().usedBytes() == 0 && budgets.results.budget().usedBytes() == 0);
+        await().until(() -> bodies.budget().usedBytes() == 0 && budgets.results.budget().usedBytes() == 0);
         await().until(() -> used("active_requests") == 0 && SERVER.hub().openCount() == 0);
     }
 
@@ -102,9 +106,9 @@ class MemoryAdmissionTest {
 
     @Test
     void aLargeBodyIsRefusedBeforeItIsReadAndSmallWritesGoOn() throws Exception {
-        try (MemoryBudget.Hold _ = all(budgets.bodies)) {
+        try (MemoryBudget.Hold _ = all(bodies)) {
             Socket waitsToSend = keep(Requests.begin(SERVER, "PUT /v1/kv/large", "Expect: 100-continue\r\n", MIB, ""));
-            assertOverloaded(Requests.reply(waitsToSend).json(), Budgets.BODIES);
+            assertOverloaded(Requests.reply(waitsToSend).json(), BODIES);
 
             assertThat(http.put("/v1/kv/small?prev=true", "v").status()).isEqualTo(201);
         }
@@ -115,15 +119,15 @@ class MemoryAdmissionTest {
     @Test
     void everyKindOfBodyIsCounted() throws Exception {
         String put = "{\"put\":{\"key\":\"k\",\"value\":\"" + LARGE + "\"}}";
-        try (MemoryBudget.Hold _ = all(budgets.bodies)) {
-            assertOverloaded(http.json("/v1/txn", "{\"then\":[" + put + "]}").json(), Budgets.BODIES);
-            assertOverloaded(http.post("/v1/batch", NDJSON, put + "\n").lines().getFirst(), Budgets.BODIES);
+        try (MemoryBudget.Hold _ = all(bodies)) {
+            assertOverloaded(http.json("/v1/txn", "{\"then\":[" + put + "]}").json(), BODIES);
+            assertOverloaded(http.post("/v1/batch", NDJSON, put + "\n").lines().getFirst(), BODIES);
             String manySmall = IntStream.range(0, 400)
                     .mapToObj(n -> "{\"key\":\"k" + n + "\",\"value\":\"" + "v".repeat(1000) + "\"}\n")
                     .collect(Collectors.joining());
-            assertOverloaded(http.post("/v1/import", NDJSON, manySmall).json(), Budgets.BODIES);
+            assertOverloaded(http.post("/v1/import", NDJSON, manySmall).json(), BODIES);
             assertOverloaded(http.raw("PUT /v1/kv/k HTTP/1.1\r\nHost: test\r\nTransfer-Encoding: chunked\r\n\r\n"
-                    + Integer.toHexString(MIB) + "\r\n" + LARGE + "\r\n0\r\n\r\n").json(), Budgets.BODIES);
+                    + Integer.toHexString(MIB) + "\r\n" + LARGE + "\r\n0\r\n\r\n").json(), BODIES);
         }
         assertThat(SERVER.store().commands()).isEmpty();
     }
@@ -134,7 +138,7 @@ class MemoryAdmissionTest {
         http.put("/v1/kv/large", LARGE);
         http.put("/v1/kv/small", "v");
         try (MemoryBudget.Hold _ = all(budgets.results)) {
-            assertOverloaded(http.get(target).json(), Budgets.RESULTS);
+            assertOverloaded(http.get(target).json(), RESULTS);
             assertThat(http.get("/v1/kv/small").status()).isEqualTo(200);
         }
     }
@@ -155,9 +159,9 @@ class MemoryAdmissionTest {
     void aWriteWhoseResultDoesNotFitIsNotApplied() throws Exception {
         http.put("/v1/kv/large", LARGE);
         try (MemoryBudget.Hold _ = all(budgets.results)) {
-            assertOverloaded(http.delete("/v1/kv/large?prev=true").json(), Budgets.RESULTS);
+            assertOverloaded(http.delete("/v1/kv/large?prev=true").json(), RESULTS);
             assertOverloaded(
-                    http.post("/v1/batch", NDJSON, "{\"delete\":{\"key\":\"large\",\"prev\":true}}\n").lines().getFirst(), Budgets.RESULTS);
+                    http.post("/v1/batch", NDJSON, "{\"delete\":{\"key\":\"large\",\"prev\":true}}\n").lines().getFirst(), RESULTS);
         }
         assertThat(SERVER.store().contents()).containsKey("large");
     }
@@ -180,7 +184,7 @@ class MemoryAdmissionTest {
                 .mapToObj(n -> "{\"put\":{\"key\":\"k" + n + "\",\"value\":\"" + "v".repeat(1000) + "\"}}\n")
                 .collect(Collectors.joining());
         try (MemoryBudget.Hold _ =
-                budgets.bodies.budget().reserveMore(0, 2 * MIB - 256 * 1024, Duration.ZERO).orElseThrow()) {
+                bodies.budget().reserveMore(0, 2 * MIB - 256 * 1024, Duration.ZERO).orElseThrow()) {
             assertThat(http.post("/v1/batch", NDJSON, lines).lines())
                     .hasSize(3000)
                     .allSatisfy(line -> assertThat(line.path("status").asInt()).isEqualTo(201));
@@ -204,13 +208,13 @@ class MemoryAdmissionTest {
     void stalledUploadsGiveWayToOthers() throws IOException {
         Socket stalled = keep(Requests.begin(SERVER, "PUT /v1/kv/a", "", MIB, "x"));
         // Only the upload that stalls first is sure to be cut off.
-        await().until(() -> budgets.bodies.budget().usedBytes() > 0);
+        await().until(() -> bodies.budget().usedBytes() > 0);
         keep(Requests.begin(SERVER, "PUT /v1/kv/b", "", MIB, "x"));
-        await().until(() -> budgets.bodies.budget().usedBytes() == 2 * MIB);
+        await().until(() -> bodies.budget().usedBytes() == 2 * MIB);
 
         await().atMost(Duration.ofMinutes(1)).until(() -> http.put("/v1/kv/large", LARGE).status() == 201);
 
-        assertOverloaded(Requests.reply(stalled).json(), Budgets.BODIES);
+        assertOverloaded(Requests.reply(stalled).json(), BODIES);
         assertThat(SERVER.store().contents()).containsOnlyKeys("large");
     }
 
@@ -224,7 +228,7 @@ class MemoryAdmissionTest {
             }
             return used("active_requests") == threads ? Optional.of(http.put("/v1/kv/early?prev=true", "v")) : Optional.<Wire.Reply>empty();
         }, reply -> reply.filter(answer -> answer.status() >= 300).isPresent()).orElseThrow();
-        assertOverloaded(refused.json(), Budgets.ACTIVE_REQUESTS);
+        assertOverloaded(refused.json(), ACTIVE_REQUESTS);
         assertThat(http.get("/v1/version").status()).as("a control request").isEqualTo(200);
         await().atMost(Duration.ofMinutes(1)).until(() -> http.put("/v1/kv/small?prev=true", "v").status() == 201);
     }

@@ -387,7 +387,7 @@ class WatchStreamsTest {
                         .as("what waits for all")
                         .isLessThanOrEqualTo(TestServer.WATCHES.maxBufferedSize().toBytes() + (1 << 20));
             }
-            await().untilAsserted(() -> assertThat(hub.meters().lagging.sum()).isEqualTo(50));
+            await().untilAsserted(() -> assertThat(Hubs.endedForLagging(hub)).isEqualTo(50));
             await().until(() -> hub.openCount() == 1);
             assertThat(hub.bufferedBytes()).isZero();
             long own = server.store().seed(Bytes.ofUtf8("fast/a"), value).modRevision();

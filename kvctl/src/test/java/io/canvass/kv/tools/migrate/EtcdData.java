@@ -34,25 +34,25 @@ import io.grpc.stub.BlockingClientCall;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 
 /** Reads and writes through etcd's API. */
-final class EtcdData {
+public final class EtcdData {
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
     private final KVGrpc.KVBlockingStub kv;
     private final LeaseGrpc.LeaseBlockingStub leases;
     private final WatchGrpc.WatchBlockingV2Stub watches;
 
-    EtcdData(Channel channel) {
+    public EtcdData(Channel channel) {
         kv = KVGrpc.newBlockingStub(channel);
         leases = LeaseGrpc.newBlockingStub(channel);
         watches = WatchGrpc.newBlockingV2Stub(channel);
     }
 
-    void clear() {
+    public void clear() {
         ttls().keySet().forEach(this::revoke);
         kv.deleteRange(DeleteRangeRequest.newBuilder().setKey(ZERO).setRangeEnd(ZERO).build());
     }
 
-    void put(String key, String value, long lease) {
+    public void put(String key, String value, long lease) {
         kv.put(putOf(key, value, lease));
     }
 
@@ -61,7 +61,7 @@ final class EtcdData {
     }
 
     /** Writes numbered keys, a hundred in each transaction. */
-    void fill(String prefix, int keys, int valueBytes) {
+    public void fill(String prefix, int keys, int valueBytes) {
         for (int from = 0; from < keys; from += 100) {
             TxnRequest.Builder txn = TxnRequest.newBuilder();
             IntStream.range(from, Math.min(keys, from + 100))
@@ -70,7 +70,7 @@ final class EtcdData {
         }
     }
 
-    void deletePrefix(String prefix) {
+    public void deletePrefix(String prefix) {
         kv.deleteRange(deleteOf(prefix));
     }
 
@@ -78,22 +78,22 @@ final class EtcdData {
         return DeleteRangeRequest.newBuilder().setKey(copyFromUtf8(prefix)).setRangeEnd(copyFromUtf8(prefix + "~")).build();
     }
 
-    long grant(long id, long seconds) {
+    public long grant(long id, long seconds) {
         return leases.leaseGrant(LeaseGrantRequest.newBuilder().setID(id).setTTL(seconds).build()).getID();
     }
 
-    void revoke(long id) {
+    public void revoke(long id) {
         leases.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(id).build());
     }
 
     /** Makes a new revision, and compacts all earlier ones. */
-    void compact() {
+    public void compact() {
         put("compacted", "1", 0);
         kv.compact(CompactionRequest.newBuilder().setRevision(revision()).build());
     }
 
     /** @param held the leases that earlier calls have granted and not revoked */
-    void writeAtRandom(Random random, List<Long> held) {
+    public void writeAtRandom(Random random, List<Long> held) {
         String key = "r/" + random.nextInt(40);
         long lease = held.isEmpty() || random.nextBoolean() ? 0 : held.get(random.nextInt(held.size()));
         switch (random.nextInt(10)) {
@@ -113,16 +113,16 @@ final class EtcdData {
         }
     }
 
-    long revision() {
+    public long revision() {
         return kv.range(RangeRequest.newBuilder().setKey(ZERO).build()).getHeader().getRevision();
     }
 
-    List<KeyValue> keysAt(long revision) {
+    public List<KeyValue> keysAt(long revision) {
         return kv.range(RangeRequest.newBuilder().setKey(ZERO).setRangeEnd(ZERO).setRevision(revision).build()).getKvsList();
     }
 
     /** All events up to the current revision, with previous values. */
-    List<Event> eventsFrom(long first) throws Exception {
+    public List<Event> eventsFrom(long first) throws Exception {
         long last = revision();
         BlockingClientCall<WatchRequest, WatchResponse> watch = watches.withDeadlineAfter(Duration.ofMinutes(1)).watch();
         try {
@@ -144,7 +144,7 @@ final class EtcdData {
     }
 
     /** The granted TTL of each lease, in seconds. */
-    Map<Long, Long> ttls() {
+    public Map<Long, Long> ttls() {
         return leases.leaseLeases(LeaseLeasesRequest.getDefaultInstance()).getLeasesList().stream()
                 .collect(Collectors.toMap(LeaseStatus::getID, lease ->
                         leases.leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder().setID(lease.getID()).build()).getGrantedTTL()));

@@ -6,24 +6,24 @@ import io.canvass.proto.kv.v1.AlarmsResponse;
 import io.canvass.proto.kv.v1.ElectionsReport;
 
 /** Builds the members' answers. The asking node's clock shows {@link #NOW}. */
-final class Reports {
+public final class Reports {
     static final long NOW = 1_000_000;
 
     private Reports() {}
 
-    static Survey survey(Survey.Member... members) {
+    public static Survey survey(Survey.Member... members) {
         return new Survey("cluster", "kv-1", NOW, List.of(members));
     }
 
-    static Survey.Member member(int number, AlarmsResponse.Builder response) {
+    public static Survey.Member member(int number, AlarmsResponse.Builder response) {
         return member(number, new Survey.Answer(response.build(), "", NOW, NOW));
     }
 
-    static Survey.Member member(int number, ElectionsReport.Builder report) {
+    public static Survey.Member member(int number, ElectionsReport.Builder report) {
         return member(number, AlarmsResponse.newBuilder().setElections(report));
     }
 
-    static Survey.Member down(int number) {
+    public static Survey.Member down(int number) {
         return member(number, new Survey.Answer(AlarmsResponse.getDefaultInstance(), "it did not answer in time", NOW, NOW));
     }
 
@@ -31,7 +31,7 @@ final class Reports {
         return new Survey.Member("kv-" + number, Survey.Standing.VOTER, "host:" + number, "", answer);
     }
 
-    static ElectionsReport.Builder following(String leader) {
+    public static ElectionsReport.Builder following(String leader) {
         return ElectionsReport.newBuilder().setNowMillis(NOW).setLeader(leader);
     }
 
@@ -43,12 +43,12 @@ final class Reports {
     }
 
     /** kv-1 led epoch 6, and was last heard a second before the election began. */
-    static ElectionsReport.Election.Builder lost(long atMillis) {
+    public static ElectionsReport.Election.Builder lost(long atMillis) {
         return ElectionsReport.Election.newBuilder().setBegunMillis(atMillis).setLeaderlessBeforeMillis(1000)
                 .setCause("LEADER_SILENT").setReason("kv-1 was not heard").setFormerLeader("kv-1").setFormerEpoch(6).setEpoch(6);
     }
 
-    static ElectionsReport.Round.Builder round(long sequence, long atMillis, String outcome) {
+    public static ElectionsReport.Round.Builder round(long sequence, long atMillis, String outcome) {
         return ElectionsReport.Round.newBuilder()
                 .setBoot(1).setSequence(sequence).setEndedMillis(atMillis).setPreVote(true).setEpoch(6).setOutcome(outcome).setNeeded(2);
     }

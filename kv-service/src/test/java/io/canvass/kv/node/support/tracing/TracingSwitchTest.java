@@ -6,7 +6,7 @@ import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.ComponentScan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -50,6 +50,6 @@ class TracingSwitchTest {
 
     /** Has no Spring stereotype annotation, so that other tests' component scans skip it. */
     @EnableAutoConfiguration
-    @Import(TracingConfiguration.class)
+    @ComponentScan(basePackageClasses = Spans.class)
     static class App {}
 }

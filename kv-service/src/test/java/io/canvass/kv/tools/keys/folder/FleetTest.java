@@ -132,8 +132,8 @@ class FleetTest extends FolderCommands {
             batch.commit();
         }
         report("shop1", "'revision':1");
-        Reports atTheLimit = new Reports(client, "app/");
-        assertThat(atTheLimit.instances().size()).isEqualTo(50_001);
+        var atTheLimit = FolderInternals.readReports(client, "app/");
+        assertThat(atTheLimit.instances()).isEqualTo(50_001);
         assertThat(atTheLimit.incomplete()).isEmpty();
 
         client.put(RESERVED + "instances/fleet/more", value, WriteOption.lease(lease));

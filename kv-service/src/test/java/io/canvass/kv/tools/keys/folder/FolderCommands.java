@@ -6,7 +6,6 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -65,7 +64,7 @@ abstract class FolderCommands {
     }
 
     final Path write(String name, byte[] content) throws IOException {
-        Path file = FileNames.resolve(folder, name);
+        Path file = FolderInternals.resolve(folder, name);
         Files.createDirectories(file.getParent());
         return Files.write(file, content);
     }
@@ -75,8 +74,8 @@ abstract class FolderCommands {
         Map<String, String> files = new TreeMap<>();
         try (Stream<Path> entries = Files.walk(folder)) {
             for (Path file : entries.filter(entry -> Files.isRegularFile(entry, NOFOLLOW_LINKS)).toList()) {
-                String name = FileNames.of(folder, file).orElseThrow();
-                if (!FileNames.isHidden(name, List.of())) {
+                String name = FolderInternals.nameOf(folder, file);
+                if (!FolderInternals.isHidden(name)) {
                     files.put(name, Files.readString(file));
                 }
             }

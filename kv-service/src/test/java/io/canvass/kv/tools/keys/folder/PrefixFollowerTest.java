@@ -31,14 +31,14 @@ class PrefixFollowerTest {
     private void follow(BooleanSupplier renewable, String... tokens) throws InterruptedException {
         Iterator<String> next = List.of(tokens).iterator();
         AtomicInteger pulls = new AtomicInteger();
-        PrefixFollower.Pull pull = _ -> switch (pulls.incrementAndGet()) {
+        FolderInternals.Pull pull = _ -> switch (pulls.incrementAndGet()) {
             case 1 -> 0;
             case 2 -> throw new ToolException(ExitStatus.REFUSED, "failed");
             default -> throw new InterruptedException("pulled again");
         };
         CanvassClient.Builder clients = CanvassClient.builder().nodes("http://127.0.0.1:" + server.port())
                 .timeout(Duration.ofMinutes(1));
-        new PrefixFollower("a/", pull, _ -> {}).follow(() -> clients.token(next.next()).build(), renewable);
+        FolderInternals.follow("a/", pull, () -> clients.token(next.next()).build(), renewable);
     }
 
     @Test

@@ -125,7 +125,7 @@ class PullCommandTest extends FolderCommands {
     @Test
     @Tag("long")
     void aPrefixMayHaveTenThousandKeys() {
-        store.applyTogether(IntStream.range(0, StoredFiles.MAX_FILES)
+        store.applyTogether(IntStream.range(0, FolderInternals.MAX_FILES)
                 .mapToObj(i -> Put.newBuilder().setKey(ByteString.copyFromUtf8("app/f" + i)))
                 .map(put -> Command.newBuilder().setPut(put).build())
                 .toList());
@@ -219,9 +219,9 @@ class PullCommandTest extends FolderCommands {
     @Test
     void theCommandsFailureIsReported() throws IOException {
         put("1", "app/a");
-        assertThat(pull(PullCommand.COMMAND_FAILED, "--", "sh", "-c", "exit 7")).contains("status 7");
-        assertThat(pull(PullCommand.COMMAND_FAILED, "--", top + "/none")).contains("could not be started");
-        assertThat(pull(PullCommand.COMMAND_FAILED, "--command-timeout=1s", "--", "sleep", "600")).contains("exceeded");
+        assertThat(pull(FolderInternals.COMMAND_FAILED, "--", "sh", "-c", "exit 7")).contains("status 7");
+        assertThat(pull(FolderInternals.COMMAND_FAILED, "--", top + "/none")).contains("could not be started");
+        assertThat(pull(FolderInternals.COMMAND_FAILED, "--command-timeout=1s", "--", "sleep", "600")).contains("exceeded");
         assertThat(files()).isEqualTo(Map.of("a", "1"));
         pull(USAGE, "true");
         pull(USAGE, "--copies", top + "/missing");
@@ -236,7 +236,7 @@ class PullCommandTest extends FolderCommands {
         assertThat(Files.getPosixFilePermissions(copy.resolve("secret")))
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
         put("bad", "app/a", "app/b");
-        pull(PullCommand.COMMAND_FAILED, "--", "grep", "-qv", "bad", folder + "/.kvctl/current/a");
+        pull(FolderInternals.COMMAND_FAILED, "--", "grep", "-qv", "bad", folder + "/.kvctl/current/a");
         assertThat(files()).isEqualTo(Map.of("a", "1", "secret", "1"));
         assertThat(folder.resolve(".kvctl/current").toRealPath()).isEqualTo(copy);
     }

@@ -41,7 +41,7 @@ class PushCommandTest extends FolderCommands {
                 "update  app/shop.yaml  (was revision 1",
                 ")\n    -1: color: red\n    +1: color: blue\n", "delete  app/old", "Skipped .env",
                 "1 to create, 1 to update, 1 to delete, 1 unchanged").doesNotContain("same.yaml", ".git");
-        assertThat(push(PushCommand.DIFFERS, "--check", "--json", "--diff=none").lines()).contains(
+        assertThat(push(FolderInternals.DIFFERS, "--check", "--json", "--diff=none").lines()).contains(
                 "{\"action\":\"update\",\"key\":\"app/shop.yaml\",\"diff\":[]}",
                 "{\"revision\":4,\"pushed\":false,\"undo\":\"\",\"create\":1,\"update\":1,\"delete\":0,\"unchanged\":1}");
         assertThat(store.commands()).isEmpty();
@@ -148,7 +148,7 @@ class PushCommandTest extends FolderCommands {
                 default -> store.remove(key);
             }
         };
-        assertThat(push(PushPlan.CONFLICT, "--prune")).contains("since revision 3: " + key + ".");
+        assertThat(push(FolderInternals.CONFLICT, "--prune")).contains("since revision 3: " + key + ".");
         assertThat(store.revision()).isEqualTo(4);
     }
 
@@ -160,7 +160,7 @@ class PushCommandTest extends FolderCommands {
         put("1", "app/pruned");
         write("f0", "2");
         afterPreview = () -> store.remove(key);
-        assertThat(push(PushPlan.CONFLICT, "--prune")).contains(key + ".");
+        assertThat(push(FolderInternals.CONFLICT, "--prune")).contains(key + ".");
         assertThat(store.contents()).containsEntry("app/f0", "1").doesNotContainKey(key);
     }
 
@@ -204,7 +204,7 @@ class PushCommandTest extends FolderCommands {
         assertThat(push(REFUSED)).contains("needs 513");
         write("f255", "1");
         afterPreview = () -> store.remove("app/f0");
-        push(PushPlan.CONFLICT);
+        push(FolderInternals.CONFLICT);
         put("1", "app/f0");
         afterPreview = () -> {};
         assertThat(push(DONE)).contains("255 to update", "kvctl undo --push").doesNotContain("Warning");
@@ -228,7 +228,7 @@ class PushCommandTest extends FolderCommands {
     @Test
     @Tag("long")
     void aFolderIsReadUpTo64Mebibytes() throws IOException {
-        write("a", new byte[StoredFiles.MAX_BYTES]);
+        write("a", new byte[FolderInternals.MAX_BYTES]);
         assertThat(push(REFUSED)).contains("does not fit");
         write("b", "1");
         assertThat(push(REFUSED)).contains("64 MiB");

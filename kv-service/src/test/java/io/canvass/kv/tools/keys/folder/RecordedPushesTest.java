@@ -132,7 +132,7 @@ class RecordedPushesTest extends FolderCommands {
         write("b", "2");
         pushed();
         afterPreview = () -> put("3", "app/b");
-        undo(PushPlan.CONFLICT, "app", "--last");
+        undo(FolderInternals.CONFLICT, "app", "--last");
         assertThat(withoutKept()).isEqualTo(Map.of("app/a", "2", "app/b", "3"));
         for (String option : List.of("--only-missing", "--keep-after=1", "--revision=1", "--push=1")) {
             undo(USAGE, "app", "--last", option);
@@ -144,7 +144,7 @@ class RecordedPushesTest extends FolderCommands {
         write("same", "unchanged");
         write("a", "version 0");
         pushed();
-        String copy = RESERVED + FolderKeys.KEPT + KeptFiles.hash(Bytes.ofUtf8("unchanged"));
+        String copy = RESERVED + FolderKeys.KEPT + FolderInternals.hash(Bytes.ofUtf8("unchanged"));
         for (int i = 1; i < 13; i++) {
             write("a", "version " + i);
             pushed();
@@ -268,9 +268,9 @@ class RecordedPushesTest extends FolderCommands {
     void aRecordCannotReachOutsideItsFolder() {
         put("precious", "other/key");
         put("1", "app/a");
-        Bytes listing = KeptFiles.Listing.of(Map.of(Bytes.ofUtf8("other/key"), Bytes.ofUtf8("1")), Map.of()).encoded();
-        store.seedLeased(Bytes.ofUtf8(RESERVED + FolderKeys.KEPT + KeptFiles.hash(listing)), listing.array());
-        put("{\"format\":2,\"before\":\"" + KeptFiles.hash(listing) + "\"}", RESERVED + FolderKeys.PUSHES + "x");
+        Bytes listing = FolderInternals.listing(Map.of(Bytes.ofUtf8("other/key"), Bytes.ofUtf8("1")));
+        store.seedLeased(Bytes.ofUtf8(RESERVED + FolderKeys.KEPT + FolderInternals.hash(listing)), listing.array());
+        put("{\"format\":2,\"before\":\"" + FolderInternals.hash(listing) + "\"}", RESERVED + FolderKeys.PUSHES + "x");
         put("{", RESERVED + FolderKeys.PUSHES + "y");
         undo(DONE, "app", "--last");
         assertThat(withoutKept()).isEqualTo(Map.of("other/key", "precious"));

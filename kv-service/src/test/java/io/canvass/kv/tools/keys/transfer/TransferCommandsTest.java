@@ -134,7 +134,7 @@ class TransferCommandsTest extends SecuredNode {
         String value = "v".repeat(1536 << 10);
         assertThat(exits(ExitStatus.REFUSED, "import", among(key + "k", ""))).contains("line 3001", "32768");
         assertThat(exits(ExitStatus.REFUSED, "import", among(key, value + "v"))).contains("line 3001", "1572864");
-        assertThat(exits(ExitStatus.REFUSED, "import", among(key, "v".repeat(ExportReader.MAX_VALUE_BYTES * 2)))).contains("line 3001");
+        assertThat(exits(ExitStatus.REFUSED, "import", among(key, "v".repeat(TransferInternals.MAX_VALUE_BYTES * 2)))).contains("line 3001");
         assertThat(run("list", "max/", "--count")).isEqualTo("0\n");
 
         run("import", among(key, value));

@@ -41,6 +41,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Runs against the real API with the default limits, and prefixes that need conditions. */
 @Tag("full")
 class UndoCommandTest {
+    /** The exit status for keys that have changed since. */
+    private static final int CONFLICTS = 5;
+
     private static TestServer server;
     private LocalStore store;
     private int port;
@@ -140,7 +143,7 @@ class UndoCommandTest {
         };
         loseEveryThirdResult();
 
-        undo(UndoCommand.CONFLICTS, "--all", source, "--yes");
+        undo(CONFLICTS, "--all", source, "--yes");
         assertThat(output).contains("Changed 3 keys", "after the preview: 5 keys", "conflict  delete-raced");
         assertThat(store.contents()).isEqualTo(Map.of(
                 "create", "old", "update", "old", "create-raced", "theirs", "update-raced", "theirs", "delete-raced", "theirs", "unseen", "theirs"));

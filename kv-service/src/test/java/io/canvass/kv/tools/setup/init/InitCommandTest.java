@@ -25,6 +25,7 @@ import io.canvass.kv.tools.cli.Context;
 import io.canvass.kv.tools.cli.ExitStatus;
 import io.canvass.raft.transport.Ports;
 import org.bouncycastle.cert.X509CertificateHolder;
+import org.bouncycastle.openssl.PEMParser;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,6 +69,12 @@ class InitCommandTest {
     }
 
     /** Python applies these rules by default from version 3.13 on. */
+    private static X509CertificateHolder certificate(Path file) throws IOException {
+        try (PEMParser pem = new PEMParser(Files.newBufferedReader(file))) {
+            return (X509CertificateHolder) pem.readObject();
+        }
+    }
+
     private void verifyStrictly(String id, String option, String name) {
         for (String purpose : List.of("sslserver", "sslclient")) {
             Shell.Result verified = Shell.run(folder.resolve(id).resolve("tls"), Duration.ofMinutes(1),
@@ -122,12 +129,12 @@ class InitCommandTest {
     void aRenewalChangesOnlyTheNamedCertificateAndKeepsItsNames() throws IOException {
         succeed("a b --name old.example.net --valid 1h");
         Map<String, String> before = files();
-        X509CertificateHolder old = Pem.certificate(folder.resolve("a/tls/node.crt"));
+        X509CertificateHolder old = certificate(folder.resolve("a/tls/node.crt"));
         succeed("--renew a --name new.example.net --valid 3650d");
         assertThat(files().entrySet()).filteredOn(file -> !before.entrySet().contains(file)).map(Map.Entry::getKey).containsExactly("a/tls/node.crt");
-        X509CertificateHolder renewed = Pem.certificate(folder.resolve("a/tls/node.crt"));
+        X509CertificateHolder renewed = certificate(folder.resolve("a/tls/node.crt"));
         assertThat(renewed.getSubjectPublicKeyInfo()).isEqualTo(old.getSubjectPublicKeyInfo());
-        assertThat(renewed.getNotAfter()).isEqualTo(Pem.certificate(folder.resolve("admin/ca.crt")).getNotAfter());
+        assertThat(renewed.getNotAfter()).isEqualTo(certificate(folder.resolve("admin/ca.crt")).getNotAfter());
         verifyStrictly("a", "-verify_hostname", "old.example.net");
         verifyStrictly("a", "-verify_hostname", "new.example.net");
     }
