@@ -13,7 +13,6 @@ import java.util.Map;
 
 import io.canvass.kv.store.KvStore;
 import io.canvass.kv.store.model.StoreState;
-import io.canvass.kv.tools.Kvctl;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.HardState;
 import io.canvass.raft.core.LogPosition;
@@ -29,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Healing fetches the state from a peer. It survives a crash at any step, and keeps the node's vote and log. */
@@ -273,13 +273,16 @@ class StateHealingTest {
         return peer;
     }
 
+    /** Leaves the directory as {@code kvctl heal} does. */
     private NodeOnDisk setAside(long beginsAfter, Configuration members) {
         NodeOnDisk node = new NodeOnDisk(folder.resolve("data")).make(beginsAfter, members);
         try (KvStore store = KvStore.open(node.state())) {
             store.markDamaged("It is wrong.");
         }
-        assertThat(Kvctl.run("heal", "--data-dir", node.data().toString())).isZero();
-        assertThat(node.names()).contains("HEAL").doesNotContain("state");
+        assertThatNoException().isThrownBy(() -> {
+            Files.createFile(node.properties().healFile());
+            Files.move(node.state(), node.data().resolve("state.damaged-1"));
+        });
         return node;
     }
 

@@ -17,7 +17,7 @@ public final class ForwardProxy implements AutoCloseable {
     private final Path folder;
     private final Process process;
 
-    ForwardProxy(Path folder) throws IOException {
+    public ForwardProxy(Path folder) throws IOException {
         this(folder, Ports.next());
     }
 
@@ -43,7 +43,7 @@ public final class ForwardProxy implements AutoCloseable {
         }
     }
 
-    String url() {
+    public String url() {
         return "http://127.0.0.1:" + port;
     }
 

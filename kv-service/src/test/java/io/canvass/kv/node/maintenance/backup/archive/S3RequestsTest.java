@@ -2,127 +2,38 @@ package io.canvass.kv.node.maintenance.backup.archive;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 import java.util.Random;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
-import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpHandler;
-import com.sun.net.httpserver.HttpServer;
-import io.canvass.kv.tools.Kvctl;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** What reaches a mock store and a mock token service, and what their faults cause. */
 @Timeout(120)
-class S3RequestsTest {
-    private static final String ROLE = "arn:aws:iam::123456789012:role/backups";
-    private static final String SESSION = "x-amz-security-token";
+class S3RequestsTest extends S3Mocks {
     private static final String ENCRYPTION = "x-amz-server-side-encryption";
 
-    private record Request(String method, Headers headers) {
-        String header(String name) {
-            return Objects.requireNonNullElse(headers.getFirst(name), "");
-        }
-    }
-
-    private final List<Request> requests = new CopyOnWriteArrayList<>();
-    private final List<String> tokenRequests = new CopyOnWriteArrayList<>();
     private final byte[] object = new byte[100_000];
-    private volatile HttpHandler store = S3RequestsTest::accept;
-    private volatile Duration sessionTime = Duration.ofHours(1);
-
-    @TempDir
-    private Path folder;
-
-    private HttpServer server;
-    private HttpServer sts;
-    private String url;
-    private String stsUrl;
 
     @BeforeEach
-    void start() throws IOException {
+    void fillObject() {
         new Random(1).nextBytes(object);
-        Files.writeString(folder.resolve("keys"), keys("first"));
-        Files.writeString(folder.resolve("token"), "first\n");
-        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/", exchange -> {
-            exchange.getRequestBody().readAllBytes();
-            requests.add(new Request(exchange.getRequestMethod(), exchange.getRequestHeaders()));
-            store.handle(exchange);
-        });
-        sts = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/", this::grantRole);
-        sts.start();
-        stsUrl = "http://127.0.0.1:" + sts.getAddress().getPort();
-        server.start();
-        url = "http://127.0.0.1:" + server.getAddress().getPort();
-    }
-
-    @AfterEach
-    void stop() {
-        server.stop(0);
-        sts.stop(0);
-    }
-
-    private static String keys(String session) {
-        return "AWS_ACCESS_KEY_ID=id\nAWS_SECRET_ACCESS_KEY=secret\nAWS_SESSION_TOKEN=" + session;
-    }
-
-    private static void send(HttpExchange exchange, int status, String text) throws IOException {
-        byte[] body = text.getBytes(UTF_8);
-        exchange.sendResponseHeaders(status, body.length);
-        exchange.getResponseBody().write(body);
-        exchange.close();
-    }
-
-    private static void accept(HttpExchange exchange) throws IOException {
-        send(exchange, 200, "<Result><UploadId>upload</UploadId></Result>");
-    }
-
-    /** The session's token names the web identity token. */
-    private void grantRole(HttpExchange exchange) throws IOException {
-        String form = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
-        tokenRequests.add(form);
-        String token = form.replaceFirst(".*WebIdentityToken=(\\w+).*", "$1");
-        if (token.equals("expired")) {
-            send(exchange, 400, "<ErrorResponse><Error><Code>InvalidIdentityToken</Code></Error></ErrorResponse>");
-            return;
-        }
-        send(exchange, 200, "<AssumeRoleWithWebIdentityResponse><AssumeRoleWithWebIdentityResult><Credentials>"
-                + "<AccessKeyId>role</AccessKeyId><SecretAccessKey>secret</SecretAccessKey><SessionToken>for-" + token
-                + "</SessionToken><Expiration>" + Instant.now().plus(sessionTime) + "</Expiration></Credentials>"
-                + "<AssumedRoleUser><Arn>" + ROLE + "</Arn></AssumedRoleUser>"
-                + "</AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>");
     }
 
     private S3Access withKeys(String... more) {
         return S3Settings.access(Stream.concat(
                 Stream.of("endpoint=" + url, "credentials-file=" + folder.resolve("keys")), Stream.of(more))
                 .toArray(String[]::new));
-    }
-
-    private List<String> role() {
-        return List.of("endpoint=" + url, "role-arn=" + ROLE, "web-identity-token-file=" + folder.resolve("token"),
-                "sts-endpoint=" + stsUrl);
     }
 
     private S3Access withRole() {
@@ -167,21 +78,6 @@ class S3RequestsTest {
                     .hasMessageNotContaining("expired");
         }
         assertThat(requests).isEmpty();
-    }
-
-    @Test
-    void kvctlAssumesARoleThroughAProxy() throws IOException {
-        try (ForwardProxy proxy = new ForwardProxy(folder.resolve("proxy"))) {
-            Stream<String> options = Stream.concat(role().stream(),
-                    Stream.of("proxy=" + proxy.url() + "/", "proxy-credentials-file=" + proxy.credentials()));
-            StringWriter text = new StringWriter();
-            int status = Kvctl.run(new PrintWriter(text, true), new PrintWriter(text, true), Stream.concat(
-                    Stream.of("snapshot", "list", "s3://backups"), options.map(option -> "--s3-" + option))
-                    .toArray(String[]::new));
-            assertThat(status).as("%s", text).isZero();
-            assertThat(proxy.log()).contains("POST " + stsUrl, "GET " + url + "/backups");
-        }
-        assertThat(requests).map(request -> request.header(SESSION)).containsExactly("for-first");
     }
 
     @Test
