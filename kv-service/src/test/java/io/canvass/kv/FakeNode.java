@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-import io.canvass.kv.api.Rights;
 import io.canvass.kv.node.cluster.membership.MemberState;
 import io.canvass.kv.node.config.ClusterPlan;
 import io.canvass.kv.node.config.ConfigConfiguration;
@@ -23,6 +22,7 @@ import io.canvass.kv.node.replication.Statuses;
 import io.canvass.kv.node.replication.WriteOutcomes;
 import io.canvass.kv.node.security.AuditLog;
 import io.canvass.kv.node.security.Security;
+import io.canvass.kv.node.service.Rights;
 import io.canvass.kv.node.support.disk.FreeSpace;
 import io.canvass.kv.node.support.tasks.GuardedScheduler;
 import io.canvass.kv.store.KvReader;

@@ -4,6 +4,7 @@ import java.util.Optional;
 import java.util.Set;
 
 import io.canvass.kv.http.problem.ProblemType;
+import io.canvass.kv.node.service.LocalStore;
 import org.junit.jupiter.api.BeforeEach;
 
 import static org.assertj.core.api.Assertions.assertThat;

@@ -3,6 +3,7 @@ package io.canvass.kv.api;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
+import io.canvass.kv.node.service.Rights;
 import io.canvass.kv.store.model.Right;
 import io.canvass.proto.kv.v1.Command;
 import org.junit.jupiter.api.AfterAll;

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 
+import io.canvass.kv.node.service.Rights;
 import io.canvass.kv.store.model.Right;
 import io.canvass.raft.transport.TestAuthority;
 import io.canvass.raft.transport.TestAuthority.Issued;

@@ -11,6 +11,7 @@ import java.util.TreeSet;
 
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
+import io.canvass.kv.node.service.Rights;
 import io.canvass.kv.store.model.Right;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

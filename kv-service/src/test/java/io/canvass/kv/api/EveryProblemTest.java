@@ -26,6 +26,7 @@ import io.canvass.kv.node.replication.LeaseLimit;
 import io.canvass.kv.node.replication.ReplicationException;
 import io.canvass.kv.node.replication.ReplicationException.Reason;
 import io.canvass.kv.node.service.KeysInFlight;
+import io.canvass.kv.node.service.Rights;
 import io.canvass.kv.store.model.Right;
 import io.canvass.proto.kv.v1.AdminReply.Refusal;
 import io.canvass.proto.kv.v1.Refused;

@@ -1,5 +1,6 @@
 package io.canvass.kv.api;
 
+import io.canvass.kv.node.service.LocalStore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

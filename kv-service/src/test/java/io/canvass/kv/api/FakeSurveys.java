@@ -4,6 +4,7 @@ import java.util.List;
 
 import io.canvass.kv.node.cluster.reports.Survey;
 import io.canvass.kv.node.cluster.reports.Surveys;
+import io.canvass.kv.node.service.LocalStore;
 
 /** Members with preset reports. */
 public final class FakeSurveys implements Surveys {

@@ -34,6 +34,7 @@ import io.canvass.kv.node.security.Issuer;
 import io.canvass.kv.node.security.JwtVerifier;
 import io.canvass.kv.node.security.Security;
 import io.canvass.kv.node.security.TestIssuer;
+import io.canvass.kv.node.service.Rights;
 import io.canvass.kv.store.model.Commands;
 import io.canvass.kv.store.model.Right;
 import io.canvass.kv.tools.Kvctl;

@@ -22,6 +22,7 @@ import io.canvass.client.KeyRange;
 import io.canvass.client.LeaderValue;
 import io.canvass.client.SharedLock;
 import io.canvass.client.Watch;
+import io.canvass.kv.node.service.Rights;
 import io.canvass.kv.store.model.Right;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;

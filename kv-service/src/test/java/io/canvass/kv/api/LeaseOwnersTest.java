@@ -2,6 +2,7 @@ package io.canvass.kv.api;
 
 import java.nio.charset.StandardCharsets;
 
+import io.canvass.kv.node.service.Rights;
 import io.canvass.kv.store.model.Right;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.LeaseGrant;

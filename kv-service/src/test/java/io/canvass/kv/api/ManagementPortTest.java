@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 
+import io.canvass.kv.node.service.Rights;
 import io.canvass.kv.server.tomcat.HeaderTimeouts;
 import io.canvass.kv.store.model.Right;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;

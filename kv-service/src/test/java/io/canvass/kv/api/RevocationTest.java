@@ -7,6 +7,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
+import io.canvass.kv.node.service.Rights;
 import io.canvass.kv.store.model.Right;
 import io.canvass.proto.kv.v1.LockSpace;
 import io.canvass.raft.core.Bytes;

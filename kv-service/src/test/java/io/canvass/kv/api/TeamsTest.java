@@ -13,6 +13,7 @@ import io.canvass.kv.node.replication.LeaseLimit;
 import io.canvass.kv.node.security.Call;
 import io.canvass.kv.node.security.Caller;
 import io.canvass.kv.node.service.RangeScans;
+import io.canvass.kv.node.service.Rights;
 import io.canvass.kv.store.model.Right;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;

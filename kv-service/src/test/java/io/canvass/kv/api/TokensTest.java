@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.canvass.kv.node.replication.ReplicationException;
+import io.canvass.kv.node.service.Rights;
 import io.canvass.kv.store.model.Right;
 import io.canvass.proto.kv.v1.Result;
 import org.junit.jupiter.api.AfterAll;

@@ -1,8 +1,8 @@
 package io.canvass.kv.server;
 
-import io.canvass.kv.api.Rights;
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
+import io.canvass.kv.node.service.Rights;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;

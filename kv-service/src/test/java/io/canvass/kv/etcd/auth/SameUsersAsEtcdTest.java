@@ -4,7 +4,7 @@ import java.util.Iterator;
 import java.util.List;
 
 import io.canvass.kv.etcd.EtcdNode;
-import io.canvass.kv.etcd.RealEtcd;
+import io.canvass.kv.node.support.etcd.RealEtcd;
 import io.grpc.Channel;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;

@@ -8,8 +8,6 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-import io.canvass.kv.api.LocalStore;
-import io.canvass.kv.api.Rights;
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.etcd.call.Calls;
 import io.canvass.kv.etcd.call.Headers;
@@ -20,7 +18,9 @@ import io.canvass.kv.node.security.Security;
 import io.canvass.kv.node.service.Admission;
 import io.canvass.kv.node.service.Admitted;
 import io.canvass.kv.node.service.Client;
+import io.canvass.kv.node.service.LocalStore;
 import io.canvass.kv.node.service.Refusal;
+import io.canvass.kv.node.service.Rights;
 import io.canvass.kv.node.service.streams.Watches;
 import io.canvass.kv.node.watch.Hubs;
 import io.canvass.kv.store.model.Right;

@@ -5,11 +5,11 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 import io.canvass.kv.api.ApiTest;
-import io.canvass.kv.api.LocalStore;
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
 import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.node.replication.Replication;
+import io.canvass.kv.node.service.LocalStore;
 import io.canvass.kv.store.model.ApplyLimits;
 import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.Test;

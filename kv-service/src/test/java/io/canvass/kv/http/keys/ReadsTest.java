@@ -5,11 +5,11 @@ import java.util.Base64;
 import java.util.concurrent.CompletableFuture;
 
 import io.canvass.kv.api.ApiTest;
-import io.canvass.kv.api.LocalStore;
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
 import io.canvass.kv.node.replication.ReplicationException;
 import io.canvass.kv.node.replication.ReplicationException.Reason;
+import io.canvass.kv.node.service.LocalStore;
 import io.canvass.kv.store.model.StoredValue;
 import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.Test;

@@ -2,11 +2,11 @@ package io.canvass.kv.http.keys;
 
 import java.util.List;
 
-import io.canvass.kv.api.Rights;
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
 import io.canvass.kv.node.config.Capacity;
 import io.canvass.kv.node.config.KvProperties;
+import io.canvass.kv.node.service.Rights;
 import io.canvass.kv.store.model.Right;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;

@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Set;
 
 import io.canvass.kv.api.ApiTest;
-import io.canvass.kv.api.Rights;
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
 import io.canvass.kv.node.security.OriginRule;
+import io.canvass.kv.node.service.Rights;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

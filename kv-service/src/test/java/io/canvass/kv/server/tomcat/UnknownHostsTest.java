@@ -13,11 +13,11 @@ import javax.net.SocketFactory;
 
 import io.canvass.kv.api.HttpCertificates;
 import io.canvass.kv.api.RawHttp2;
-import io.canvass.kv.api.Rights;
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
 import io.canvass.kv.etcd.EtcdNode;
 import io.canvass.kv.etcd.RawHttp;
+import io.canvass.kv.node.service.Rights;
 import io.canvass.kv.server.tomcat.fast.FastPath;
 import io.canvass.proto.etcd.KVGrpc;
 import io.canvass.proto.etcd.RangeRequest;

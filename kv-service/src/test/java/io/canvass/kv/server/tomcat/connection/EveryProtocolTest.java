@@ -16,10 +16,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 import io.canvass.kv.api.HttpCertificates;
-import io.canvass.kv.api.Rights;
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.node.config.Capacity;
 import io.canvass.kv.node.config.KvProperties;
+import io.canvass.kv.node.service.Rights;
 import io.canvass.kv.node.support.files.Programs;
 import io.canvass.raft.transport.TestAuthority;
 import org.awaitility.core.ConditionFactory;

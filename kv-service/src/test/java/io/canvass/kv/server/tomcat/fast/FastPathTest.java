@@ -12,10 +12,10 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 
 import io.canvass.kv.api.HttpCertificates;
-import io.canvass.kv.api.Rights;
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
 import io.canvass.kv.node.replication.ReplicationException;
+import io.canvass.kv.node.service.Rights;
 import io.canvass.kv.node.support.tasks.BusyCarriers;
 import io.canvass.kv.store.model.Right;
 import io.canvass.proto.kv.v1.Command;

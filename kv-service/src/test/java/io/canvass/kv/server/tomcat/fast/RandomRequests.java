@@ -3,7 +3,7 @@ package io.canvass.kv.server.tomcat.fast;
 import java.util.List;
 import java.util.Random;
 
-import io.canvass.kv.api.LocalStore;
+import io.canvass.kv.node.service.LocalStore;
 
 /** Generates raw requests at and near the limits of what the fast path accepts. Each character represents one byte. */
 final class RandomRequests {

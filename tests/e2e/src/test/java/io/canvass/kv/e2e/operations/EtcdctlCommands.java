@@ -20,7 +20,7 @@ import io.canvass.kv.e2e.harness.Http;
 import io.canvass.kv.e2e.harness.LocalCluster;
 import io.canvass.kv.e2e.harness.LocalNode;
 import io.canvass.kv.e2e.harness.SharedCluster;
-import io.canvass.kv.etcd.RealEtcd;
+import io.canvass.kv.node.support.etcd.RealEtcd;
 import io.canvass.proto.etcd.LockGrpc;
 import io.canvass.proto.etcd.LockRequest;
 import io.canvass.proto.etcd.LockResponse;
